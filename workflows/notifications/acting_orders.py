@@ -2,7 +2,7 @@
 
 A notification stores "facts", from which its text is rendered later; `MessageKind` documents their keys. "as" is why
 the person is notified, "how" is the kind of order, and "own" marks the substitute's copy. "lost" means that the period
-was cut short because the substitute's own appointment ends.
+was cut short because the substitute's own appointment ends, and "also_away" that they are absent themselves.
 """
 
 from __future__ import annotations
@@ -14,10 +14,15 @@ from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.notifications.kinds import MessageKind
-from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.messages import Notice, dismiss_notifications, notify
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.notifications.muting import WITHDRAWN
+from saanphaen.workflows.organization.authority import appointing_positions
 from saanphaen.workflows.organization.delegation.absences import orders_for_absences, positions_held_by
+from saanphaen.workflows.organization.delegation.coverage_gaps import shared_period, work_covered_by
 from saanphaen.workflows.organization.models import Absence, ActingOrder, PositionAppointment
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.positions.substitutes import holders_at
 from saanphaen.workflows.organization.positions.term_history import TermCut
 from saanphaen.workflows.organization.roles import office_manager_of
 
@@ -51,6 +56,62 @@ def notify_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -
         for person in sorted(people)
     ]
     notify(session, notices, now=now)
+
+
+def notify_of_absence(session: Session, absence: Absence, *, now: dt.datetime) -> None:
+    """Urgently notify the substitute of a new absence, and the people whose work the absent person covers then."""
+    orders = orders_for_absences(session, [absence.id])
+    for order in orders:
+        notify_of_order(session, order, now=now)
+    start = max(absence.valid_from, now)
+    notices = [] if orders else [_notice_for_colleague(absence, start)]
+    for term in work_covered_by(session, absence.person_id, start, absence.valid_to):
+        facts = {"as": "concerned", "also_away": True, "person": absence.person_id}
+        facts |= _period_facts(*shared_period(term, start, absence.valid_to))
+        facts |= {"absence": term.id} if isinstance(term, Absence) else {"group": term.position}
+        key = f"{_gap_key(absence)}{term.__tablename__}:{term.id}"
+        notices += [
+            Notice(person_id=owner, kind=MessageKind.ACTED_FOR, key=key, facts=facts, urgent=True)
+            for owner in _owners_of(session, term, now)
+            if owner != absence.person_id
+        ]
+    notify(session, notices, now=now)
+
+
+def _notice_for_colleague(absence: Absence, start: dt.datetime) -> Notice:
+    """Return the notice for a substitute who holds the same position, and so has no acting order."""
+    facts = {"as": "concerned", "own": True, "away": absence.person_id, "group": "", "name": absence.number}
+    facts |= _period_facts(start, absence.valid_to)
+    key = f"absence:{absence.id}"
+    return Notice(person_id=absence.substitute_id, kind=MessageKind.ACTED_FOR, key=key, facts=facts, urgent=True)
+
+
+def _period_facts(start: dt.datetime, end: dt.datetime | None) -> dict[str, object]:
+    return {"from": start.isoformat(), "until": end.isoformat() if end is not None else None}
+
+
+def _owners_of(session: Session, term: Absence | ActingOrder, now: dt.datetime) -> list[str]:
+    """Return whose work a substitute does. For a vacant position, these are the people who appoint to it."""
+    if isinstance(term, Absence):
+        return [term.person_id]
+    holders = holders_at(session, term.position, now)
+    return sorted(
+        holders or {head.person for head in holders_of_any(session, appointing_positions(term.position), now)}
+    )
+
+
+def _gap_key(absence: Absence) -> str:
+    return f"also-away:{absence.id}:"
+
+
+def dismiss_gap_notices(session: Session, absence: Absence, *, now: dt.datetime) -> None:
+    """Settle the warnings about an absence that was cancelled or has ended early."""
+    covered = work_covered_by(session, absence.person_id, now, None)
+    owners = {owner for term in covered for owner in _owners_of(session, term, now)}
+    warnings = select(Notification.id).where(
+        Notification.person_id.in_(owners), Notification.key.startswith(_gap_key(absence))
+    )
+    dismiss_notifications(session, warnings, reason=WITHDRAWN, now=now)
 
 
 def notify_of_early_end(session: Session, row: ActingOrder | Absence, *, by: str, now: dt.datetime) -> None:

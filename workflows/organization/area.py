@@ -12,7 +12,7 @@ from saanphaen.workflows.core.ordering import Ordered
 from saanphaen.workflows.organization.approvals.rule_command import ChangeApprovalRule
 from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.organization.declarations import AreaDeclarations
-from saanphaen.workflows.organization.delegation.absences import AbsenceHandoverJob
+from saanphaen.workflows.organization.delegation.moved_tasks import AbsenceJob, follow_assignments
 from saanphaen.workflows.organization.request_recording import track_requests
 from saanphaen.workflows.organization.search_index import maintain_search_index
 from saanphaen.workflows.organization.staffing.appointments import (
@@ -55,12 +55,12 @@ STAFFING_COMMANDS: Final = (
 
 
 def _listeners() -> list[Ordered[EventListener]]:
-    return [Ordered(5, track_requests)]
+    return [Ordered(5, track_requests), Ordered(27, follow_assignments)]
 
 
-def _scheduled_jobs(authority: Authority) -> list[Ordered[Duty]]:
+def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:
     return [
-        Ordered(20, AbsenceHandoverJob(authority)),
+        Ordered(20, AbsenceJob()),
     ]
 
 

@@ -12,7 +12,7 @@ from sqlalchemy.engine.default import DefaultExecutionContext
 from sqlalchemy.orm import Mapped, mapped_column, validates
 
 from saanphaen.engine import Base
-from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from saanphaen.workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
 from saanphaen.workflows.core.database.running_command import FromRequest, running_request
 from saanphaen.workflows.organization.name_order import name_order
 
@@ -20,6 +20,7 @@ from saanphaen.workflows.organization.name_order import name_order
 END_NOT_PROCESSED = text("settled_at IS NULL AND valid_to IS NOT NULL")
 
 HANDOVER_PENDING = text("handed_at IS NULL")
+RETURN_PENDING = text("returned_at IS NULL")
 WELCOME_PENDING = text("welcomed_at IS NULL")
 
 HAS_PREDECESSOR = text("replaces IS NOT NULL")
@@ -172,6 +173,8 @@ class Absence(Base, Period):
         Index(
             "ix_org_absence_beginning", "valid_from", sqlite_where=HANDOVER_PENDING, postgresql_where=HANDOVER_PENDING
         ),
+        Index("ix_org_absence_ending", "valid_to", sqlite_where=RETURN_PENDING, postgresql_where=RETURN_PENDING),
+        Index("ix_org_absence_substitute_id", "substitute_id", "valid_to"),  # finds whom a person covers
     )
 
     id: Mapped[Key]
@@ -183,6 +186,22 @@ class Absence(Base, Period):
     ended_by: Mapped[Txt | None]
     end_reason: Mapped[Txt]
     handed_at: Mapped[Moment | None]  # when the open tasks went to the substitute
+    returned_at: Mapped[Moment | None]  # when they were moved again, because the absence had ended
+    number: Mapped[Txt] = mapped_column(default="", server_default="")  # of the official order; may be empty
+    dated: Mapped[Day | None]  # the date of that order
+
+
+class MovedTask(Base):
+    """A task that an absence moved, and that returns to the absent person if it is still as the absence left it."""
+
+    __tablename__ = "org_moved_task"
+
+    task_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_task.id"), primary_key=True, autoincrement=False)
+    absence_id: Mapped[Ref] = mapped_column(ForeignKey("org_absence.id"), index=True)
+    # The task's assignee and time of assignment after the move. Both are None if it was released.
+    assignee: Mapped[Txt | None]
+    claimed_at: Mapped[Moment | None]
+    gap_ends_at: Mapped[Moment | None] = mapped_column(index=True)  # if the substitute has left: the planned return
 
 
 class ActingOrder(Base, Term):

@@ -72,7 +72,7 @@ COLUMNS: Final = {
     "org_substitute_rule": ("reason",),
     "second_person_request": ("says", "note"),
     "repair_request": ("reason", "note"),
-    "org_absence": ("reason", "end_reason"),
+    "org_absence": ("reason", "end_reason", "number"),
     "plan_cycle": ("name", "circular_number"),
     "plan_cycle_unit": ("name",),
     "plan_document": ("title", "submission_number", "url", "emenscr_code"),

@@ -24,7 +24,9 @@ from saanphaen.web.core.record_forms import Form, LongText, Search
 from saanphaen.web.organization.accounts.unattended_tasks import UnattendedTask, unattended_in
 from saanphaen.web.processes.repairs.page import instance_title
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.notifications.new_tasks.unassignable import people_named_by_task
 from saanphaen.workflows.organization.assignees import UNIT_VARIABLE
+from saanphaen.workflows.organization.delegation.coverage_gaps import find_tasks_of_absent_people
 from saanphaen.workflows.organization.geography import NATION, cluster_of
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 from saanphaen.workflows.plans.signing.decision_steps import ReservedDecisionSteps
@@ -118,6 +120,21 @@ def _load_page(read: Reading, instance_id: str) -> ReassignmentPage:
     instance = read.instances.get(instance_id)
     tasks = unattended_in(read, instance_id, demo=composition().settings.demo)
     task_id = TaskQuery().task
+    tasks += [
+        UnattendedTask(
+            task_id=task.id,
+            name=task.name,
+            groups=task.candidate_groups,
+            since=task.created_at,
+            instance_id=instance_id,
+            position_exists=bool(task.candidate_groups),
+            is_vacant=False,
+            account=None,
+            persons=people_named_by_task(task),
+        )
+        for task in find_tasks_of_absent_people(read)
+        if task.instance_id == instance_id
+    ]
     # A task can be reassigned only if it is for named people, or if its position does not exist.
     task = next(
         (

@@ -20,6 +20,7 @@ from saanphaen.web.organization.accounts.unattended_tasks import UnattendedTask,
 from saanphaen.web.processes.repairs.page import instance_title
 from saanphaen.web.processes.repairs.values import InstanceValues
 from saanphaen.workflows.notifications.new_tasks.unsignable import excludes_all_candidates, find_unsignable_tasks
+from saanphaen.workflows.organization.delegation.coverage_gaps import find_tasks_of_absent_people
 from saanphaen.workflows.organization.directory.vacancies import filter_existing_positions
 from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
 from saanphaen.workflows.organization.roles import split_group
@@ -78,6 +79,8 @@ def read_stranded_work(read: Reading) -> StrandedWork:
     pending_steps = sorted(unreported, key=lambda step: step.wait_kind is WaitKind.VACANT)
     unsignable_tasks = find_unsignable_tasks(read)
     listed_ids = {*(step.task_id for step in pending_steps), *(task.id for task in unsignable_tasks)}
+    absent_peoples_tasks = [task for task in find_tasks_of_absent_people(read) if task.id not in listed_ids]
+    listed_ids.update(task.id for task in absent_peoples_tasks)
     all_tasks = find_unattended_tasks(read, demo=composition().settings.demo, excluded_task_ids=listed_ids)
     # A task for named people, or for no position at all, blocks its instance.
     blocking_tasks = [task for task in all_tasks if task.persons or not task.groups]
@@ -88,6 +91,7 @@ def read_stranded_work(read: Reading) -> StrandedWork:
     existing_positions = filter_existing_positions(read.session, groups)
 
     plan_rows = [_unsignable_task_row(read, task) for task in unsignable_tasks[:MAX_SHOWN]]
+    plan_rows += [_absent_people_row(read, task) for task in absent_peoples_tasks[:MAX_SHOWN]]
     plan_rows += [
         _unavailable_assignee_row(read, task) if task.persons else _no_position_row(read, task.task_id)
         for task in blocking_tasks[:MAX_SHOWN]
@@ -100,7 +104,7 @@ def read_stranded_work(read: Reading) -> StrandedWork:
         for task in tasks[:MAX_SHOWN]
     ]
     return StrandedWork(
-        total=len(pending_steps) + len(blocking_tasks) + len(unsignable_tasks),
+        total=len(pending_steps) + len(blocking_tasks) + len(unsignable_tasks) + len(absent_peoples_tasks),
         lines=plan_rows,
         unattended_total=len(tasks),
         unattended=task_rows,
@@ -131,6 +135,19 @@ def _unsignable_task_row(read: Reading, task: Task) -> StrandedPlanRow:
     page_url = url_for("processes.instance", instance_id=instance.id)
     remedy_url = url_for("staffing.show", position=position, order=1)
     remedy = _("Record an acting order")
+    return StrandedPlanRow(
+        instance_title(read, instance), page_url, task.created_at, reason, remedy, remedy_url, remedy_is_post=False
+    )
+
+
+def _absent_people_row(read: Reading, task: Task) -> StrandedPlanRow:
+    """Return the row for a task that waits for people who are all away."""
+    reason = _("“%(step)s” waits for people who are away, and no substitute has taken it over.", step=task.name)
+    instance = read.instances.get(task.instance_id)
+    remedy, remedy_url = _("Assign"), _reassign_url(task.instance_id, task.id)
+    if task.candidate_groups and not task.assignee:
+        remedy, remedy_url = _("Record an acting order"), _order_url(task.candidate_groups[0])
+    page_url = url_for("processes.instance", instance_id=instance.id)
     return StrandedPlanRow(
         instance_title(read, instance), page_url, task.created_at, reason, remedy, remedy_url, remedy_is_post=False
     )

@@ -18,6 +18,7 @@ TABLE_LABELS: Final[dict[str, LazyString]] = {
     "org_holding": _l("Positions that were held"),
     "org_acting_order": _l("Acting orders"),
     "org_absence": _l("Absences"),
+    "org_moved_task": _l("Tasks that an absence moved"),
     "org_request": _l("Requests that were made"),
     "org_request_reader": _l("Readers of requests"),
     "org_correction": _l("Corrections in the register"),

@@ -17,28 +17,31 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.text.formatting import long_date, period
 from saanphaen.web.core.text.template_texts import language
 from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.organization.approvals.authors import authors_of_terms
+from saanphaen.workflows.organization.delegation.absences import absence_at, substitutes_of_absent
 from saanphaen.workflows.organization.models import Absence, ActingOrder
 from saanphaen.workflows.organization.positions.acting_orders import displayed_acting_kind
 from saanphaen.workflows.organization.positions.capacities import Holder, names_of_people
 from saanphaen.workflows.organization.positions.corrections import name_histories
 from saanphaen.workflows.organization.positions.titles import acting_title, describe_acting_order
-from saanphaen.workflows.plans.queries.substitute_steps import absent_colleagues_by_task
+from saanphaen.workflows.plans.queries.substitute_steps import covered_absences_by_task
 
 
-def acting_order_description(order: ActingOrder | Holder) -> str:
-    """Describe an acting order by its kind, and by its number and date if they were entered."""
+def acting_order_description(order: ActingOrder | Holder, *, holder: str = "") -> str:
+    """Describe an acting order by its kind, and by the holder's name, its number and its date if they are known."""
     kind = displayed_acting_kind(order.kind or "", order.position)
     dated = long_date(order.dated) if order.dated else ""
-    return describe_acting_order(kind, order.number, dated, language=language())
+    return describe_acting_order(kind, order.number, dated, holder=holder, language=language())
 
 
 def order_with_authors(session: Session, order: ActingOrder) -> str:
-    """Describe an acting order, including who entered it and who approved it."""
-    description = acting_order_description(order)
+    """Describe an acting order, including the absent holder, who entered it and who approved it."""
     ((author, approver),) = authors_of_terms(session, [order])
-    names = HistoricalNames(name_histories(session, [author, approver]))
+    absent = session.get_one(Absence, order.absence_id).person_id if order.absence_id is not None else ""
+    names = HistoricalNames(name_histories(session, [author, approver, absent]))
     at = order.recorded_at
+    description = acting_order_description(order, holder=names.at(absent, at))
     issuer = names.at(author, at)
     if order.recorded_by == SYSTEM.id or not issuer:
         return description
@@ -67,12 +70,53 @@ def describe_acting_assignee(read: Reading, task: Task, eligible_holders: Sequen
 
 def substitution_notes(read: Reading, task_ids: Collection[str]) -> dict[str, str]:
     """Return a note by task ID for tasks that were done for an absent colleague in the same position."""
-    away = absent_colleagues_by_task(read.session, task_ids) if task_ids else {}
-    names = names_of_people(read.session, set[str]().union(*away.values())) if away else {}
-    return {
-        task: _("substituting for %(who)s, who was away", who=", ".join(names[person_id] for person_id in people))
-        for task, people in away.items()
-    }
+    covered = covered_absences_by_task(read.session, task_ids) if task_ids else {}
+    names = names_of_people(read.session, {absence.person_id for absences in covered.values() for absence in absences})
+
+    def describe(absences: Sequence[Absence]) -> str:
+        note = _(
+            "substituting for %(who)s, who was away", who=", ".join(names[absence.person_id] for absence in absences)
+        )
+        orders = [_("By order %(number)s.", number=canonical(absence.number)) for absence in absences if absence.number]
+        return " · ".join([note, *orders])
+
+    return {task: describe(absences) for task, absences in covered.items()}
+
+
+def absence_notes(read: Reading, people: Collection[str]) -> dict[str, str]:
+    """Return a note for each of these people who is away, which names their substitute."""
+    substitutes = substitutes_of_absent(read.session, people, read.now)
+    names = names_of_people(read.session, set(substitutes.values()))
+    return {person: _("away; substitute: %(who)s", who=names[other]) for person, other in substitutes.items()}
+
+
+def describe_forwarding(read: Reading, task_id: str, chosen: str) -> str:
+    """Say where a task went that was given to an absent person. The text is empty if the chosen person has it."""
+    assignee = read.tasks.get(task_id).assignee
+    if assignee == chosen or absence_at(read.session, chosen, read.now) is None:
+        return ""
+    names = names_of_people(read.session, list(filter(None, (chosen, assignee))))
+    if assignee is None:
+        return str(
+            _(
+                "%(name)s is away and has no substitute for this task, so it is open to others meanwhile.",
+                name=names[chosen],
+            )
+        )
+    return str(
+        _("%(name)s is away, so %(who)s has the task until they return.", name=names[chosen], who=names[assignee])
+    )
+
+
+def substitute_away_message(substitute: str, start: dt.datetime, end: dt.datetime | None) -> str:
+    """Warn an absent person that their substitute is away too, and explain what to do."""
+    message = _(
+        "Your substitute, %(who)s, is also away: %(time)s. Name somebody else from the first of those days, or your "
+        "work may wait.",
+        who=substitute,
+        time=period(start, end),
+    )
+    return str(message)
 
 
 def cover_gap_message_for_absentee(substitute: str, start: dt.datetime) -> str:

@@ -20,6 +20,7 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.display.acting_orders import absence_notes
 from saanphaen.web.core.encryption import SealBroken, current_cipher
 from saanphaen.web.core.inputs import Action, Code
 from saanphaen.web.core.permissions import expect
@@ -82,7 +83,10 @@ class People:
         return self._options([colleague])[0] if colleague else None
 
     def _options(self, people: Sequence[Colleague]) -> tuple[Option, ...]:
-        """Return options that show people's positions. For substitutes, they also show the end of the term."""
+        """Return options that show people's positions.
+
+        They also show the end of a substitute's term, and the absence of somebody who is offered a task.
+        """
         read = self.read
         held_positions = self.among.held
         ends = (
@@ -95,6 +99,8 @@ class People:
             for person, end in ends.items()
             if end is not None and end > read.now
         }
+        if people and (self.among.groups or self.among.persons):
+            term_notes |= absence_notes(read, [colleague.id for colleague in people])
         return tuple(
             Option(
                 colleague.name,

@@ -388,9 +388,12 @@ def history_entry_label(
 
 
 def shown_reason(reason: object) -> str:
-    """Return a typed reason unchanged, and the automatic reason for giving work back in the reader's language."""
+    """Return a typed reason unchanged, and an automatic reason for giving work back in the reader's language."""
     from saanphaen.workflows.deadlines.conversation.return_requests import GIVEN_BACK_REASON
+    from saanphaen.workflows.organization.delegation.moved_tasks import BACK_FROM_ABSENCE
 
+    if reason == BACK_FROM_ABSENCE:
+        return str(_("Its owner is back at work"))
     return str(_("The recipient gave the work back on request") if reason == GIVEN_BACK_REASON else reason or "")
 
 

@@ -10,6 +10,7 @@ from flask_login import current_user
 
 from saanphaen.engine import NotAuthorized, StateConflict
 from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.display.acting_orders import describe_forwarding
 from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.permissions import expect
@@ -183,7 +184,9 @@ def reassign(task_id: int) -> ResponseReturnValue:
         _offer_no_form_if_closed(thread)
     form = forms.SuperiorReassignForm(thread.task)
     if saved := form.submit(form.write):
-        return _back_to_thread(task_id, _("The task has been reassigned."), outcome=saved.result)
+        with reading() as read:
+            forwarding = describe_forwarding(read, task_id, form.colleague)
+        return _back_to_thread(task_id, forwarding or _("The task has been reassigned."), outcome=saved.result)
     return render_thread_form(task_id, form, "conversation/reassign.html")
 
 

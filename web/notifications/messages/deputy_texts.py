@@ -16,7 +16,11 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.core.composition import Reading, directory
-from saanphaen.web.core.display.acting_orders import cover_gap_message_for_absentee, cover_gap_message_for_office
+from saanphaen.web.core.display.acting_orders import (
+    cover_gap_message_for_absentee,
+    cover_gap_message_for_office,
+    substitute_away_message,
+)
 from saanphaen.web.core.display.provenance import describe_provenance_for_staff
 from saanphaen.web.core.display.skipped_tasks import skipped_by_label
 from saanphaen.web.core.permissions.partner_masking import partner_mask_for
@@ -176,9 +180,25 @@ def _describe_period(start: dt.datetime | None, end: dt.datetime | None) -> str:
     return str(_("never in force")) if start == end else period(start, end)
 
 
+def _describe_absent_substitute(facts: Mapping[str, object], start: dt.datetime, end: dt.datetime | None) -> str:
+    substitute = str(facts.get("person_name") or "–")
+    if "absence" in facts:
+        return substitute_away_message(substitute, start, end)
+    message = _(
+        "%(who)s, who acts as %(position)s, is away: %(time)s. Another person needs an acting order for those days, or"
+        " the work waits.",
+        who=substitute,
+        position=facts.get("title"),
+        time=period(start, end),
+    )
+    return str(message)
+
+
 def describe_substitution(facts: Mapping[str, object], _unit: str) -> str:
     """Describe who acts in a position, in which capacity, for which period and under which order."""
     start, end = (dt.datetime.fromisoformat(str(facts[key])) if facts.get(key) else None for key in ("from", "until"))
+    if facts.get("also_away") and start is not None:
+        return _describe_absent_substitute(facts, start, end)
     # "lost" says whether the period was cut short by the end of the substitute's own appointment, or was restored.
     if "absence" in facts and start is not None and end is not None:
         substitute = str(facts.get("person_name") or "–")

@@ -37,7 +37,12 @@ from saanphaen.web.core.record_forms import (
 )
 from saanphaen.web.core.task_forms.date_limits import DAYS_PER_YEAR
 from saanphaen.web.core.text.formatting import bangkok_date
-from saanphaen.web.organization.staffing.absence_notices import describe_substitute, recent_absences
+from saanphaen.web.organization.staffing.absence_notices import (
+    absent_substitute_warnings,
+    covered_work_warnings,
+    describe_substitute,
+    recent_absences,
+)
 from saanphaen.web.organization.staffing.barred_signers import (
     barred_signer_warnings,
     warnings_about_eligible_substitutes,
@@ -53,20 +58,20 @@ from saanphaen.web.organization.staffing.views import blueprint
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.notifications.acting_orders import notify_of_early_end, notify_of_order
+from saanphaen.workflows.notifications.acting_orders import dismiss_gap_notices, notify_of_absence, notify_of_early_end
 from saanphaen.workflows.organization.delegation.absences import (
     absences_ended_by_return,
     absences_of,
     coverable_positions,
     end_absence,
     first_uncovered_period,
-    orders_for_absences,
     orders_without_absence,
     period_cut_from_absence,
     positions_held_by,
     record_absence,
     uncovered_positions,
 )
+from saanphaen.workflows.organization.delegation.moved_tasks import move_tasks_of
 from saanphaen.workflows.organization.errors import AbsenceRefused, OrderRefused, PeriodRefused, UnknownRecord
 from saanphaen.workflows.organization.models import Absence
 from saanphaen.workflows.organization.positions.dates import end_of_day, last_day, start_of_day
@@ -148,14 +153,15 @@ class AbsenceForm(Form):
 
     @override
     def questions(self, read: Reading, /) -> list[str]:
-        """Say before saving which positions stay uncovered. The command refuses a substitute who can cover none."""
+        """Say before saving which work stays uncovered. The command refuses a substitute who can cover nothing."""
         start = max(start_of_day(self.start), read.now)
         person_id = current_user.person_id
         coverable = coverable_positions(read.session, person_id, self.substitute, start)
         if not coverable:
             return super().questions(read)
         uncovered = uncovered_positions(read.session, person_id, self.substitute, start, about_to_cover=coverable)
-        return [*super().questions(read), *([_uncovered_message(read, uncovered)] if uncovered else [])]
+        questions = [*super().questions(read), *([_uncovered_message(read, uncovered)] if uncovered else [])]
+        return [*questions, *covered_work_warnings(read, person_id, start, end_of_day(self.end))]
 
     @override
     def show_refusal(self, error: DomainError) -> None:
@@ -215,8 +221,8 @@ def go() -> str | tuple[str, int] | Response:
             actor=current_user.actor,
             now=uow.now,
         )
-        for order in orders_for_absences(uow.session, [absence.id]):
-            notify_of_order(uow.session, order, now=uow.now)
+        notify_of_absence(uow.session, absence, now=uow.now)
+        move_tasks_of(uow, absence)
         cover_start = max(start, uow.now)
         warnings = barred_signer_warnings(
             uow, positions_held_by(uow.session, person_id, cover_start), [absence.substitute_id]
@@ -253,7 +259,9 @@ def back(absence_id: int) -> Response:
         absences = absences_ended_by_return(session, person_id, absence_id, now)
         had_begun = absences[0].valid_from <= now
         for absence in absences:
-            _end_and_notify(uow, absence, now, str(_("came back")))
+            _end_and_notify(uow, absence, now, str(_("came back") if had_begun else _("cancelled")))
+        for absence in absences:
+            move_tasks_of(uow, absence)
         return had_begun, bool(orders_without_absence(session, positions_held_by(session, person_id, now), now))
 
     try:
@@ -277,6 +285,7 @@ def _end_and_notify(uow: UnitOfWork, absence: Absence, at: dt.datetime, reason: 
     end_absence(uow.session, absence.id, at=at, reason=reason, actor=current_user.actor, now=uow.now)
     if absence.valid_to != planned:
         notify_of_early_end(uow.session, absence, by=current_user.person_id, now=uow.now)
+        dismiss_gap_notices(uow.session, absence, now=uow.now)
 
 
 def _own_absence(read: Reading, absence_id: int | None) -> Absence | None:
@@ -325,7 +334,6 @@ def _page(read: Reading, form: AbsenceForm) -> str:
     }
     planned = _planned_ends(read, absences)
     activities = substitute_activities(read, person_id, absences, orders)
-    absence_orders = orders_for_absences(read.session, [absence.id for absence in absences])
     return render_template(
         "staffing/away.html",
         absences=absences,
@@ -334,7 +342,7 @@ def _page(read: Reading, form: AbsenceForm) -> str:
         form=form,
         activities=activities,
         has_news=bool(recent_absences(absences, read.now)) and any(activity.steps for activity in activities),
-        order_numbers={order.absence_id: canonical(order.number) for order in absence_orders if order.number},
+        order_numbers={absence.id: canonical(absence.number) for absence in absences if absence.number},
         heads_office=_heads_office(positions),
         gaps=gaps,
         uncovered=_uncovered_messages(read, absences),
@@ -352,14 +360,17 @@ def _page(read: Reading, form: AbsenceForm) -> str:
 
 
 def _uncovered_messages(read: Reading, absences: Sequence[Absence]) -> dict[int, str]:
-    """Return the warning for each present or future absence that leaves a position uncovered."""
+    """Return the warning for each present or future absence that leaves a position or some days uncovered."""
     messages = {}
     for absence in absences:
         start = max(absence.valid_from, read.now)
         if absence.valid_to is not None and absence.valid_to <= start:
             continue
+        warnings = absent_substitute_warnings(read, absence)
         if positions := uncovered_positions(read.session, absence.person_id, absence.substitute_id, start):
-            messages[absence.id] = _uncovered_message(read, positions)
+            warnings.append(_uncovered_message(read, positions))
+        if warnings:
+            messages[absence.id] = " ".join(warnings)
     return messages
 
 

@@ -13,6 +13,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import Task
 from saanphaen.web.core.composition import Reading, reading, unit_of_work
+from saanphaen.web.core.display.acting_orders import describe_forwarding
 from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -69,7 +70,9 @@ def hand_over(task_id: str) -> str | tuple[str, int] | Response:
             return _render_page(
                 task, replace(_look_up_colleague(read, task, form), chosen=None, wrong=message), form
             ), 422
-    confirm_outcome(is_reassigned, _("Reassigned to %(name)s.", name=name))
+    with reading() as read:
+        forwarding = describe_forwarding(read, task_id, lookup.chosen.code)
+    confirm_outcome(is_reassigned, forwarding or _("Reassigned to %(name)s.", name=name))
     return redirect(url_for("tasks.inbox"), code=303)
 
 

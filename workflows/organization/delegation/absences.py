@@ -1,25 +1,25 @@
 """Records absences, during which a colleague takes over a person's tasks, reminders and authority.
 
-The substitute gets an acting order for each position that they cover. If the substitute's own appointment ends first,
-the absence is cut short, and the rest of its planned period is uncovered until somebody else takes over.
+The substitute gets an acting order for each covered position that they do not hold, whatever other orders they have. If
+the substitute's own appointment ends first, the absence is cut short, and the rest of its planned period is uncovered
+until somebody else takes over. `moved_tasks.py` moves the tasks.
 """
 
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Iterator
-from typing import TYPE_CHECKING, Final
+from collections.abc import Collection
+from typing import Final
 
-from sqlalchemy import bindparam, func, select
+from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
-from saanphaen.engine import SYSTEM, Actor, InstanceNotActive, Prepared, PreparedOfSome, TaskNotActive, UtcDateTime
+from saanphaen.engine import SYSTEM, Actor, PreparedOfSome, UtcDateTime
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.core.database.read_cache import once_per_key
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
-from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.organization.errors import AbsenceRefused, PeriodRefused, UnknownRecord
 from saanphaen.workflows.organization.models import (
-    HANDOVER_PENDING,
     Absence,
     ActingOrder,
     Person,
@@ -35,12 +35,7 @@ from saanphaen.workflows.organization.positions.substitutes import eligible_unti
 from saanphaen.workflows.organization.positions.term_history import find_term_cut
 from saanphaen.workflows.organization.roles import role_of, split_group
 
-if TYPE_CHECKING:
-    from saanphaen.engine import Task, UnitOfWork
-
-BATCH_SIZE: Final = 20
 _MAX_ROWS: Final = 200
-_NEXT_START_QUERY: Final = Prepared(select(func.min(Absence.valid_from)).where(HANDOVER_PENDING))
 
 
 def record_absence(
@@ -97,6 +92,8 @@ def record_absence(
         raise AbsenceRefused(f"Expected a substitute who is at work, but {substitute_id} is away.", why="both_away")
     if not number.strip() and any(role_of(split_group(position)[0]).has_single_holder for position in positions):
         raise AbsenceRefused("Expected the number of the order for the head of an office.", why="number")
+    if dated:
+        ensure_recorded_date(dated, day_of(now), field="dated")
     absence = Absence(
         person_id=person_id,
         substitute_id=substitute_id,
@@ -106,10 +103,12 @@ def record_absence(
         recorded_at=now,
         recorded_by=actor.id,
         end_reason="",
+        number=number.strip(),
+        dated=dated,
     )
     session.add(absence)
     session.flush()
-    substitute_positions = {holder.position for holder in capacities_of(session, substitute_id, cover_start)}
+    substitute_positions = positions_held_by(session, substitute_id, cover_start)
     for position in positions:
         if position not in substitute_positions:
             order = issue_acting_order(
@@ -175,6 +174,7 @@ def end_absence(
     if absence.valid_to is not None and find_term_cut(session, absence) is not None:
         moment = min(moment, absence.valid_to)
     end_term(absence, moment, reason, actor, logged_at=now or at)
+    absence.returned_at = None  # The tasks of an absence that was cut short are still away.
     for order in session.scalars(select(ActingOrder).where(ActingOrder.absence_id == absence_id)):
         if order.valid_to is None or order.valid_to > moment:
             end_term(order, max(moment, order.valid_from), reason, actor, logged_at=now or at)
@@ -259,6 +259,18 @@ def period_cut_from_absence(session: Session, absence: Absence) -> tuple[dt.date
     return start, cut.planned_end
 
 
+def absence_at(session: Session, person_id: str, at: dt.datetime) -> Absence | None:
+    """Return the absence for which a person is away, also if it was cut short because its substitute has left."""
+    may_apply = covers(Absence, at) | ((Absence.ended_by == SYSTEM.id) & (Absence.valid_to <= at))
+    query = select(Absence).where(Absence.person_id == person_id, may_apply).order_by(Absence.valid_to.desc())
+    for absence in session.scalars(query.limit(_MAX_ROWS)).all():
+        if absence.valid_to is None or absence.valid_to > at:
+            return absence
+        if (cut_period := period_cut_from_absence(session, absence)) is not None and at < cut_period[1]:
+            return absence
+    return None
+
+
 def first_uncovered_period(
     session: Session, absence: Absence, at: dt.datetime
 ) -> tuple[dt.datetime, dt.datetime] | None:
@@ -303,64 +315,6 @@ def substitutes_of_absent(session: Session, person_ids: Collection[str], at: dt.
         row["person_id"]: row["substitute_id"]
         for row in _ABSENT_QUERY.rows(session.connection(), person_ids, {"at": at})
     }
-
-
-class AbsenceHandoverJob(TimedDuty):
-    """A scheduled job that gives a person's open tasks to their substitute when an absence begins."""
-
-    next_due = _NEXT_START_QUERY
-
-    def __init__(self, authority: Authority) -> None:
-        self._authority = authority
-
-    def run(self, uow: UnitOfWork) -> int:
-        """Hand over the tasks for absences that have begun, earliest first, and return the number of absences."""
-        due = (
-            select(Absence)
-            .where(HANDOVER_PENDING, Absence.valid_from <= uow.now)
-            .order_by(Absence.valid_from, Absence.id)
-        )
-        absences = list(uow.session.scalars(due.limit(BATCH_SIZE).with_for_update(skip_locked=True)))
-        for absence in absences:
-            if absence.valid_to is None or absence.valid_to > uow.now:
-                hand_over_tasks(uow, self._authority, absence.person_id, absence.substitute_id, absence.reason)
-            absence.handed_at = uow.now
-        uow.session.flush()
-        return len(absences)
-
-
-def hand_over_tasks(
-    uow: UnitOfWork,
-    authority: Authority,
-    person: str,
-    recipient: str | None,
-    reason: str,
-    *,
-    position: str | None = None,
-) -> None:
-    """Give a person's open tasks to a recipient. If `position` is given, only its tasks are handed over.
-
-    If there is no recipient, or the recipient may not do a task, the task is released for others to claim.
-    """
-    for task in tasks_assigned_to(uow, person, position=position):
-        try:
-            if recipient is not None and authority.may_do(uow.session, task, recipient, uow.now):
-                uow.tasks.assign(task.id, recipient, reason=reason)
-            elif task.candidate_groups:
-                uow.tasks.release(task.id)
-        except (InstanceNotActive, TaskNotActive):
-            continue  # The instance is not active, or the task is finished.
-
-
-def tasks_assigned_to(uow: UnitOfWork, person: str, *, position: str | None = None) -> Iterator[Task]:
-    """Yield a person's open tasks, optionally only those of one position. The tasks are read in batches."""
-    from saanphaen.engine import TaskFilter
-
-    task_filter = TaskFilter(assignee=person, candidate_groups=[position] if position else None)
-    last_task: Task | None = None
-    while batch := uow.tasks.find(task_filter, limit=_MAX_ROWS, after=last_task):
-        yield from batch
-        last_task = batch[-1]
 
 
 def _is_absent_during(session: Session, person_id: str, start: dt.datetime, end: dt.datetime) -> bool:

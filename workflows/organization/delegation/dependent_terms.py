@@ -233,7 +233,8 @@ def _latest_possible_end(session: Session, row: DependentTerm, cut: TermCut) -> 
             conflicts = table.person_id == row.person_id
             if replaces_holder:
                 conflicts |= acts_in_place_of(row.position) if table is ActingOrder else table.valid_from >= end
-            exclude_self = [ActingOrder.id != row.id] if table is ActingOrder else []
+            is_own_cover = (ActingOrder.person_id == row.person_id) & ActingOrder.absence_id.is_not(None)
+            exclude_self = [ActingOrder.id != row.id, ~is_own_cover] if table is ActingOrder else []
             end_limits += session.scalars(
                 recorded_since_cut.where(conflicts, *exclude_self, overlaps(table, end, cut.planned_end))
             )

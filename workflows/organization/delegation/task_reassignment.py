@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable
+from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import func, select, union_all
@@ -17,14 +18,15 @@ from typing_extensions import override
 from saanphaen.engine import InstanceNotActive, Prepared, TaskNotActive
 from saanphaen.workflows.core.jobs.scheduled import TimedDuty
 from saanphaen.workflows.organization.authority import Authority
-from saanphaen.workflows.organization.delegation.absences import (
-    hand_over_tasks,
-    substitutes_of_absent,
+from saanphaen.workflows.organization.delegation.moved_tasks import (
+    find_move,
+    moved_task_ids,
+    place_task,
+    return_tasks_claimed_by_order,
     tasks_assigned_to,
 )
-from saanphaen.workflows.organization.models import END_NOT_PROCESSED, Absence, ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.models import END_NOT_PROCESSED, ActingOrder, PositionAppointment
 from saanphaen.workflows.organization.positions.departures import settle_dependent_terms, successor_of
-from saanphaen.workflows.organization.positions.term_history import find_term_cut
 from saanphaen.workflows.organization.units import RENAME_COUNT, sync_name_cache
 
 if TYPE_CHECKING:
@@ -75,7 +77,10 @@ class TaskReassignmentJob(TimedDuty):
             successor = successor_of(uow.session, term, uow.now)
             if isinstance(term, PositionAppointment):
                 settle_dependent_terms(uow.session, term, successor, uow.now)
-            self._return_substitute_tasks(uow, term)
+                if successor is not None:
+                    self._pass_on_moved_tasks(uow, term, successor)
+            elif term.absence_id is not None:
+                return_tasks_claimed_by_order(uow, term)
             self._reassign_tasks(uow, term, successor)
             term.settled_at = uow.now
         uow.session.flush()
@@ -83,30 +88,24 @@ class TaskReassignmentJob(TimedDuty):
             self._on_vacated(uow, {term.position for term in ended_terms})
         return len(ended_terms)
 
-    def _return_substitute_tasks(self, uow: UnitOfWork, term: PositionAppointment | ActingOrder) -> None:
-        """Give a substitute's unfinished tasks back to the person who was absent.
-
-        If that person is still absent, the tasks go to their new substitute. Without one, the tasks are released, so
-        that nothing is assigned to an absent person.
-        """
-        absence = (
-            uow.session.get(Absence, term.absence_id) if isinstance(term, ActingOrder) and term.absence_id else None
-        )
-        if absence is None:
-            return
-        holder = absence.person_id
-        cut = find_term_cut(uow.session, absence)
-        recipient: str | None = substitutes_of_absent(uow.session, [holder], uow.now).get(holder, holder)
-        if recipient == term.person_id:
-            return  # `_reassign_tasks` handles the tasks that this substitute may no longer do.
-        # The absence was cut short when the substitute left, so the holder is in fact still away.
-        if recipient == holder and cut is not None and cut.planned_end is not None and cut.planned_end > uow.now:
-            recipient = None
-        hand_over_tasks(uow, self._authority, term.person_id, recipient, term.end_reason, position=term.position)
+    def _pass_on_moved_tasks(self, uow: UnitOfWork, term: PositionAppointment, successor: str) -> None:
+        """Give the successor the tasks that an absence took from a person who has now left the position."""
+        for task in uow.tasks.named(moved_task_ids(uow.session, [term.person_id])).values():
+            if (
+                term.position in task.candidate_groups
+                and find_move(uow, task)
+                and not self._authority.may_do(uow.session, task, term.person_id, uow.now)
+                and self._authority.may_do(uow.session, task, successor, uow.now)
+            ):
+                with suppress(InstanceNotActive, TaskNotActive):
+                    uow.tasks.assign(task.id, successor, reason=term.end_reason)
 
     def _reassign_tasks(self, uow: UnitOfWork, term: PositionAppointment | ActingOrder, successor: str | None) -> None:
         """Give the tasks that a person may no longer do to the successor, or else release them."""
         for task in tasks_assigned_to(uow, term.person_id, position=term.position):
+            if find_move(uow, task):
+                place_task(uow, task.id)  # It belongs to an absent person, and not to the one who has left.
+                continue
             if self._authority.may_do(uow.session, task, term.person_id, uow.now):
                 continue  # Another of their positions still allows the task.
             try:

@@ -91,10 +91,13 @@ def issue_acting_order(
         ensure_recorded_date(dated, day_of(now), field="dated")
     if not number.strip() and kind is not ActingKind.AWAY:
         raise OrderRefused("Expected the number of the order, but there is none.")
-    for table in (PositionAppointment, ActingOrder):
+    # The order of an absence exists beside the person's other orders.
+    for table in (PositionAppointment,) if kind is ActingKind.AWAY else (PositionAppointment, ActingOrder):
         overlapping = select(table.id).where(
             table.person_id == person_id, table.position == position, overlaps(table, start, end)
         )
+        if table is ActingOrder:
+            overlapping = overlapping.where(ActingOrder.kind != ActingKind.AWAY)
         if session.scalar(overlapping.limit(1)) is not None:
             raise OrderRefused(
                 f"Expected a person who has no authority in {position} yet, but {person_id} has.",
@@ -102,7 +105,7 @@ def issue_acting_order(
                 person=person_id,
                 why="there",
             )
-    _check_kind(session, position, kind, start, end)
+    _check_kind(session, person_id, position, kind, start, end)
     if actor is not SYSTEM:
         require_eligible(session, person_id, position, start, end)
     order = ActingOrder(
@@ -182,7 +185,9 @@ def require_eligible(
         )
 
 
-def _check_kind(session: Session, position: str, kind: ActingKind, start: dt.datetime, end: dt.datetime | None) -> None:
+def _check_kind(
+    session: Session, person_id: str, position: str, kind: ActingKind, start: dt.datetime, end: dt.datetime | None
+) -> None:
     """Check that a delegation has a holder, and that only one person at a time acts in a holder's place."""
     if kind is not ActingKind.IN_PLACE:
         delegators = select(PositionAppointment.id).where(
@@ -194,7 +199,9 @@ def _check_kind(session: Session, position: str, kind: ActingKind, start: dt.dat
             )
     if displayed_acting_kind(kind, position) is not ActingKind.IN_PLACE:
         return
-    others = select(ActingOrder).where(acts_in_place_of(position), overlaps(ActingOrder, start, end))
+    others = select(ActingOrder).where(
+        acts_in_place_of(position), ActingOrder.person_id != person_id, overlaps(ActingOrder, start, end)
+    )
     other = session.scalars(others.limit(1)).first()
     if other is not None:
         raise OrderRefused(

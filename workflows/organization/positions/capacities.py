@@ -201,7 +201,16 @@ def _load_filled_positions(session: Session, groups: Collection[str], at: dt.dat
 
 
 def _sorted_holders(rows: list[dict[str, Any]]) -> list[Holder]:
-    """Convert rows to holders: appointments before acting orders, each oldest first."""
+    """Convert rows to holders: appointments before acting orders, each oldest first.
+
+    The order of an absence hides the substitute's standing order for that position, so that signatures cite the former.
+    """
+    covering = {(row["person"], row["position"]) for row in rows if row["kind"] == ActingKind.AWAY}
+    rows = [
+        row
+        for row in rows
+        if row["kind"] in {None, ActingKind.AWAY} or (row["person"], row["position"]) not in covering
+    ]
     # The key function also removes `id`, which is not a field of `Holder`.
     rows.sort(key=lambda row: (row["order"] is not None, row["valid_from"], row.pop("id")))
     return [Holder(**{**row, "kind": row["kind"] and ActingKind(row["kind"])}) for row in rows]

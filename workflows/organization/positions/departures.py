@@ -255,6 +255,7 @@ def _replace_substitute(
         cause=ended_appointment,
     ):
         absence.substitute_id = successor
+    absence.handed_at = None  # The tasks move again.
     for position, position_orders in groupby(orders, key=lambda order: order.position):
         latest_order = list(position_orders)[-1]
         try:
@@ -271,5 +272,5 @@ def _replace_substitute(
                 now=now,
             )
         except OrderRefused:
-            continue  # The successor can already act in this position.
+            continue  # The successor holds this position.
         order.absence_id = absence.id

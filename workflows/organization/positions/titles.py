@@ -49,7 +49,7 @@ def acting_title(kind: ActingKind, title: str, *, language: str = THAI) -> str:
     return f"{KIND_NAMES[kind]}{title}" if language == THAI else f"{KIND_NAMES_EN[kind]} {title}"
 
 
-def describe_acting_order(kind: ActingKind, number: str, dated: str, *, language: str = THAI) -> str:
+def describe_acting_order(kind: ActingKind, number: str, dated: str, *, holder: str = "", language: str = THAI) -> str:
     """Describe an acting order: "ปฏิบัติราชการแทน ตามคำสั่งที่ 2145/2567 ลงวันที่ 1 ตุลาคม 2567"."""
     number = canonical(number)  # Use the same digits as the date next to it.
     reference = ""
@@ -58,9 +58,9 @@ def describe_acting_order(kind: ActingKind, number: str, dated: str, *, language
             reference = f" ตามคำสั่งที่ {number}" + (f" ลงวันที่ {dated}" if dated else "")
         elif dated:
             reference = f" ตามบันทึกลงวันที่ {dated}"
-        return KIND_NAMES[kind] + reference
+        return f"{KIND_NAMES[kind]} {holder}".strip() + reference
     if number:
         reference = f", by order {number}"
     elif dated:
         reference = ", by a note"
-    return f"{KIND_NAMES_EN[kind]} the holder{reference}" + (f" of {dated}" if dated else "")
+    return f"{KIND_NAMES_EN[kind]} {holder or 'the holder'}{reference}" + (f" of {dated}" if dated else "")

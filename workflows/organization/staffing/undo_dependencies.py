@@ -21,7 +21,7 @@ from saanphaen.workflows.imports.undo import (
     Use,
     WrittenRow,
 )
-from saanphaen.workflows.organization.delegation.absences import tasks_assigned_to
+from saanphaen.workflows.organization.delegation.moved_tasks import tasks_assigned_to
 from saanphaen.workflows.organization.models import Absence, ActingOrder, Person, Position, PositionAppointment, Unit
 from saanphaen.workflows.organization.staffing.accounts import account_users
 from saanphaen.workflows.organization.staffing.preview import RegisterRow, Term

@@ -25,14 +25,10 @@ def done_as_substitute() -> ColumnElement[bool]:
     )
 
 
-def absent_colleagues_by_task(session: Session, task_ids: Collection[str]) -> dict[str, list[str]]:
-    """Return by task id the absent colleagues for whom the task's actor was covering."""
-    colleagues: dict[str, list[str]] = {}
-    query = (
-        select(PlanStep.task_id, Absence.person_id)
-        .where(PlanStep.task_id.in_(task_ids), done_as_substitute())
-        .order_by(Absence.id)
-    )
-    for task_id, person in session.execute(query):
-        colleagues.setdefault(task_id, []).append(person)
-    return colleagues
+def covered_absences_by_task(session: Session, task_ids: Collection[str]) -> dict[str, list[Absence]]:
+    """Return by task id the absences of the colleagues for whom the task's actor was covering."""
+    absences: dict[str, list[Absence]] = {}
+    query = select(PlanStep.task_id, Absence).where(PlanStep.task_id.in_(task_ids), done_as_substitute())
+    for task_id, absence in session.execute(query.order_by(Absence.id)):
+        absences.setdefault(task_id, []).append(absence)
+    return absences

@@ -47,8 +47,14 @@ TABLES: Final = (
     table(
         "org_absence",
         Treatment.REPLACED,
-        "person:person_id,substitute_id,recorded_by,ended_by text:reason,end_reason",
+        "person:person_id,substitute_id,recorded_by,ended_by plain:number text:reason,end_reason",
         ("who was away, and who did the work", PUBLIC_TASK, "the office", ARCHIVED),
+    ),
+    table(
+        "org_moved_task",
+        Treatment.REPLACED,
+        "person:assignee",
+        ("who has an absent person's task, so that it can return", PUBLIC_TASK, "nobody", "until the absence ends"),
     ),
     table(
         "org_request",
