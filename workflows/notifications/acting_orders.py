@@ -14,9 +14,9 @@ from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.notifications.kinds import MessageKind
-from saanphaen.workflows.notifications.messages import Notice, dismiss_notifications, notify
+from saanphaen.workflows.notifications.messages import Notice, notify
 from saanphaen.workflows.notifications.models import Notification
-from saanphaen.workflows.notifications.muting import WITHDRAWN
+from saanphaen.workflows.notifications.muting import WITHDRAWN, dismiss_notifications
 from saanphaen.workflows.organization.authority import appointing_positions
 from saanphaen.workflows.organization.delegation.absences import orders_for_absences, positions_held_by
 from saanphaen.workflows.organization.delegation.coverage_gaps import shared_period, work_covered_by

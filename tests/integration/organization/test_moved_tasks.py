@@ -96,7 +96,7 @@ def test_a_standing_order_gives_way_to_the_order_of_the_absence(office):
     office.wait()
 
     assert list(map(office.holder, (signing, claimed, delegated))) == [GOVERNOR, GOVERNOR, DEPUTY]
-    assert [number[:4] for number in orders()] == ["๒๑๔๕"]
+    assert [number[:4] for number in orders()] == ["2145"]
 
 
 @pytest.mark.parametrize(("first_days", "second_days", "meanwhile"), [(2, 5, "ann"), (5, 2, "bob")])
@@ -190,7 +190,7 @@ def test_the_task_of_a_suspended_case_returns_when_the_case_resumes(office):
         uow.instances.suspend(case, reason="รอ")
     office.wait(3)
     with office.engine.unit_of_work() as uow:
-        uow.instances.resume(case, reason="ต่อ")
+        uow.instances.resume(case)
     assert office.holder() == office.ann
 
 

@@ -7,21 +7,21 @@ from tests.support.core.task_forms import date_fields
 from tests.support.engine.bpmn import process
 from tests.support.organization.appointments import STRATEGY, a_planner, a_task_of, account, name
 from tests.support.organization.demo_people import ADMIN, DEPUTY, GOVERNOR, HEAD, PLANNER
+from tests.support.pages.edit_forms import OpenForm
 from tests.support.pages.form_users import send_drawn_form
 from tests.support.pages.page_text import words
 
 ALSO_AWAY = "ซึ่งปฏิบัติหน้าที่แทนท่าน ไม่อยู่ปฏิบัติงานด้วย"
 
 
-def go_away(product, browser, substitute, first, last, page="/away"):
+def go_away(product, browser, substitute, first, last, *, page="/away"):
     """Send the form, and confirm it if it asks. Return the question's text."""
     answers = {"v:substitute": substitute, "v:reason": "ไปราชการ", "v:number": "999/2569"}
     answers |= date_fields("start", product.day(first)) | date_fields("end", product.day(last))
-    answer = send_drawn_form(browser, page, "/away", **answers)
+    answer = OpenForm(browser, page, "v:substitute").send(answers)
     question = "" if answer.status_code == 303 else words(answer.text)
     if question:
-        (sure,) = html.fromstring(answer.text).xpath("//*[@name='sure']/@value")
-        assert browser.post("/away", answers | {"sure": sure}).status_code == 303
+        assert OpenForm(browser, answer, "sure").send().status_code == 303
     product.clock.advance(minutes=1)
     return question
 
@@ -89,21 +89,22 @@ def test_the_picker_marks_an_absent_colleague_and_the_confirmation_names_her_sub
     page = browser.get(f"/tasks/{task}/hand-over")
     assert f"ผู้ปฏิบัติหน้าที่แทน: {name(product, HEAD)}" in words(page.text)
 
-    send_drawn_form(browser, page, "/hand-over", colleague=PLANNER, reason="งานของท่าน")
+    OpenForm(browser, page, "colleague").send({"colleague": PLANNER, "reason": "งานของท่าน"})
 
     assert product.engine.task(task).assignee == HEAD
     assert f"งานนี้จึงอยู่ที่ {name(product, HEAD)}" in words(browser.get("/tasks").text)
 
 
-def test_an_administrator_assigns_a_task_that_waits_for_an_absent_candidate(product):
-    diagram = process("p").start().user_task("t", users=PLANNER, form="f").end()
+def test_an_administrator_assigns_a_task_that_waits_for_absent_people(product):
+    diagram = process("p").start().user_task("t", assignee=PLANNER, form="f").end()
     product.engine.deploy({"p.bpmn": diagram.xml(), "f.form": b'{"id": "f", "components": []}'})
     (task,) = product.engine.tasks(instance_id=product.engine.start("p").id)
     go_away(product, product.browser(PLANNER), HEAD, 0, 3)
+    go_away(product, product.browser(HEAD), DEPUTY, 0, 3)
     admin = product.browser(ADMIN)
 
     (link,) = html.fromstring(admin.get("/operations").text).xpath("//a[contains(@href, '/give')]/@href")
-    assert admin.post(link, {"person": HEAD, "reason": "เจ้าของงานลาพักผ่อน"}).status_code == 303
+    assert OpenForm(admin, link, "reason").send({"person": DEPUTY, "reason": "เจ้าของงานลาพักผ่อน"}).status_code == 303
 
-    assert product.engine.task(task.id).assignee == HEAD
+    assert product.engine.task(task.id).assignee == DEPUTY
     assert "/give" not in admin.get("/operations").text

@@ -109,23 +109,26 @@ def record_absence(
     session.add(absence)
     session.flush()
     substitute_positions = positions_held_by(session, substitute_id, cover_start)
-    for position in positions:
-        if position not in substitute_positions:
-            order = issue_acting_order(
-                session,
-                substitute_id,
-                position,
-                kind=ActingKind.AWAY,
-                number=number,
-                dated=dated,
-                start=cover_start,
-                end=end,
-                actor=actor,
-                now=now,
-            )
-            order.absence_id = absence.id
-    session.flush()
+    _issue_orders(session, absence, [position for position in positions if position not in substitute_positions], actor)
     return absence
+
+
+def _issue_orders(session: Session, absence: Absence, positions: Collection[str], actor: Actor) -> None:
+    for position in positions:
+        order = issue_acting_order(
+            session,
+            absence.substitute_id,
+            position,
+            kind=ActingKind.AWAY,
+            number=absence.number,
+            dated=absence.dated,
+            start=max(absence.valid_from, absence.recorded_at),
+            end=absence.valid_to,
+            actor=actor,
+            now=absence.recorded_at,
+        )
+        order.absence_id = absence.id
+    session.flush()
 
 
 def coverable_positions(session: Session, person_id: str, substitute_id: str, at: dt.datetime) -> list[str]:

@@ -105,7 +105,7 @@ def issue_acting_order(
                 person=person_id,
                 why="there",
             )
-    _check_kind(session, person_id, position, kind, start, end)
+    _check_kind(session, position, kind, start, end, person_id=person_id)
     if actor is not SYSTEM:
         require_eligible(session, person_id, position, start, end)
     order = ActingOrder(
@@ -186,7 +186,7 @@ def require_eligible(
 
 
 def _check_kind(
-    session: Session, person_id: str, position: str, kind: ActingKind, start: dt.datetime, end: dt.datetime | None
+    session: Session, position: str, kind: ActingKind, start: dt.datetime, end: dt.datetime | None, *, person_id: str
 ) -> None:
     """Check that a delegation has a holder, and that only one person at a time acts in a holder's place."""
     if kind is not ActingKind.IN_PLACE:
