@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20270105_1440"
-down_revision = "20270105_1410"
+down_revision = "20270105_1430"
 branch_labels = None
 depends_on = None
 

@@ -78,7 +78,7 @@ def state(engine):
             )
             .join(PositionAppointment)
             .where(covers(PositionAppointment, read.now)),
-            select(Absence.__table__),
+            select(*(column for column in Absence.__table__.c if column.name != "handed_at")),
             select(ActingOrder.id, ActingOrder.valid_to, ActingOrder.ended_by),
         ]
         return [sorted(read.session.execute(query), key=repr) for query in queries]

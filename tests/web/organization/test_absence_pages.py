@@ -99,8 +99,10 @@ def test_an_administrator_assigns_a_task_that_waits_for_absent_people(product):
     diagram = process("p").start().user_task("t", assignee=PLANNER, form="f").end()
     product.engine.deploy({"p.bpmn": diagram.xml(), "f.form": b'{"id": "f", "components": []}'})
     (task,) = product.engine.tasks(instance_id=product.engine.start("p").id)
-    go_away(product, product.browser(PLANNER), HEAD, 0, 3)
-    go_away(product, product.browser(HEAD), DEPUTY, 0, 3)
+    colleague, _held = a_planner(product.engine, "นายบี สมมติ")
+    account(product, colleague)
+    go_away(product, product.browser(PLANNER), colleague, 0, 3)
+    go_away(product, product.browser(colleague), HEAD, 0, 3)
     admin = product.browser(ADMIN)
 
     (link,) = html.fromstring(admin.get("/operations").text).xpath("//a[contains(@href, '/give')]/@href")

@@ -176,7 +176,9 @@ def _restore(uow: UnitOfWork, row: RegisterRow, before: Mapping[str, Any]) -> No
     with logging_term_change(row, change_kind, reason=UNDO_REASON, actor=uow.actor, now=uow.now):
         for column in sorted(before):  # ended_at resets ended_request_id, so it comes first
             setattr(row, column, before[column])
-    if "valid_to" in before and not isinstance(row, Absence):
+    if isinstance(row, Absence):
+        row.handed_at = row.returned_at = None  # Its tasks move again.
+    elif "valid_to" in before:
         row.settled_at = None
 
 

@@ -320,7 +320,8 @@ def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_
     later = texts_in(governor.get(f"/tasks/{invited.id}").text, "//*[@data-later]/..")
     assert [deputy.name in one for one in later] == [False, True], "the resolution, and her signature"
     assert texts_in(card, "//*[@data-signed-as]") == [f"{deputy.name} {IN_HIS_PLACE}"]
-    assert texts_in(card, "//*[@data-order]")[0].startswith("รักษาราชการแทน ตามคำสั่งที่ 12/2569 บันทึกคำสั่งโดย")
+    holder = product.holder(GOVERNOR).name
+    assert texts_in(card, "//*[@data-order]")[0].startswith(f"รักษาราชการแทน {holder} ตามคำสั่งที่ 12/2569 บันทึกคำสั่งโดย")
     (without,) = texts_in(card, "//*[@id='edition-1']//*[@data-sent-with-reason]")
     waived = without.removeprefix("ส่งโดยไม่มี: ").partition("“")[0].strip()
     assert [name[:7] for name in waived.split(", ")] == ["แบบ จ.1", "รายงานผ"], "one reason, and each file"
