@@ -185,7 +185,7 @@ def reassign(task_id: int) -> ResponseReturnValue:
     form = forms.SuperiorReassignForm(thread.task)
     if saved := form.submit(form.write):
         with reading() as read:
-            forwarding = describe_forwarding(read, task_id, form.colleague)
+            forwarding = describe_forwarding(read, form.task.id, form.colleague)
         return _back_to_thread(task_id, forwarding or _("The task has been reassigned."), outcome=saved.result)
     return render_thread_form(task_id, form, "conversation/reassign.html")
 

@@ -74,7 +74,7 @@ class AbsenceJob(TimedDuty):
         return len(absences) + len(moves)
 
 
-def follow_assignments(session: Session, event: object, _now: dt.datetime) -> None:
+def follow_assignments(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001
     """Send a task that is given to an absent person on to their substitute (engine.EventListener).
 
     An absent person who takes a task themselves keeps it.
