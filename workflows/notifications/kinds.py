@@ -153,6 +153,7 @@ class TaskRemoval(StrEnum):
     WITHDRAWN = "withdrawn"  # nobody has to do it any more
     HANDED_ON = "handed_on"  # reassigned to someone else
     RELEASED = "released"  # released to its candidates
+    COMPLETION_WITHDRAWN = "completion_withdrawn"  # the person had completed it, and a colleague withdrew that
     CASE_WITHDRAWN = "case_withdrawn"  # the person had completed it, and its case was then withdrawn or cancelled
 
 

@@ -87,6 +87,33 @@ def test_what_is_typed_is_there_again_after_closing_the_page(office: Office, add
     expect(desk.get_by_label("งบประมาณ")).to_have_value("1,250")
 
 
+def test_typing_offers_to_release_and_a_comment_survives_the_buttons(office: Office, address: str, desk: Page) -> None:
+    task = office.start()
+    page = f"{address}/tasks/{task.id}"
+    sign_in(desk, address, "สมชาย ใจดี")
+    desk.goto(f"{page}?detail=all")
+    comment = desk.locator("[data-comment-on] textarea")
+    comment.fill("ยังไม่ได้ส่ง")
+
+    desk.get_by_label("ชื่อแผน").fill("แผนพัฒนาจังหวัดลำปาง")
+    expect(desk.locator(".task-actions [data-claim]")).to_have_count(0)
+    with desk.expect_navigation():
+        desk.get_by_role("button", name="คืนงาน").click()
+
+    desk.goto(page)
+    expect(comment).to_have_value("ยังไม่ได้ส่ง")
+    with desk.expect_navigation():
+        desk.locator(".thread-send button").click()
+    desk.goto(f"{page}?detail=history")
+    expect(comment).to_have_value("")
+
+    comment.fill("ก่อนงานจบ")
+    office.engine.cancel(task.instance_id, reason="ยกเลิก")
+    desk.goto(page)
+    expect(comment).to_be_visible()
+    expect(comment).to_have_value("ก่อนงานจบ")
+
+
 def test_enter_in_a_field_does_not_decide_and_a_tick_brings_its_question(
     office: Office, address: str, desk: Page
 ) -> None:

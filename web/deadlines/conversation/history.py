@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import datetime as dt
+from dataclasses import replace
 from typing import Final
 
 from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from saanphaen.web.core.composition import Reading, directory
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, directory, present_user
 from saanphaen.web.core.display.due_date_explanations import with_grants_in_words
 from saanphaen.web.core.permissions.partner_masking import hides_entry_author, mask_for_partner_by_key
+from saanphaen.web.core.permissions.visibility import is_waiting_agency
 from saanphaen.web.core.text import labels
 from saanphaen.web.core.text.escalation import describe_escalation_action, describe_timing
 from saanphaen.web.core.text.formatting import long_date
@@ -54,6 +57,22 @@ def describe_deadline_history(read: Reading, deadline: DeadlineView) -> list[His
     return [
         _describe_entry(entry, names, directory().capacity_title(read.session, entry.capacity)) for entry in entries
     ]
+
+
+def with_take_back_reasons(
+    read: Reading, task: Task, entries: tuple[DeadlineHistoryEntry, ...]
+) -> tuple[DeadlineHistoryEntry, ...]:
+    """Add the reason to each reopening of a task. Only the audit log stores it, and another agency may not read it."""
+    reopenings = [index for index, entry in enumerate(entries) if entry.kind is DeadlineEventKind.REOPENED]
+    if not reopenings or is_waiting_agency(present_user(), task):
+        return entries
+    audited = read.history.latest(task.instance_id, kinds=("task_reopened",))
+    own = (entry for entry in audited if entry.details.get("task") == task.id)
+    reasons = {index: entry.details.get("reason") for index, entry in zip(reversed(reopenings), own, strict=False)}
+    return tuple(
+        replace(entry, reason=labels.shown_reason(reasons[index])) if index in reasons else entry
+        for index, entry in enumerate(entries)
+    )
 
 
 def _describe_entry(entry: DeadlineHistoryEntry, names: HistoricalNames, title: str) -> HistoryLine:

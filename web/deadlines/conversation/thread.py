@@ -20,7 +20,7 @@ from saanphaen.web.core.task_panels.registry import Panels, TaskSubject
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.web.deadlines.conversation.entries import NoteEntry, describe_notes
 from saanphaen.web.deadlines.conversation.forms import CommentForm
-from saanphaen.web.deadlines.conversation.history import describe_deadline_history
+from saanphaen.web.deadlines.conversation.history import describe_deadline_history, with_take_back_reasons
 from saanphaen.web.processes.tasks.assignees import describe_task_holders
 from saanphaen.web.processes.tasks.page_sections.history_and_diagram import HistoryLine, RecentHistory, task_history
 from saanphaen.web.processes.tasks.withdrawal_offer import describe_obstacle
@@ -47,7 +47,13 @@ _EVENT_OF_NOTE: Final[dict[str, DeadlineEventKind]] = {
     NoteKind.GRANT: DeadlineEventKind.MOVED,
 }
 _IN_CASE_HISTORY: Final = frozenset(
-    {DeadlineEventKind.OPENED, DeadlineEventKind.MET, DeadlineEventKind.MISSED, DeadlineEventKind.CANCELLED}
+    {
+        DeadlineEventKind.OPENED,
+        DeadlineEventKind.REOPENED,
+        DeadlineEventKind.MET,
+        DeadlineEventKind.MISSED,
+        DeadlineEventKind.CANCELLED,
+    }
 )
 
 
@@ -109,6 +115,7 @@ class TaskThread:
                 if (event.kind, event.at, event.actor) not in told
                 and not (with_case and event.kind in _IN_CASE_HISTORY)
             )
+            events = with_take_back_reasons(self._read, self.task, events)
             entries += describe_deadline_history(self._read, replace(self.deadline, history=events))
         entries.sort(key=lambda entry: entry.at)
         return ThreadEntries(entries[:-RECENT_ENTRIES], entries[-RECENT_ENTRIES:])

@@ -57,7 +57,7 @@ _ACCOUNT_CHANGE_TEXTS: Final[Mapping[str, LazyString]] = {
         "%(who)s has changed your name in the register. Your earlier actions still show your previous name."
     ),
 }
-_KINDS_WITH_PEOPLE: Final = frozenset({*DELEGATION_KINDS, MessageKind.TASK_NOTE})
+_KINDS_WITH_PEOPLE: Final = frozenset({*DELEGATION_KINDS, MessageKind.TASK_NOTE, MessageKind.TAKEN_BACK})
 # The facts that hold a Thai name which may have a translation.
 _NAME_FACTS: Final = ("step", "word", "check", "signed", "basis", "title", "office")
 _TYPED_NAMES: Final = frozenset(

@@ -38,6 +38,7 @@ _REMOVAL_TEXTS: Final[Mapping[str, LazyString]] = {
     ),
     RequestChange.RESTORED: _l("The return of the request was withdrawn, so your agreement at %(task)s counts again."),
     RequestChange.CORRECTED: _l("You agreed at %(task)s, and the request has since received a correction."),
+    TaskRemoval.COMPLETION_WITHDRAWN: _l("%(who)s has withdrawn your completion of %(task)s."),
     TaskRemoval.CASE_WITHDRAWN: _l("The case in which you completed %(task)s was cancelled."),
 }
 _OFFER_TEXTS: Final[Mapping[str, LazyString]] = {
@@ -265,4 +266,4 @@ def describe_removed_tasks(facts: Mapping[str, object], _unit: str) -> str:
         )
     if text(facts, "how") == TaskRemoval.WITHDRAWN and not text(facts, "reason"):  # A manual withdrawal has a reason.
         return str(_ALL_IN if facts.get("all_in") else _NOT_NEEDED) % {"task": task}
-    return str(_REMOVAL_TEXTS[text(facts, "how")]) % {"task": task}
+    return str(_REMOVAL_TEXTS[text(facts, "how")]) % {"task": task, "who": text(facts, "by_name") or _("Colleague")}

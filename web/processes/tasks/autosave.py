@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
+from typing import Final
 
 from flask import Response, abort, make_response, render_template
 from flask_babel import lazy_gettext as _l
@@ -29,6 +31,8 @@ from saanphaen.web.processes.tasks.views import blueprint
 from saanphaen.workflows.processes.claiming import claim_for_work
 from saanphaen.workflows.processes.tasks.draft_merging import merge_base_of
 from saanphaen.workflows.processes.tasks.drafts import DraftTooLarge, StaleDraft, save_unsent_answers
+
+_HOLDER_CHANGED: Final = "holder-changed"  # The page then loads its buttons to claim and release again.
 
 
 class AutosaveQuery(Query):
@@ -71,6 +75,7 @@ def _save(uow: UnitOfWork, task: Task, *, is_claimed_now: bool) -> Response:
     bound = form.open(composition().panels.variables(uow, task), answers)
     rows = identify_answered_rows(bound)
     version = TaskSubmission().draft_version
+    events: dict[str, object] = {_HOLDER_CHANGED: {}} if is_claimed_now else {}
     unseen_merge = None
     try:
         saved = save_form_draft(uow, task, form, answers, version, rows=rows)
@@ -78,7 +83,8 @@ def _save(uow: UnitOfWork, task: Task, *, is_claimed_now: bool) -> Response:
         keep = "mine" if AutosaveQuery().force else ""
         merge = merge_with_stored_draft(uow, task, form, answers, stale.present, keep=keep)
         if merge.lines:
-            return make_response(render_template("tasks/_draft_state.html", difference=merge, task=task))
+            choice = render_template("tasks/_draft_state.html", difference=merge, claimed=is_claimed_now, task=task)
+            return _announcing(make_response(choice), events)
         saved = save_form_draft(uow, task, form, merge.merged_answers, version, rows=rows, force=True)
         unseen_merge = merge if merge.has_unseen_answers else None
     state = {"draft": saved, "joined": unseen_merge, "base": merge_base_of(answers), "claimed": is_claimed_now}
@@ -86,7 +92,13 @@ def _save(uow: UnitOfWork, task: Task, *, is_claimed_now: bool) -> Response:
     # A page that does not show the whole draft keeps its old version, so its next save is merged again.
     page_version = version if unseen_merge else saved.version
     event = {"form": f"task-form-{task.id}", "version": page_version, "hidden": bound.hidden_boxes}
-    response.headers["HX-Trigger"] = json.dumps({"draft-saved": event})
+    return _announcing(response, {"draft-saved": event, **events})
+
+
+def _announcing(response: Response, events: Mapping[str, object]) -> Response:
+    """Have the page fire events when it receives a response."""
+    if events:
+        response.headers["HX-Trigger"] = json.dumps(events)
     return response
 
 
@@ -99,7 +111,7 @@ def _held_by_colleague(uow: UnitOfWork, task: Task) -> Response:
         render_template("tasks/_draft_state.html", taken_by=holder, is_saved=is_saved, task=task), 403
     )
     response.headers["HX-Reswap"] = "innerHTML"
-    return response
+    return _announcing(response, {_HOLDER_CHANGED: {}})
 
 
 def _save_after_task_ended(uow: UnitOfWork, task: Task) -> Response:

@@ -178,8 +178,8 @@ class TaskEventBatch:
         removed = [
             (event, task, _candidates_of(task, positions))
             for task_id, events in self._events_by_task.items()
-            for event in events
-            if event.kind == TaskEventKind.LOST and (task := self._tasks.get(str(task_id))) is not None
+            for event in _losses(events)
+            if (task := self._tasks.get(str(task_id))) is not None
         ]
         given_new_tasks = {
             (task_notice.person_id, self._events_by_task[int(str(task_notice.facts["task_id"]))][-1].at)
@@ -284,6 +284,18 @@ class TaskEventBatch:
                 reason=reason,
                 now=self._uow.now,
             )
+
+
+def _losses(events: Sequence[Row[Any]]) -> Iterator[Row[Any]]:
+    """Yield the events in which somebody lost a task, except a colleague's take-back, which has its own notice.
+
+    That take-back reopens the task, and the system releases it in the same moment for the colleague to claim.
+    """
+    for index, event in enumerate(events):
+        causes = [(earlier.kind, earlier.at) for earlier in events[max(index - 2, 0) : index]]
+        is_take_back = causes == [(TaskEventKind.REOPENED, event.at), (TaskEventKind.GIVEN_BACK, event.at)]
+        if event.kind == TaskEventKind.LOST and not (is_take_back and event.actor == SYSTEM.id):
+            yield event
 
 
 def _taken_from(events: Sequence[Row[Any]]) -> str | None:

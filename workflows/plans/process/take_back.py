@@ -14,7 +14,8 @@ from saanphaen.engine import Actor, EngineError, NotAuthorized, StateConflict, T
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import text
 from saanphaen.workflows.core.hooks import Hook
-from saanphaen.workflows.notifications.kinds import RequestChange
+from saanphaen.workflows.notifications.kinds import MessageKind, RequestChange, TaskRemoval
+from saanphaen.workflows.notifications.messages import Notice, notify
 from saanphaen.workflows.organization.approvals.queries import waiting_request_about
 from saanphaen.workflows.organization.bodies import DecisionOutcome
 from saanphaen.workflows.organization.positions.capacities import split_capacity
@@ -60,12 +61,14 @@ def why_not_take_back(read: UnitOfWork, task: Task, actor: Actor, *, ignore_clai
 def take_back_task(uow: UnitOfWork, task_id: str, reason: str) -> Task:
     """Withdraw a completed task, or raise what `why_not_take_back` returns. Return the task that is now open.
 
-    A reopened task has its answers as its draft. A colleague who reopens it takes it over.
+    A reopened task has its answers as its draft. A colleague who reopens it takes it over, and the person who
+    had completed it is told who withdrew it and why.
     """
     kept = uow.reopenings.hold(task_id)
     task = uow.tasks.get(task_id)
     if refusal := why_not_take_back(uow, task, uow.actor):
         raise refusal
+    _notify_author(uow, task, reason)
     if is_asked_again(uow, task, uow.actor):
         return _withdraw_reply(uow, task, reason)
     if uow.reopenings.reopen(task_id, reason=reason).assignee not in (None, uow.actor.id):
@@ -92,6 +95,24 @@ def try_take_back(trial: UnitOfWork, task_id: str) -> EngineError | DomainError 
 def is_asked_again(read: UnitOfWork, task: Task, actor: Actor) -> bool:
     """Return whether withdrawing a task asks its office for a new reply, because it can no longer be reopened."""
     return find_first_reply(read, task) is not None and read.reopenings.refusal(task.id, actor) is not None
+
+
+def _notify_author(uow: UnitOfWork, task: Task, reason: str) -> None:
+    if task.completed_by is None or task.completed_by == uow.actor.id:
+        return
+    facts = {
+        "task_id": task.id,
+        "name": task.name,
+        "process_id": task.process_id,
+        "business_key": task.business_key,
+        "group": split_capacity(uow.actor.capacity)[0],
+        "how": TaskRemoval.COMPLETION_WITHDRAWN,
+        "by": uow.actor.id,
+        "reason": reason,
+    }
+    key = f"taken_back:{task.id}:{uow.now.isoformat()}"
+    notice = Notice(person_id=task.completed_by, kind=MessageKind.TAKEN_BACK, key=key, facts=facts)
+    notify(uow.session, [notice], now=uow.now)
 
 
 def _withdraw_reply(uow: UnitOfWork, task: Task, reason: str) -> Task:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from contextlib import closing
 
 import pytest
@@ -12,7 +13,7 @@ from saanphaen.workflows.budget.action_plans.process.opening import open_action_
 from saanphaen.workflows.install import units_for_cycle
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.models import Notification
-from saanphaen.workflows.organization.positions.appointments import appoint
+from saanphaen.workflows.organization.positions.appointments import appoint, get_person
 from saanphaen.workflows.organization.roles import CYCLE_MANAGER
 from saanphaen.workflows.participation.committees.agenda import add_pending_items
 from saanphaen.workflows.plans.process.cancellation import cancel_plan
@@ -167,12 +168,24 @@ def test_only_the_number_of_its_own_letter_holds_a_task(product, sent_list, abou
 
 def test_a_colleague_in_the_same_position_takes_the_task_back_and_over(product, sent_list):
     colleague = product.holder("deputy_governor@TH-52").actor.id
+    sent_list_author = product.engine.task(sent_list.id).completed_by
     with product.engine.unit_of_work(SYSTEM) as uow:
         appoint(uow.session, colleague, PLANNER, start=uow.now, actor=SYSTEM, now=uow.now)
+        name = get_person(uow.session, colleague).name
 
     assert take_back(product.browser(colleague, PLANNER), sent_list).status_code == 303
+    product.engine.run_due()
 
     assert product.engine.task(sent_list.id).assignee == colleague
+    author = product.browser(sent_list_author, PLANNER)
+    told = html.fromstring(author.get("/notifications").text).text_content()
+    assert (f"{name} ถอนงาน" in told, "ส่งเร็วไป" in told) == (True, True)
+    with product.engine.reading() as read:
+        removals = read.session.query(Notification).filter_by(person_id=sent_list_author, kind=MessageKind.TAKEN_BACK)
+        assert [json.loads(removal.facts)["how"] for removal in removals] == ["completion_withdrawn"]
+    for address in (f"/tasks/{sent_list.id}?detail=history", f"/conversations/{sent_list.id}"):
+        history = author.get(address, follow_redirects=True).text
+        assert (history.count("การดำเนินการที่ปิดงานนี้ถูกถอน"), history.count("ส่งเร็วไป")) == (1, 1)
 
 
 def test_a_task_of_an_own_process_returns_with_its_answers(database_url):

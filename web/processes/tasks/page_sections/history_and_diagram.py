@@ -49,6 +49,8 @@ _MESSAGE: Final = "message_received"
 _SCREENING: Final = "screen"
 _ASSIGNED: Final = "task_assigned"
 _COMPLETED: Final = "task_completed"
+_CANCELLED: Final = "task_cancelled"
+_REOPENED: Final = "task_reopened"
 _CREATED: Final = "task_created"
 
 
@@ -86,7 +88,7 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
         _entries_about_plan(read, current_task) if is_review and current_task.element_id == _SCREENING else []
     )
     entries = plan_entries or read.history.latest(instance_id, limit=MAX_ENTRIES + 1, kinds=tuple(labels.HISTORY_KINDS))
-    shown_entries = _without_agenda_repairs(entries[:MAX_ENTRIES])
+    shown_entries = _with_take_backs_once(_without_agenda_repairs(entries[:MAX_ENTRIES]))
     senders = _plan_titles_by_key(read, shown_entries) if is_review else {}
     people = directory().names_then(
         read.session, sorted({person for entry in shown_entries for person in _people_in_entry(entry)})
@@ -144,8 +146,8 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
         if actor_parts and entry.kind == _COMPLETED and group_task_ids[0] in paper_ids:
             actor_parts = [describe_provenance_for_staff(read, paper_ids[group_task_ids[0]])]
         outcome = labels.outcome_word(entry.details, step)
-        has_reason = entry.kind in {"task_cancelled", _ASSIGNED} or (
-            entry.kind == "instance_repaired" and entry.actor != SYSTEM.id
+        has_reason = entry.kind in {_CANCELLED, _ASSIGNED, "task_repeated"} or (
+            entry.kind in {"instance_repaired", _REOPENED} and entry.actor != SYSTEM.id
         )
         comment = labels.shown_reason(
             entry.details.get("reason" if is_system_repair or has_reason else "comment") or message_comment
@@ -287,6 +289,24 @@ def _without_agenda_repairs(entries: Sequence[HistoryEntry]) -> list[HistoryEntr
     return [
         entry for entry in entries if not (_is_system_repair(entry) and entry.details.get("reason") == MERGE_REASON)
     ]
+
+
+def _with_take_backs_once(entries: Sequence[HistoryEntry]) -> list[HistoryEntry]:
+    """Leave a take-back and its reason to its own entry. `entries` are newest first.
+
+    The tasks that it cancels repeat the reason, and the system releases the task if a colleague takes it over.
+    """
+    take_backs = [entry for entry in entries if entry.kind == _REOPENED and entry.actor != SYSTEM.id]
+    reasons = {(entry.at, text(entry.details, "reason")) for entry in take_backs}
+    reopened = {(entry.at, text(entry.details, "task")) for entry in take_backs}
+    shown = []
+    for entry in entries:
+        is_system_release = entry.kind == "task_released" and entry.actor == SYSTEM.id
+        if entry.kind == _CANCELLED and (entry.at, text(entry.details, "reason")) in reasons:
+            shown.append(replace(entry, details={**entry.details, "reason": ""}))
+        elif not (is_system_release and (entry.at, text(entry.details, "task")) in reopened):
+            shown.append(entry)
+    return shown
 
 
 def _combined_plan_titles(read: Reading, entry: HistoryEntry) -> str:
