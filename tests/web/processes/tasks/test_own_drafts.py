@@ -3,6 +3,7 @@
 import io
 import json
 import re
+from contextlib import closing
 from uuid import uuid4
 
 import pytest
@@ -19,10 +20,17 @@ from saanphaen.workflows.processes.tasks.drafts import task_drafts
 from tests.support.engine.bpmn import process
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.processes.trip_requests import PLANNER, QUOTATION, TripRequest, trip_files
+from tests.support.product import Product
 from tests.support.security.permissions import PDF
 
 SECRETARY = "province_committee@TH-52"
 SUPPLIER = {"type": "textfield", "key": "supplier", "label": "Supplier"}
+
+
+@pytest.fixture
+def product(database_url, tmp_path):
+    with closing(Product(database_url, tmp_path / "files")) as product:
+        yield product
 
 
 class Colleague:
