@@ -50,6 +50,11 @@ _ENTRIES: Final = select(HistoryRow.__table__, _PREVIOUS.label("previous"))
 _PAGE: Final = _ENTRIES.where(_HISTORY.instance_id == bindparam("run")).limit(bindparam("most"))
 _OLDEST_FIRST: Final = _PAGE.where(_HISTORY.seq > bindparam("after")).order_by(_HISTORY.seq)
 _NEWEST_FIRST: Final = _PAGE.order_by(_HISTORY.seq.desc())
+_TREE: Final = (
+    _ENTRIES.where(_HISTORY.instance_id.in_(select(_INSTANCE.id).where(_INSTANCE.root_id == bindparam("run"))))
+    .order_by(_HISTORY.at.desc(), _HISTORY.instance_id.desc(), _HISTORY.seq.desc())
+    .limit(bindparam("most"))
+)
 
 
 class History:
@@ -85,6 +90,14 @@ class History:
             InstanceNotFound: The instance does not exist.
         """
         return self._read_entries(_NEWEST_FIRST, instance_id, limit, 0, kinds)
+
+    def of_tree(self, root_id: str, *, limit: int = 1_000, kinds: tuple[str, ...] | None = None) -> list[HistoryEntry]:
+        """List the most recent audit entries of a root instance and the instances that it called, newest first.
+
+        Raises:
+            InstanceNotFound: The instance does not exist.
+        """
+        return self._read_entries(_TREE, root_id, limit, 0, kinds)
 
     def search(self, wanted: HistoryFilter, *, limit: int = 100) -> list[HistoryEntry]:
         """Return one page of the audit entries of all instances that match a filter, newest first."""

@@ -10,6 +10,7 @@ from saanphaen.workflows.budget.contracts.commands import withdraw_contract_vers
 from saanphaen.workflows.budget.ledger.models import ContractVersion
 from saanphaen.workflows.install import deploy_definitions
 from saanphaen.workflows.notifications.models import Notification
+from tests.support.processes.request_runs import ending_of
 from tests.upgrades import dialog_steps, funding, spending
 from tests.upgrades.cases import waits_at
 from tests.upgrades.conftest import MANIFESTS, on_both_databases
@@ -54,6 +55,21 @@ def test_the_dialog_reads_its_earlier_steps_and_their_cases_finish(released, ope
     assert {name: waits_at(office.engine, case) for name, case in expected["cases"].items()} == expected["waits_at"]
     assert dialog_steps.finish(office, expected["cases"]) == expected["results"]
     assert office.engine.incidents() == []
+
+
+@on_both_databases([version for version in WITH_RULES if version != "2fb75b350"])  # That dialog drew no refusals.
+def test_earlier_requests_are_refused_at_the_dialogs_ends_and_only_finish_at_an_unmarked_one(released, open_office):
+    cases = released.manifest["steps"]["cases"]
+    office = open_office("steps", dialog_steps.StepsOffice)
+    refused = [cases["requested"], cases["one of two has approved"]]
+    for case in refused:
+        office.complete_as_candidate(office.engine.tasks(instance_id=case)[0], "reject", comment="ไม่มีงบประมาณ")
+
+    dialog_steps.finish(office, cases)
+
+    purchases = [instance.id for instance in office.engine.instances(process_id="purchase")]
+    results = {case: ending_of(office.engine, case).result for case in purchases}
+    assert results == dict.fromkeys(purchases, "finished") | dict.fromkeys(refused, "refused")
 
 
 @on_both_databases(WITH_RULES)

@@ -200,6 +200,7 @@ def _load(settings: Settings, url: str) -> None:
     from saanphaen.web.organization.accounts.demo import create_demo_accounts
     from saanphaen.web.simulation.demo.sample_import import add_sample_import
     from saanphaen.web.simulation.demo.sample_proposal import add_sample_proposal
+    from saanphaen.web.simulation.demo.sample_requests import add_sample_requests
     from saanphaen.workflows.core.files.store import DirectoryStore
     from saanphaen.workflows.install import open_engine, search_indexer
     from saanphaen.workflows.simulation.demo import build
@@ -222,6 +223,7 @@ def _load(settings: Settings, url: str) -> None:
                 uow.session.execute(update(Installation).where(is_untied).values(id=DEMO_IDENTITY))
             add_sample_import(engine)
             add_sample_proposal(engine)
+            add_sample_requests(engine)
         search_indexer(engine, translate_text).run_due()
     finally:
         engine.close()

@@ -15,19 +15,23 @@ from saanphaen.web.core.permissions.visibility import may_open_task
 from saanphaen.workflows.deadlines.conversation.permissions import IS_COMPLETED, TASKS
 from saanphaen.workflows.notifications.messages import NotificationMessage
 from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.requests.readers import find_request, may_read_request
 
 _INSTANCE_IN_KEY: Final = re.compile(r"(?:matter|notice):(\d+):")
 _MAX_TASKS: Final = 20
 
 
 def case_url(read: Reading, message: NotificationMessage) -> str:
-    """Return the URL of the user's last completed task in a message's case, or "" if they can open none.
+    """Return the URL of a message's request, or of the user's last completed task in another case, or "".
 
     Cases with the same subject share a business key, so the instance in the notification's key tells them apart.
     """
     key = read.session.scalar(select(Notification.key).where(Notification.id == message.id))
     named = _INSTANCE_IN_KEY.match(key or "")
     case_id = _case_id(read, named[1]) if named else None
+    if case_id and (request := find_request(read.session, case_id)):
+        may_read = may_read_request(read.session, request, current_user.person_id, read.now)
+        return url_for("requests.show", request_id=request.id) if may_read else ""
     completed = (
         select(TASKS.c.id, TASKS.c.instance_id)
         .where(

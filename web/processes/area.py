@@ -18,6 +18,8 @@ from saanphaen.web.organization.approvals.refusals import MARK_REFUSAL
 from saanphaen.web.processes.instances.case_status import case_status_slots
 from saanphaen.web.processes.instances.case_withdrawal import OWN_CASE
 from saanphaen.web.processes.instances.earlier_answers import earlier_answers_panel
+from saanphaen.web.processes.requests.page import request_slots
+from saanphaen.web.processes.requests.views import blueprint as requests_blueprint
 from saanphaen.web.processes.routes import blueprint as processes_blueprint
 from saanphaen.web.processes.search import SOURCES as SEARCH_SOURCES
 from saanphaen.web.processes.start import find_case_subjects
@@ -25,6 +27,7 @@ from saanphaen.web.processes.subpages import SUBPAGES
 from saanphaen.web.processes.tasks import blueprint as tasks_blueprint
 from saanphaen.web.processes.tasks.completion.error_display import attach_error_to_form
 from saanphaen.web.processes.tasks.completion.reopen import COMPLETED_TASK
+from saanphaen.web.processes.tasks.page_sections.timeouts import timeout_slots
 from saanphaen.web.processes.tasks.uploads import readable_file_options, submitted_files_slots
 from saanphaen.workflows.core.ordering import Ordered
 
@@ -32,6 +35,8 @@ from saanphaen.workflows.core.ordering import Ordered
 def _install_processes_panels(panels: Panels) -> None:
     """Add what the task page shows about the processes that administrators have added."""
     panels.add_subjects(find_case_subjects)
+    panels.contribute(request_slots, order=0, details=[])
+    panels.contribute(timeout_slots, order=0, details=[])
     panels.contribute(case_status_slots, order=0, details=[])
     panels.add_reference(UPLOAD, readable_file_options)
     panels.contribute(submitted_files_slots, order=0, details=[])
@@ -40,7 +45,7 @@ def _install_processes_panels(panels: Panels) -> None:
 
 AREA: Final = WebArea(
     withdrawable=(OWN_CASE, COMPLETED_TASK),
-    blueprints=(tasks_blueprint, processes_blueprint),
+    blueprints=(tasks_blueprint, requests_blueprint, processes_blueprint),
     navigation=(
         NavigationPage(
             endpoint="tasks.inbox",
@@ -52,7 +57,7 @@ AREA: Final = WebArea(
             order=20,
             keywords="inbox awaiting signature รอลงนาม งานค้าง",
             redirects_to=("processes.new_matter", "processes.start"),
-            blueprints=("confirmations", "conversation"),
+            blueprints=("confirmations", "conversation", "requests"),
             template="tasks/inbox.html",
         ),
         NavigationPage(

@@ -39,6 +39,7 @@ from saanphaen.web.core.permissions.visibility import task_filter
 from saanphaen.web.core.search.sources import Result, SearchRequest, SearchSource
 from saanphaen.web.core.text.formatting import format_due_date, short_date
 from saanphaen.web.core.text.labels import INSTANCE_STATES, TASK_STATES, label
+from saanphaen.web.core.text.request_results import request_status
 from saanphaen.web.core.text.translated_names import in_both_languages, translated
 from saanphaen.web.processes.drafts.labels import STATES
 from saanphaen.web.processes.start import find_startable_process
@@ -50,6 +51,7 @@ from saanphaen.workflows.core.search.terms import Rank, SearchTerms, normalised,
 from saanphaen.workflows.core.search.typing_errors import TypedWord
 from saanphaen.workflows.organization.custom_cases import is_custom_case
 from saanphaen.workflows.organization.directory.task_search import match_people_and_positions
+from saanphaen.workflows.processes.requests.listing import ListedRequest, requests_of
 
 _INSTANCES: Final = EngineTables.instances.c
 _SUBJECTS: Final = EngineTables.subjects.c
@@ -146,10 +148,11 @@ def _subject_titles(search: SearchRequest, records: Sequence[Task | Instance]) -
 
 def _describe_tasks(search: SearchRequest, tasks: Sequence[Task]) -> Iterator[Result]:
     subjects = _subject_titles(search, tasks)
+    requests = requests_of(search.read, [task for task in tasks if task.ended_at])
     for task in tasks:
         is_late = task.ended_at is None and task.due_at is not None and task.due_at <= search.read.now
         normal_tone = "" if task.ended_at else "active"
-        yield Result(
+        result = Result(
             title=translated(task.name) or task.element_id,
             url=url_for("tasks.show", task_id=task.id),
             icon="inbox",
@@ -158,6 +161,15 @@ def _describe_tasks(search: SearchRequest, tasks: Sequence[Task]) -> Iterator[Re
             tone="late" if is_late else normal_tone,
             facts=[(_("Due date"), format_due_date(task.due_at))] if task.due_at else (),
         )
+        yield _with_state(result, requests.get(task.instance_id) if task.ended_at else None)
+
+
+def _with_state(result: Result, listed: ListedRequest | None) -> Result:
+    """Show the state of the request to which a result belongs, because "done" could be read as "approved"."""
+    if listed is None:
+        return result
+    status = request_status(listed.state)
+    return replace(result, status=status.label, tone=status.tone)
 
 
 def _case_urls(search: SearchRequest) -> dict[int, str]:
@@ -192,10 +204,11 @@ def _find_cases(search: SearchRequest) -> Iterator[tuple[Rank, Case]]:
 
 def _describe_cases(search: SearchRequest, cases: Sequence[Case]) -> Iterator[Result]:
     subjects = _subject_titles(search, [instance for instance, _url in cases])
+    requests = requests_of(search.read, [instance for instance, _url in cases])
     for instance, url in cases:
         definition = search.read.deployments.get(instance.definition_id)
         normal_tone = "" if instance.ended_at else "active"
-        yield Result(
+        result = Result(
             title=subjects[instance.business_key],
             url=url,
             icon="activity",
@@ -203,6 +216,7 @@ def _describe_cases(search: SearchRequest, cases: Sequence[Case]) -> Iterator[Re
             status=_("stuck") if instance.has_incident else label(INSTANCE_STATES, instance.state),
             tone="late" if instance.has_incident else normal_tone,
         )
+        yield _with_state(result, requests.get(instance.id))
 
 
 def _name_terms(search: SearchRequest) -> SearchTerms:

@@ -14,7 +14,7 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from saanphaen.engine import InstanceState, Process, ProcessDefinition, TaskFilter, UnitOfWork
+from saanphaen.engine import Process, ProcessDefinition, TaskFilter, UnitOfWork
 from saanphaen.web.core.composition import Reading, composition, current_or_new_reading, reading, transact
 from saanphaen.web.core.inputs import Code, QueryOrAction
 from saanphaen.web.core.permissions import expect
@@ -23,6 +23,7 @@ from saanphaen.web.core.permissions.installation_scope import served_area_choice
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.record_forms import Choice, Form, Text
 from saanphaen.web.core.task_panels.registry import TaskSubject
+from saanphaen.web.core.text.request_results import request_status
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.organization.accounts.unattended_tasks import BATCH_SIZE, unattended_among
 from saanphaen.web.processes.blueprint import blueprint
@@ -32,7 +33,6 @@ from saanphaen.workflows.organization.custom_cases import (
     MAX_SUBJECT_LENGTH,
     NewCase,
     areas_for,
-    cases_started_by,
     offices_for,
     parse_case_key,
     start_case,
@@ -40,6 +40,7 @@ from saanphaen.workflows.organization.custom_cases import (
 )
 from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.translations.catalogue import is_generated_subject
+from saanphaen.workflows.processes.requests.listing import own_requests
 
 
 @dataclass(frozen=True, slots=True)
@@ -200,8 +201,9 @@ def _render_list(read: Reading, available: Sequence[StartableProcess]) -> str:
     return render_template(
         "processes/matters.html",
         startable_processes=available,
-        own_cases=cases_started_by(read, current_user.person_id, InstanceState.ACTIVE),
-        cancelled_cases=cases_started_by(read, current_user.person_id, InstanceState.CANCELLED),
+        running=own_requests(read, current_user.person_id, current_user.actor.groups, ended=False),
+        ended=own_requests(read, current_user.person_id, current_user.actor.groups, ended=True),
+        request_status=request_status,
     )
 
 

@@ -38,6 +38,9 @@ class MessageKind(StrEnum):
     position) and `exists` (whether the position exists). `unsignable` is set if all holders are away or wrote the plan.
     It adds `excluded` if the diagram keeps people from the task.
 
+    `own_matter` has `business_key`, `how` and `reason`, and the step (`name`) and outcome (`word`) that caused it. A
+    case that has ended adds its `result` and `end_name`, and `expired` if a timer took that step.
+
     `process_notice` has `business_key`, `group`, and the `name` and `text` of a diagram's notify step.
 
     `plan_result` has `business_key`, `group`, `outcome`, `reason` and `next` (the recipient's next step). A decision

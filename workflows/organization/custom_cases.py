@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from saanphaen.engine import InstanceState, NotAuthorized
+from saanphaen.engine import NotAuthorized
 from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.organization.assignees import (
     OFFICE_VARIABLE,
@@ -35,7 +35,6 @@ if TYPE_CHECKING:
 MAX_SUBJECT_LENGTH: Final = 120
 MAX_OFFICES: Final = 2_000  # of one kind in one province
 _MAX_UNIT_NAME_LENGTH: Final = 120  # The subject and the unit's name form the business key.
-_MAX_STARTED: Final = 500
 _KEY_SEPARATOR: Final = " · "
 
 
@@ -171,12 +170,6 @@ def is_own_case(read: UnitOfWork, instance: Instance, person_id: str) -> bool:
         and is_custom_case(instance.process_id, instance.business_key)
         and is_standalone(read.deployments.process(instance.definition_id))
     )
-
-
-def cases_started_by(read: UnitOfWork, person_id: str, state: InstanceState) -> list[Instance]:
-    """Return a person's own cases that are in this state, newest first."""
-    started = read.instances.find(started_by=person_id, state=state, roots_only=True, limit=_MAX_STARTED)
-    return [instance for instance in started if is_own_case(read, instance, person_id)]
 
 
 def withdraw_case(uow: UnitOfWork, instance_id: str, reason: str) -> None:

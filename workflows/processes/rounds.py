@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
@@ -21,3 +22,16 @@ def runs_side_by_side(process: Process, step_id: str) -> bool:
     if step is None:
         return False
     return step.multi_instance is not None or step.triggered_by_event or runs_side_by_side(process, step.scope)
+
+
+def is_outdated_decision(process: Process, entry: HistoryEntry, entries: Sequence[HistoryEntry]) -> bool:
+    """Return whether an entry is a decision, and every path to it passes a step that has been done since."""
+    if not entry.details.get("outcome"):
+        return False
+    later_steps = {other.element_id for other in entries if other.kind == "task_completed" and other.seq > entry.seq}
+    later_steps.discard(entry.element_id)
+    flows = process.flows.values()
+    reached = process.elements.keys() - {flow.target for flow in flows}
+    while following := {flow.target for flow in flows if flow.source in reached} - reached - later_steps:
+        reached |= following
+    return entry.element_id in process.elements and entry.element_id not in reached

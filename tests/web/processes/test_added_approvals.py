@@ -7,10 +7,11 @@ from decimal import Decimal
 from types import SimpleNamespace
 
 import pytest
+from lxml import html
 
 from saanphaen.engine import SYSTEM, Actor, InboxFilter, NotAuthorized, TaskList, excluded_users
 from saanphaen.engine.validation import validate
-from saanphaen.web.processes.instances.earlier_answers import _from_first_difference, _is_outdated_decision
+from saanphaen.web.processes.instances.earlier_answers import _from_first_difference
 from saanphaen.web.simulation.demo.english_pages import translate_page
 from saanphaen.workflows import install
 from saanphaen.workflows.core.typed_values.numbers import BAHT, parse_number
@@ -40,6 +41,7 @@ from saanphaen.workflows.plans.process.correction_notes.commands import add_corr
 from saanphaen.workflows.plans.process.correction_notes.errors import ApprovalIsOpen
 from saanphaen.workflows.plans.process.plan_facts import read_plan_facts
 from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.rounds import is_outdated_decision
 from saanphaen.workflows.processes.step_edits import NewStep, insert_step
 from tests.support.engine.bpmn import process
 from tests.support.engine.unchecked import deploy_unchecked
@@ -117,6 +119,12 @@ def messages(product, position, task, kind):
     return [item for item in found if (item.kind, item.facts.get("business_key")) == (kind, task.business_key)]
 
 
+def request_part(product, position, task, name):
+    """Return the words of the answers or the trail on a request's page."""
+    page = html.fromstring(browser(product, position).get(f"/tasks/{task.id}").text)
+    return " ".join(page.xpath(f"string(//*[@data-request-{name}])").split())
+
+
 def changes_told(product, position, task):
     return [message.facts["how"] for message in messages(product, position, task, MessageKind.TAKEN_BACK)]
 
@@ -170,13 +178,15 @@ def test_nobody_answers_twice_in_a_round_and_a_return_starts_a_new_one(product):
     with pytest.raises(SecondAnswer):
         product.engine.claim(second.id, Actor(head.id))
     assert lists_with(product, head.id, second) == [TaskList.WAITING]
-    assert f"{product.holder(HEAD).name}: <strong>เห็นชอบ" in browser(product, GOVERNOR).get(f"/tasks/{second.id}").text
+    assert re.search(
+        f"เห็นชอบ.*{re.escape(product.holder(HEAD).name)}", request_part(product, GOVERNOR, second, "trail")
+    )
 
     first, second = answer(product, *answer(product, second, "return"))
     assert [TaskList.TO_DO in lists_with(product, head.id, task) for task in (first, second)] == [True, False]
     with_others = browser(product, PLANNER).get("/tasks?tab=waiting").text
     assert [f'/tasks/{task.id}"' in with_others for task in (first, second)] == [True, False]
-    assert "รอบก่อน" in browser(product, GOVERNOR).get(f"/tasks/{second.id}?detail=all").text
+    assert re.search("เห็นชอบ.*ไม่นับแล้ว.*ส่งกลับแก้ไข", request_part(product, GOVERNOR, second, "trail"))
     answer(product, first)
     assert answer(product, second) == []
     assert "แจ้งผล: เบิกจ่ายได้ 100%" in browser(product, PLANNER).get("/notifications").text
@@ -192,7 +202,7 @@ def test_notices_open_the_finished_case_and_reopening_withdraws_them(product):
     planner = browser(product, PLANNER)
     for kind in (MessageKind.PROCESS_NOTICE, MessageKind.OWN_MATTER):
         (message,) = messages(product, PLANNER, task, kind)
-        assert "data-matter-standing" in planner.get(planner.get(f"/notifications/{message.id}").location).text
+        assert 'data-request-state="finished"' in planner.get(planner.get(f"/notifications/{message.id}").location).text
 
     assert browser(product, HEAD).post(f"/take-back/task/{task.id}", {"reason": "บันทึกผิด"}).status_code == 303
     withdrawal, notice = messages(product, PLANNER, task, MessageKind.PROCESS_NOTICE)
@@ -208,7 +218,7 @@ def test_a_request_for_the_work_is_shown_before_and_after_completion(product):
 
     checking = browser(product, HEAD).post(f"/tasks/{task.id}/complete", {"v:outcome": "approve", "check_answers": "1"})
     assert (checking.status_code, "data-asked-back" in checking.text, "ยอดผิด" in checking.text) == (200, True, True)
-    assert (product.holder(PLANNER).name in checking.text, "<strong>ตามเสนอ" in checking.text) == (True, True)
+    assert (product.holder(PLANNER).name in checking.text, "ตามเสนอ" in checking.text) == (True, True)
     answer(product, task, confirms=True)
     assert changes_told(product, PLANNER, task) == ["not_given_back"]
     assert "data-return-lapsed" in planner.get(f"/conversations/{task.id}").text
@@ -227,11 +237,11 @@ def test_the_next_round_shows_what_changed_and_a_refusal_ends_the_case(product):
     first, second = product.engine.tasks(instance_id=case.id)
     approver = browser(product, first.candidate_groups[0])
 
-    assert "ตามเสนอ → <strong>520,000 บาท" in approver.get(f"/tasks/{first.id}").text
+    assert "520,000 บาท แก้ไขแล้ว เดิม: ตามเสนอ" in request_part(product, first.candidate_groups[0], first, "answers")
     assert approver.post(f"/tasks/{first.id}/complete", {"v:outcome": "reject"}).status_code == 422
     assert answer(product, first, "reject", confirms=True) == []
     assert product.engine.task(second.id).state == "cancelled"
-    assert messages(product, PLANNER, first, MessageKind.OWN_MATTER)[0].facts["refused"]
+    assert messages(product, PLANNER, first, MessageKind.OWN_MATTER)[0].facts["result"] == "refused"
 
 
 def test_a_changed_request_goes_back_by_the_return_path_and_is_approved_again(product):
@@ -357,7 +367,7 @@ def test_a_return_to_a_later_step_leaves_the_request_and_its_agreement_alone(pro
     assert changes_told(product, "nesdc@TH", first) == ["corrected"]
 
 
-def test_an_approver_reads_the_start_of_a_long_request_in_order_and_sees_what_is_missing(product):
+def test_an_approver_reads_a_long_request_in_order_and_sees_what_is_missing(product):
     fields = [{"type": "textarea", "key": key, "label": key.upper()} for key in ("why", "amount", "comment")]
     product.engine.deploy(
         files("long", PLANNER, [HEAD]) | {"ask.form": json.dumps({"id": "ask", "components": fields}).encode()}
@@ -368,9 +378,7 @@ def test_an_approver_reads_the_start_of_a_long_request_in_order_and_sees_what_is
     browser(product, PLANNER).post(f"/tasks/{sent.id}/complete", {"v:why": "ก" * 800})
     (task,) = product.engine.tasks(instance_id=case.id)
 
-    above_buttons = browser(product, HEAD).get(f"/tasks/{task.id}").text.partition('value="approve"')[0]
-
-    assert re.findall(r"([A-Z]+): <strong>(.{1,7})", above_buttons) == [("WHY", "ก" * 7), ("AMOUNT", "ไม่ระบุ")]
+    assert request_part(product, HEAD, task, "answers") == f"WHY {'ก' * 800} AMOUNT ไม่ระบุ"
 
 
 def test_a_requester_stays_excluded_when_a_colleague_sends_the_request_again(product):
@@ -435,8 +443,8 @@ def test_a_decision_is_outdated_once_the_request_is_sent_again():
         )
     ]
 
-    assert not any(_is_outdated_decision(diagram, entry, entries[:3]) for entry in entries[:3])
-    assert [_is_outdated_decision(diagram, entry, entries) for entry in entries] == [False, True, True, False]
+    assert not any(is_outdated_decision(diagram, entry, entries[:3]) for entry in entries[:3])
+    assert [is_outdated_decision(diagram, entry, entries) for entry in entries] == [False, True, True, False]
 
 
 def test_both_deputies_answer_where_their_role_is_listed_twice(product):

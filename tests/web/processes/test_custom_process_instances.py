@@ -154,7 +154,8 @@ def test_each_of_two_reviewers_gives_their_own_answer_and_both_are_read(product:
     _do(product, run, "b", opinion="ควรทำทันที")
 
     last = governor.get(f"/tasks/{product.engine.tasks(instance_id=run)[0].id}").text
-    assert re.search("งบสูงเกินไป.*ควรทำทันที", last.partition("data-earlier")[2].partition("</section>")[0], re.DOTALL)
+    answers = last.partition("data-request-answers")[2].partition("</section>")[0]
+    assert re.search("งบสูงเกินไป.*ควรทำทันที", answers, re.DOTALL)
 
 
 def test_work_that_nobody_takes_stays_stuck_after_a_retry_and_is_named(product: Product) -> None:
@@ -198,10 +199,10 @@ def test_who_has_started_a_matter_hears_that_it_is_back_and_that_it_is_over(prod
     assert [
         (one["how"], one["word"], one["reason"]) for one in told if f"ขอเงิน {back}" in str(one["business_key"])
     ] == [
-        ("completed", "เห็นชอบ", ""),
+        ("completed", "", ""),  # An unmarked end must not suggest approval.
         ("returned", "ส่งกลับ" if back == "return" else "ทบทวน", "ขาดแผนที่"),
     ]
-    assert re.search("พิจารณา: เห็นชอบ.*ขาดแผนที่", _as(product, ADMIN).get("/notifications").text, re.DOTALL)
+    assert re.search("คำขอสิ้นสุดแล้ว.*ขาดแผนที่", _as(product, ADMIN).get("/notifications").text, re.DOTALL)
 
 
 def test_the_starter_is_told_when_the_end_of_a_case_is_taken_back(product: Product) -> None:

@@ -106,7 +106,7 @@ def test_an_agency_starts_its_own_matter_once_and_no_other(product: Product) -> 
     (task,) = product.engine.tasks(business_key=f"{SUBJECT} · {name}")
     assert task.candidate_groups == (f"agency@{office}",)
     assert first.location == again.location == f"/tasks/{task.id}"
-    assert f"{SUBJECT} · {name}" in " ".join(agency.get(first.location).text.split())
+    assert re.search(f"{SUBJECT}</h1>.*{name}", agency.get(first.location).text, re.DOTALL)
 
 
 def test_later_steps_read_the_answers_and_a_correction_tells_who_keeps_the_task(product: Product) -> None:
@@ -134,8 +134,9 @@ def test_later_steps_read_the_answers_and_a_correction_tells_who_keeps_the_task(
     (task,) = product.engine.tasks(instance_id=run)
     assert task.candidate_groups == ("governor@TH-52",)
     page = _as(product, "governor@TH-52").get(f"/tasks/{task.id}").text
-    earlier = page.partition("data-earlier")[2].partition("</section>")[0]
-    assert re.search(rf"บ้านแลง.*เกินวงเงิน.*ไม่.*เกินวงเงิน \(ตรวจคำขอ\) = ใช่.*{WHY}", earlier, re.DOTALL)
+    answers, _heading, trail = page.partition("data-request-answers")[2].partition("data-request-trail")
+    assert re.search("บ้านแลง.*เกินวงเงิน.*>ใช่<.*ผู้ดูแลระบบแก้ไข.*ไม่ใช่", answers, re.DOTALL)
+    assert re.search(rf"เกินวงเงิน \(ตรวจคำขอ\) = ใช่.*{WHY}", trail, re.DOTALL)
 
 
 @pytest.mark.parametrize(
@@ -295,11 +296,9 @@ def test_a_matter_that_goes_round_twice_has_one_number_and_shows_what_holds_now(
     pages.append(finish(governor, outcome="approve"))
 
     assert all(f"เรื่องที่ {run}<" in page for page in pages)
-    assert re.search("data-earlier.*750,000.*ส่งกลับแก้ไข.*data-past.*900,000", pages[-1], re.DOTALL)
-    assert "900,000 → <strong>750,000" in pages[-1]
-    assert pages[-1].partition("data-past")[0].count("900,000") == 1
+    assert re.search("data-changed.*750,000.*เดิม.*900,000.*data-past.*900,000.*ส่งกลับแก้ไข", pages[-1], re.DOTALL)
     assert re.search(
-        "data-matter-standing.*พิจารณา: เห็นชอบ.*data-done-again.*900,000", author.get(first).text, re.DOTALL
+        'data-request-state="finished".*750,000.*data-past open.*900,000', author.get(first).text, re.DOTALL
     )
     assert author.get(f"/tasks?q=เรื่องที่ {run}").text.count(f"· เรื่องที่ {run}<") == 2
     assert author.get(f"/tasks?q=case {run}").text.count(f"· เรื่องที่ {run}<") == 2

@@ -88,6 +88,7 @@ class Slots:
     replaces_form: bool = False
     form_fold: str = ""  # the title of the collapsed section that holds the form
     is_form_open: bool = False
+    request_view: Any = None  # For a task of a request, the request around which the page is arranged.
     suggestions: dict[str, Collection[str]] = field(default_factory=dict)
     sections: dict[str, list[DetailSection]] = field(default_factory=lambda: {name: [] for name in DETAILS})
 
@@ -138,6 +139,11 @@ class Slots:
         """Put the form into a collapsible section, because the main action is the usual way to do the task."""
         self.form_fold = title
         self.is_form_open = opened
+        return ""
+
+    def show_request(self, view: object) -> str:
+        """Make the page that of a request (`web.processes.requests.page.RequestView`), with the task as one part."""
+        self.request_view = view
         return ""
 
     def suggest(self, list_id: str, texts: Collection[str]) -> str:

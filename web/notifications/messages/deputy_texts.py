@@ -59,7 +59,7 @@ _ACCOUNT_CHANGE_TEXTS: Final[Mapping[str, LazyString]] = {
 }
 _KINDS_WITH_PEOPLE: Final = frozenset({*DELEGATION_KINDS, MessageKind.TASK_NOTE, MessageKind.TAKEN_BACK})
 # The facts that hold a Thai name which may have a translation.
-_NAME_FACTS: Final = ("step", "word", "check", "signed", "basis", "title", "office")
+_NAME_FACTS: Final = ("step", "end_name", "word", "check", "signed", "basis", "title", "office")
 _TYPED_NAMES: Final = frozenset(
     {
         *DELEGATION_KINDS,

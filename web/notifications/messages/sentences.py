@@ -20,6 +20,7 @@ from saanphaen.web.core.display.instance_labels import INCIDENT_MESSAGES
 from saanphaen.web.core.task_panels.registry import TaskSubject
 from saanphaen.web.core.text.formatting import bangkok_date, describe_received_overdue, format_due_date, weekday_date
 from saanphaen.web.core.text.notifications import LINE_QUOTA_ADVICE, describe_clock_jump
+from saanphaen.web.core.text.request_results import describe_expiry
 from saanphaen.web.notifications.messages.budget_texts import describe_budget_event
 from saanphaen.web.notifications.messages.deputy_texts import describe_account_change, describe_substitution
 from saanphaen.web.notifications.messages.event_texts import (
@@ -46,6 +47,7 @@ from saanphaen.workflows.notifications.channels import Channel
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import NotificationMessage
 from saanphaen.workflows.organization.approvals.notices import NOT_INDEPENDENT
+from saanphaen.workflows.processes.requests.results import RequestResult
 
 OWNER = "owner"
 KINDS_WITH_REASON = frozenset(
@@ -387,25 +389,29 @@ def _incident(facts: Mapping[str, object], _unit: str) -> str:
 
 
 def _case_update(facts: Mapping[str, object], _unit: str) -> str:
-    how = _text(facts, "how")
+    if facts.get("withdrawn"):
+        return str(_("This result has since been withdrawn."))
+    result, end_name = _text(facts, "result"), _text(facts, "end_name")
+    sentence = str(_CASE_UPDATES.get(result or _text(facts, "how"), _CASE_UPDATES["finished"]))
+    if result == RequestResult.FINISHED and end_name:
+        sentence = _("The request has finished at “%(end)s”.", end=end_name)
+    if facts.get("expired"):
+        return f"{sentence} {describe_expiry(_text(facts, 'name'))}"
     step = ": ".join(filter(None, (_text(facts, "name"), _text(facts, "word"))))
-    if how == "returned":
-        sentence = _("The case you started was sent back.")
-    elif how == "cancelled":
-        sentence = _("The case you started was cancelled.")
-    elif how == "reopened":
-        sentence = _("The last step of the case you started was withdrawn, so its result no longer stands.")
-    elif facts.get("withdrawn"):
-        sentence = _("This result has since been withdrawn.")
-    elif facts.get("refused"):
-        sentence = _("The case you started was refused.")
-    elif how == "applied":
-        sentence = _("Your change request was approved and applied.")
-    elif how == "rejected":
-        sentence = _("Your change request was rejected.")
-    else:
-        sentence = _("The case you started has finished.")
-    return f"{sentence} ({step})" if step else str(sentence)
+    return f"{sentence} ({step})" if step else sentence
+
+
+_CASE_UPDATES: dict[str, LazyString] = {
+    RequestResult.APPROVED: _l("The request was approved."),
+    RequestResult.REFUSED: _l("The request was refused."),
+    RequestResult.LAPSED: _l("The request has lapsed, and was not approved."),
+    RequestResult.CANCELLED: _l("The request was cancelled."),
+    RequestResult.FINISHED: _l("The request has finished."),
+    "returned": _l("The case you started was sent back."),
+    "reopened": _l("The last step of the case you started was withdrawn, so its result no longer stands."),
+    "applied": _l("Your change request was approved and applied."),
+    "rejected": _l("Your change request was rejected."),
+}
 
 
 def _process_notice_headline(facts: Mapping[str, object], _unit: str) -> str:

@@ -326,6 +326,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "condition_never_holds": Remedy(FixAction.NONE),
     "correction_without_fields": Remedy(FixAction.NONE),
     "not_by_unknown_step": Remedy(FixAction.NONE),
+    "result_unknown": _field("end-result"),
     "unknown_due_step": _field("due-step", "due-kind"),
     "buddhist_year": _field("timerEventDefinitionValue", "wait-kind", "due-expression", "due-kind"),
 }

@@ -38,6 +38,7 @@ from saanphaen.workflows.core.form_values import mapping
 from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, SHIPPED
 from saanphaen.workflows.deadlines.conversation.form_files import is_file_answer
 from saanphaen.workflows.organization.custom_cases import is_multi_instance_step
+from saanphaen.workflows.organization.requests.readers import request_of_task
 from saanphaen.workflows.organization.safeguards.excluded_people import has_rounds, round_task_ids
 from saanphaen.workflows.organization.supervision import is_outside_office
 from saanphaen.workflows.plans.access.masked_variables import masked_variables
@@ -45,7 +46,7 @@ from saanphaen.workflows.processes import definitions
 from saanphaen.workflows.processes.decision_tasks import SHIPPED_DECISIONS
 from saanphaen.workflows.processes.deploy_rules.lost_results import answers_in
 from saanphaen.workflows.processes.deploy_rules.paths import ProcessGraph
-from saanphaen.workflows.processes.rounds import is_decision, runs_side_by_side
+from saanphaen.workflows.processes.rounds import is_decision, is_outdated_decision, runs_side_by_side
 from saanphaen.workflows.processes.tasks.return_paths import repeats_after_return
 
 MAX_ENTRIES_SHOWN: Final = 50
@@ -89,12 +90,13 @@ def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel of earlier answers for a user who may do the task or has done it.
 
     A planning process to which the office has added no step has none, because the plan's panels show its records.
+    Neither has a request, whose page shows its answers.
     """
     person = current_user.person_id
     may_read = task.is_offered_to(person, current_user.actor.groups) or person in (task.assignee, task.completed_by)
     is_plan = task.process_id in PLANNING_CYCLE_PROCESSES
     process = read.deployments.process(task.definition_id)
-    if not may_read or (is_plan and not added_steps(process)):
+    if not may_read or (is_plan and not added_steps(process)) or request_of_task(read.session, task):
         return None
     kinds = (_TASK_COMPLETED,) if is_plan else (_TASK_COMPLETED, _REPAIRED)
     history = read.history.latest(task.instance_id, limit=MAX_ENTRIES_SHOWN + 1, kinds=kinds)
@@ -119,7 +121,7 @@ def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
         current_ids = latest_task_ids.get(entry.element_id) if entry.kind == _TASK_COMPLETED else None
         if current_ids and step.task_id not in current_ids:
             sections.replaced.append(replace(step, round_label=_("replaced since")))
-        elif current_ids and (entry.element_id == task.element_id or _is_outdated_decision(process, entry, earlier)):
+        elif current_ids and (entry.element_id == task.element_id or is_outdated_decision(process, entry, earlier)):
             sections.previous_round.append(replace(step, round_label=_("previous round")))
         elif is_returned and _is_voided_by(process, entry, last):
             sections.previous_round.append(replace(step, round_label=_("no longer counts")))
@@ -132,7 +134,6 @@ def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
         "changes": list(_changed_answers(process, task, shown, known_values)),
         "is_cut": len(history) > MAX_ENTRIES_SHOWN,
         "is_returned": is_returned,
-        "is_own_process": task.process_id not in SHIPPED,
     }
     title = _("Answers from earlier steps")
     if is_returned:
@@ -281,19 +282,6 @@ def _from_first_difference(before: str, now: str) -> tuple[str, str]:
     if shared <= 2 * _CONTEXT_LENGTH:
         return before, now
     return f"…{before[shared - _CONTEXT_LENGTH :]}", f"…{now[shared - _CONTEXT_LENGTH :]}"
-
-
-def _is_outdated_decision(process: Process, entry: HistoryEntry, entries: Sequence[HistoryEntry]) -> bool:
-    """Return whether an entry is a decision, and every path to it passes a step that has been done since."""
-    if not entry.details.get("outcome"):
-        return False
-    later_steps = {other.element_id for other in entries if other.kind == _TASK_COMPLETED and other.seq > entry.seq}
-    later_steps.discard(entry.element_id)
-    flows = process.flows.values()
-    reached = process.elements.keys() - {flow.target for flow in flows}
-    while following := {flow.target for flow in flows if flow.source in reached} - reached - later_steps:
-        reached |= following
-    return entry.element_id in process.elements and entry.element_id not in reached
 
 
 def _is_voided_by(process: Process, entry: HistoryEntry, return_entry: HistoryEntry) -> bool:

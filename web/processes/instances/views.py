@@ -56,13 +56,14 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.approvals import request_repair_approval
 from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from saanphaen.web.core.task_panels.registry import TaskSubject
+from saanphaen.web.core.text.request_results import RequestStatus
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.blueprint import blueprint
 from saanphaen.web.processes.inputs import ReasonForm
 from saanphaen.web.processes.instances.history import InstanceHistory, describe_history
 from saanphaen.web.processes.tasks.assignees import describe_task_holders
 from saanphaen.web.processes.text.expressions.instance_data import DescribedData, instance_data, known_values_of_bundle
-from saanphaen.web.processes.text.instance_rows import InstanceRow, build_instance_rows
+from saanphaen.web.processes.text.instance_rows import InstanceRow, build_instance_rows, request_results
 from saanphaen.workflows.core.calendar import late_from
 from saanphaen.workflows.deadlines.due_dates.queries import task_arrival_times
 from saanphaen.workflows.organization.roles import ADMINISTRATOR, unit_of
@@ -79,6 +80,7 @@ class InstancePage:
     """Everything that the page of an instance shows."""
 
     instance: Instance
+    result: RequestStatus | None  # For a request that has ended.
     # The plan or case that the instance is about.
     subject: TaskSubject | None
     process_name: str
@@ -254,6 +256,7 @@ def build_page(read: Reading, instance_id: str, *, after: int, all_entries: bool
     entries = _load_history(read, instance_id, after, all_entries=all_entries)
     return InstancePage(
         instance=process_instance,
+        result=request_results(read, [process_instance]).get(process_instance.id),
         subject=composition().panels.subjects(read, [key]).get(key) if key else None,
         process_name=translated(definition.name) or definition.key,
         started_by=directory()

@@ -33,11 +33,13 @@ from saanphaen.workflows.deadlines.conversation.form_files import (
     file_answer,
     files_of_task,
     is_file_answer,
+    is_file_of_readable_request,
     may_read_files,
 )
 from saanphaen.workflows.deadlines.conversation.models import CaseFile
 from saanphaen.workflows.organization.approvals.commands import Attachment
 from saanphaen.workflows.organization.custom_cases import is_custom_case, is_multi_instance_step
+from saanphaen.workflows.organization.requests.readers import request_of_task
 from saanphaen.workflows.processes.claiming import can_work_on
 
 
@@ -51,19 +53,23 @@ class FileQuery(Query):
 @signed_in
 @describe_route(_l("Download a file from a task's form"), expect.PLANNERS_TASK_FILE)
 def download_file(upload_id: int) -> ResponseReturnValue:
-    """Send a file to the people of its task, or of a later task of the case."""
+    """Send a file to the people of its task or of a later task of the case, and to its request's participants."""
     with reading() as read:
         file = read.session.get(CaseFile, upload_id)
         if file is None or file.task_id is None:
             abort(404)
-        try:
-            task = visible_task(read, present_user(), FileQuery().task or str(file.task_id))
-        except TaskNotFound:
-            abort(404)
-        if not _may_read(task) or file_answer(file.id) not in files_of_task(read, task).readable:
+        if not (is_file_of_readable_request(read, file, current_user.person_id) or _is_readable_in_task(read, file)):
             abort(404)
     opened = open_stored(file)
     return send_bytes(file, *opened, name=file.name, inline=False) if opened else damaged_file_response(file.sha256)
+
+
+def _is_readable_in_task(read: Reading, file: CaseFile) -> bool:
+    try:
+        task = visible_task(read, present_user(), FileQuery().task or str(file.task_id))
+    except TaskNotFound:
+        return False
+    return _may_read(task) and file_answer(file.id) in files_of_task(read, task).readable
 
 
 def receive_uploads(task_id: str) -> tuple[dict[str, list[str]], dict[str, str]]:
@@ -115,8 +121,8 @@ def readable_file_options(read: Reading, task: Task) -> Sequence[Option]:
 
 
 def submitted_files_slots(read: Reading, task: Task) -> Contribution | None:
-    """Link to the files that each step has submitted in its latest round."""
-    if not _may_read(task) or not _may_have_files(read, task):
+    """Link to the files that each step has submitted in its latest round. A request lists them among its answers."""
+    if not _may_read(task) or request_of_task(read.session, task) or not _may_have_files(read, task):
         return None
     latest = {}
     for form in files_of_task(read, task).forms:

@@ -56,6 +56,7 @@ from saanphaen.web.processes.tasks.withdrawal_offer import WithdrawalOffer, find
 from saanphaen.workflows.organization.authority import administers
 from saanphaen.workflows.organization.roles import READ_ONLY_ROLES
 from saanphaen.workflows.plans.queries import any_cycle
+from saanphaen.workflows.processes.requests.listing import own_stuck_requests
 from saanphaen.workflows.processes.tasks.assignment import release_task
 
 blueprint = Blueprint("tasks", __name__)
@@ -120,6 +121,9 @@ def inbox() -> str:
         )
         awaited_inputs = [] if listing.searched else owed_inputs(read, current_user)
         submitted_plans = [] if listing.searched else find_submitted_plans(read, current_user)
+        stuck_requests = (
+            [] if listing.searched else own_stuck_requests(read, current_user.person_id, current_user.all_groups)
+        )
         to_send = plans_to_send(read, current_user, submitted_plans)
         consultation_rounds = [] if listing.searched else open_consultations(read, current_user)
         shows_to_do = listing.criteria.active_tab is TaskList.TO_DO
@@ -143,7 +147,7 @@ def inbox() -> str:
                 listing,
                 {
                     TaskList.TO_DO: approval_count + len(asked) + len(consultation_rounds) + len(to_send),
-                    TaskList.WAITING: len(awaited_inputs) + len(submitted_plans),
+                    TaskList.WAITING: len(awaited_inputs) + len(submitted_plans) + len(stuck_requests),
                 },
             ),
             asked=asked if shows_to_do else (),
@@ -151,6 +155,7 @@ def inbox() -> str:
             consultation_rounds=consultation_rounds if shows_to_do else (),
             awaited_inputs=awaited_inputs if shows_waiting else (),
             submitted_plans=submitted_plans if shows_waiting else (),
+            stuck_requests=stuck_requests if shows_waiting else (),
             optional=optional,
             tabs=TABS,
             urgency_names=URGENCY_NAMES,

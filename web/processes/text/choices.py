@@ -14,6 +14,7 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.text.areas import area_choices
 from saanphaen.web.core.text.escalation import current_role_names, role_display_name
 from saanphaen.web.core.text.labels import PROCESS_MESSAGES, label
+from saanphaen.web.core.text.request_results import RESULT_LABELS
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.text.diagrams import diagrams_in, step_names_by_setting
 from saanphaen.web.processes.text.named_offices import load_office_names
@@ -28,6 +29,7 @@ from saanphaen.workflows.organization.roles import IN_PROVINCES, READ_ONLY_ROLES
 from saanphaen.workflows.processes.calendar_steps import EVERY_STEP
 from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE
 from saanphaen.workflows.processes.definitions import legal_bases, messages
+from saanphaen.workflows.processes.requests.results import MARKS
 
 MAX_CHOICES: Final = 500
 SERVICE_TASK_LABELS: Final[dict[str, LazyString]] = {
@@ -137,6 +139,7 @@ def load_picker_choices(read: Reading, files: Mapping[str, bytes], process_id: s
             _choice(policy.name, translated(policy.title))
             for policy in read_escalation_policies(read.session).policies_by_name.values()
         ],
+        "results": [] if process_id in SHIPPED else [_choice(mark, str(RESULT_LABELS[mark])) for mark in MARKS],
         "laws": _laws(read, deployed, files),
         "messages": [_choice(name, label(PROCESS_MESSAGES, name)) for name in sorted(messages())],
         "keys": [_choice(key, str(key_label)) for key, key_label in CORRELATION_KEY_LABELS.items()],

@@ -12,6 +12,7 @@ CUSTOM_PANEL: Final = (
     "Notify people",
     "Correct according to the remarks",
     "Begins a stage named",
+    "Result of the request",
     "Basic details",
     "Name",
     "Description and purpose",

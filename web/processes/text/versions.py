@@ -19,6 +19,7 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.text.areas import area_name
 from saanphaen.web.core.text.escalation import role_display_name
 from saanphaen.web.core.text.labels import PROCESS_MESSAGES, describe_cycle_date
+from saanphaen.web.core.text.request_results import RESULT_LABELS
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.text.choices import CORRELATION_KEY_LABELS, POSITION_LABELS, SERVICE_TASK_LABELS
 from saanphaen.web.processes.text.decisions import decisions_in
@@ -55,6 +56,7 @@ from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 from saanphaen.workflows.processes.conditional_steps import Guard, guards_of
 from saanphaen.workflows.processes.contracts import ACTION
 from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
+from saanphaen.workflows.processes.requests.results import RESULT_ATTRIBUTE
 
 if TYPE_CHECKING:
     from saanphaen.workflows.processes import step_edits
@@ -69,6 +71,7 @@ _SETTING_LABELS: Final[tuple[tuple[str, LazyString], ...]] = (
     (r"properties\.saanphaen:stage", _l("the stage of the plan")),
     (r"properties\.saanphaen:ladder", _l("the escalation policy")),
     (r"properties\.saanphaen:notBy", _l("who may not do it")),
+    (r"properties\.saanphaen:result", _l("the result of the request")),
     (r"work\.headers\.text", _l("the message")),
     (r"lane", _l("the lane")),
     (r"user_task\.(candidate_groups|candidate_users|assignee)", _l("who does it")),
@@ -274,10 +277,12 @@ class VersionDescriber:
         return str(translated(self._titles(setting).get(text, "")))
 
     def _titles(self, setting: str) -> Mapping[str, str]:
-        """Return the titles of the escalation policies or stages that a setting can name, by code."""
+        """Return the titles of the escalation policies, results or stages that a setting can name, by code."""
         if setting == "properties.saanphaen:ladder":
             policies = read_escalation_policies(self._read.session).policies_by_name
             return {name: policy.title for name, policy in policies.items()}
+        if setting == f"properties.{RESULT_ATTRIBUTE}":
+            return {result: str(title) for result, title in RESULT_LABELS.items()}
         return CALENDAR_NAMES if setting == "properties.saanphaen:stage" else {}
 
     def _describe_excluded(self, step_ids: str) -> str:

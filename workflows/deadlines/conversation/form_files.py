@@ -18,6 +18,7 @@ from saanphaen.workflows.deadlines.conversation.models import CaseFile
 from saanphaen.workflows.deadlines.conversation.permissions import TASKS
 from saanphaen.workflows.organization.approvals.commands import Attachment
 from saanphaen.workflows.organization.custom_cases import is_custom_case
+from saanphaen.workflows.organization.requests.readers import request_of_task, takes_part
 from saanphaen.workflows.organization.supervision import is_outside_office
 from saanphaen.workflows.processes.claiming import claim_for_work
 from saanphaen.workflows.processes.tasks.draft_sharing import is_left_to_others
@@ -160,6 +161,26 @@ def files_of_task(read: UnitOfWork, task: Task) -> TaskFiles:
             CompletedForm(earlier, {key: readable[answer] for key, answer in named.items() if answer in readable})
         )
     return TaskFiles(readable, tuple(forms))
+
+
+def files_of_request(read: UnitOfWork, request_id: str) -> dict[str, CaseFile]:
+    """Return the files that were uploaded to the forms of a request, by the answers that name them."""
+    query = select(CaseFile).join(TASKS, TASKS.c.id == CaseFile.task_id)
+    query = query.join(_INSTANCES, _INSTANCES.c.id == TASKS.c.instance_id).where(
+        _INSTANCES.c.root_id == int(request_id)
+    )
+    return {file_answer(file.id): file for file in read.session.scalars(query)}
+
+
+def is_file_of_readable_request(read: UnitOfWork, file: CaseFile, person: str) -> bool:
+    """Return whether a file was submitted in a request in which a person takes part."""
+    task = read.tasks.named([str(file.task_id)])[str(file.task_id)]
+    request = request_of_task(read.session, task)
+    if request is None or not takes_part(read.session, request, person, read.now):
+        return False
+    completions = read.history.latest(task.instance_id, limit=_MAX_COMPLETIONS_READ, kinds=("task_completed",))
+    forms = (mapping(entry.details.get("variables")) for entry in completions if entry.details["task"] == task.id)
+    return task.state is TaskState.COMPLETED and file_answer(file.id) in next(forms, {}).values()
 
 
 def _precedes(earlier: Task, task: Task) -> bool:

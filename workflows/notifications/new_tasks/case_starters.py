@@ -6,12 +6,13 @@ A case is an instance of a custom process. Stored kinds and keys call it a "matt
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import Row, select
 
 from saanphaen.engine import SYSTEM
+from saanphaen.workflows.core.hooks import Hook
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import Notice
 from saanphaen.workflows.notifications.models import Notification
@@ -22,6 +23,8 @@ from saanphaen.workflows.organization.custom_cases import is_custom_case
 if TYPE_CHECKING:
     from saanphaen.engine import HistoryEntry, Instance, Task, UnitOfWork
 
+ENDING_FACTS: Final = Hook[Callable[["UnitOfWork", str], Mapping[str, object]]]("ending_facts")
+"""Takes the ID of a case that has ended, and returns its result with what led to it."""
 _COMPLETION_KINDS: Final = ("task_completed",)
 _HISTORY_LIMIT: Final = 20  # Allows for steps that are completed before the worker handles the event.
 
@@ -94,9 +97,9 @@ def was_returned(uow: UnitOfWork, event: Row[Any], task: Task) -> bool:
 
 
 def _cause_facts(uow: UnitOfWork, instance: Instance, event: Row[Any]) -> dict[str, object]:
-    """Return the step that caused the event, with its outcome and reason. A cancelled case has only a reason."""
-    if event.kind == TaskEventKind.ENDED and instance.state == "cancelled":
-        return {"reason": instance.end_reason or ""}
+    """Return the result of a case that has ended, or else the step that returned it, with its outcome and reason."""
+    if event.kind == TaskEventKind.ENDED:
+        return dict(ENDING_FACTS.get()(uow, instance.id))
     completions = uow.history.latest(instance.id, limit=_HISTORY_LIMIT, kinds=_COMPLETION_KINDS)
     last = next((entry for entry in completions if entry.at <= event.at), None)
     if last is None:
@@ -106,7 +109,6 @@ def _cause_facts(uow: UnitOfWork, instance: Instance, event: Row[Any]) -> dict[s
         "name": step.name if step else None,
         "word": _outcome_label(last),
         "reason": last.details.get("comment", ""),
-        **({"refused": True} if last.details.get("outcome") == "reject" else {}),
     }
 
 

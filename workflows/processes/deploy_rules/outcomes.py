@@ -14,7 +14,6 @@ import json
 import re
 from collections import deque
 from collections.abc import Container, Iterator, Mapping, Sequence
-from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final
 
 from saanphaen.engine import (
@@ -30,6 +29,7 @@ from saanphaen.engine import (
 from saanphaen.workflows.organization.assignees import has_task_per_role
 from saanphaen.workflows.organization.bodies import DecisionOutcome
 from saanphaen.workflows.processes.decision_tasks import DECISION_INPUTS
+from saanphaen.workflows.processes.stances import Stance, stance_of
 
 if TYPE_CHECKING:
     from saanphaen.engine import Element, Process
@@ -64,24 +64,6 @@ _NOW: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 # The JSON of a form, of one of its fields or of one of a field's options.
 Form = Mapping[str, Any]
 Values = dict[str, Any]
-
-
-class Stance(StrEnum):
-    """The effect that a user expects of an outcome: the case proceeds, is rejected or is sent back."""
-
-    # The members are ordered from the mildest: proceed (`ON`), reject (`NO`) and send back (`BACK`).
-    ON = "on"
-    NO = "no"
-    BACK = "back"
-
-
-def stance_of(code: str, label: str) -> Stance:
-    """Infer from an outcome's standard code or its label whether it returns, rejects or advances a case."""
-    # The Thai keywords all mean "send back".
-    if code in {"return", "revise"} or any(keyword in label for keyword in ("ส่งกลับ", "ตีกลับ", "ส่งคืน")):
-        return Stance.BACK
-    # The Thai prefixes mean "not endorsed", "not approved" and "not passed".
-    return Stance.NO if code == "reject" or label.startswith(("ไม่เห็นชอบ", "ไม่อนุมัติ", "ไม่ผ่าน")) else Stance.ON
 
 
 class Outcomes:

@@ -42,6 +42,7 @@ from saanphaen.workflows.processes.deploy_rules.dialog_steps import (
     CORRECTION_WITHOUT_FIELDS,
     check_dialog_steps,
 )
+from saanphaen.workflows.processes.deploy_rules.end_marks import RESULT_UNKNOWN, check_marks
 from saanphaen.workflows.processes.deploy_rules.form_rules import (
     FORM_FIELD_KEY,
     FORM_FIELD_SETTING,
@@ -185,6 +186,7 @@ DOMAIN_RULES: Final = {
         TOTAL_WITHOUT_PLAN,
         OWN_REQUEST,
         NOT_BY_UNKNOWN_STEP,
+        RESULT_UNKNOWN,
         UNKNOWN_DUE_STEP,
         BUDDHIST_YEAR,
         *LAW_RULES,
@@ -256,7 +258,7 @@ def definition_rules(
         table_contracts,
         DeclaredSteps(contracts or {}),
     )
-    authority = (check_role_levels, decision_roles, fixed_units, check_own_requests, check_outcomes)
+    authority = (check_role_levels, decision_roles, fixed_units, check_own_requests, check_outcomes, check_marks)
     rules: tuple[DefinitionRule, ...] = (
         *reference_rules,
         *authority,

@@ -21,6 +21,8 @@ const COUNTS = { numberOfCompletedInstances: "How many are done", numberOfInstan
 
 const retries = { ...setting("taskDefinitionRetries", "zeebe:TaskDefinition", "retries", "Retries"), kind: "number", whole: true, min: 1, max: 100, units: ["times"], isOpen: true };
 
+const endResult = attribute("end-result", "saanphaen:result", "Result of the request");
+
 const documentation = {
   id: "documentation",
   label: "Description and purpose",
@@ -113,6 +115,7 @@ export function panelModule({ choices, levels, offices, known, pages, file, cont
     const isTask = is(element, "bpmn:UserTask");
     const details = isTask ? [] : general; // A task's deadline and role come before its long texts.
     if (isAny(element, ["bpmn:Activity", "bpmn:Process", "bpmn:Participant", "bpmn:Event"])) details.push(documentation);
+    if (is(element, "bpmn:EndEvent") && (choices.results.length || endResult.get(element))) general.splice(1, 0, pick(endResult, choices.results));
     if (is(element, "bpmn:Lane")) general.push(laneField(choices.roles));
     if (is(element, "bpmn:Activity")) details.push(lawField, attribute("stage-name", "saanphaen:stageName", "Begins a stage named"));
     if (is(element, "bpmn:FlowNode")) details.push(...actionFields(contract, element, translate));

@@ -50,6 +50,7 @@ from saanphaen.web.processes.tasks.inbox_page.ordering import (
     place_in_group,
     tasks_meeting_soon,
 )
+from saanphaen.web.processes.tasks.inbox_page.request_notes import RequestNote, request_notes
 from saanphaen.web.processes.tasks.page_sections.case_numbers import case_numbers_of, subject_of_cited_case
 from saanphaen.web.processes.tasks.page_sections.recorded_decisions import summarize_task_decisions
 from saanphaen.workflows.core.calendar import late_from, read_calendar
@@ -195,6 +196,7 @@ class InboxRow(NamedTuple):
     case_number: str = ""
     meeting_day: dt.date | None = None
     is_in_round: bool = False  # The task is one of several with which each of several roles answers one step.
+    request: RequestNote | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -263,6 +265,7 @@ def read_inbox(
     decided = summarize_task_decisions(read, page.items) if criteria.tab is TaskList.DONE else {}
     arrival_times = task_arrival_times(read.session, page.items)
     case_numbers = case_numbers_of(read, page.items)
+    requests = request_notes(read, page.items)
     meetings = meeting_days(read.session, page.items) if shows_meetings else {}
     round_ids = _tasks_in_rounds(read, page.items) if criteria.tab is TaskList.WAITING else set()
     rows: list[InboxRow] = []
@@ -281,6 +284,7 @@ def read_inbox(
                 case_number=case_numbers.get(task.id, ""),
                 meeting_day=meetings.get(task.id),
                 is_in_round=task.id in round_ids,
+                request=requests.get(task.id),
             )
         )
     if criteria.tab is TaskList.DONE:

@@ -18,6 +18,7 @@ from saanphaen.web.core.users.current_user import SignedIn
 from saanphaen.web.processes.tasks.inbox_page.lists import InboxRow
 from saanphaen.web.processes.tasks.inbox_page.ordering import NORMAL_PRIORITY
 from saanphaen.web.processes.tasks.inbox_page.other_positions import offered_position
+from saanphaen.web.processes.tasks.inbox_page.request_notes import RequestNote
 
 _ID_PLACEHOLDER: Final = "any-task"  # Replaced with the task's ID in URLs.
 
@@ -42,6 +43,7 @@ class RowContent(NamedTuple):
     is_claimed: bool = False  # by the reader
     raised_priority: int | None = None
     meeting_day: str = ""
+    request: RequestNote | None = None
 
 
 def make_row_renderer(user: SignedIn, task_list: TaskList, open_id: str, now: dt.datetime) -> Callable[[InboxRow], str]:
@@ -65,6 +67,7 @@ def make_row_renderer(user: SignedIn, task_list: TaskList, open_id: str, now: dt
                 is_open=task.id == open_id,
                 when=ago(task.ended_at, now),
                 decided=row.decision_summary,
+                request=row.request,
             )
             return _render_cached(language_code, content)
         due = due_chip(task.due_at, now, row.working_days, row.arrived_at)
@@ -78,6 +81,7 @@ def make_row_renderer(user: SignedIn, task_list: TaskList, open_id: str, now: dt
             due=due,
             due_explanation_url=due_url_template.replace(_ID_PLACEHOLDER, task.id, 1) if task.due_at else "",
             holder=row.holder,
+            request=row.request,
             is_claimed=task_list is not TaskList.WAITING and bool(task.assignee),
             raised_priority=task.priority if task.priority > NORMAL_PRIORITY else None,
             meeting_day=near_date(row.meeting_day, now) if row.meeting_day else "",

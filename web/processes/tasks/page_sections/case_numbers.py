@@ -17,11 +17,8 @@ _CASE_NUMBER_PATTERN: Final = re.compile(r"(?:เรื่อง(?:เลข)?�
 def case_numbers_of(read: Reading, tasks: Sequence[Task]) -> dict[str, str]:
     """Return the case number of each task that belongs to a case, by task ID."""
     case_tasks = [task for task in tasks if is_custom_case(task.process_id, task.business_key)]
-    roots = {
-        instance_id: read.instances.get(instance_id).root_id
-        for instance_id in {task.instance_id for task in case_tasks}
-    }
-    return {task.id: roots[task.instance_id] for task in case_tasks}
+    instances = read.instances.get_many({task.instance_id for task in case_tasks}) if case_tasks else {}
+    return {task.id: instances[task.instance_id].root_id for task in case_tasks}
 
 
 def subject_of_cited_case(read: Reading, search_text: str) -> str:

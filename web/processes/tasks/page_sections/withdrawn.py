@@ -177,7 +177,7 @@ def _actor_name(read: Reading, entry: HistoryEntry) -> str:
 def _describe_cause(read: Reading, task: Task, before: HistoryEntry) -> str:
     step = _step_name(read, task, before)
     if not step:
-        return ""
+        return str(_("A timer took it, because it was not done in time.")) if before.kind == "timer_fired" else ""
     if before.kind == "task_completed" and before.details.get("outcome") == "return":
         return str(_("%(who)s returned this for correction at “%(step)s”", who=_actor_name(read, before), step=step))
     if before.kind == "task_completed":

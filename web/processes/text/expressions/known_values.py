@@ -44,7 +44,7 @@ from saanphaen.workflows.organization.assignees import (
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.plans.states import CycleKind, PlanLevel
 from saanphaen.workflows.processes.decision_tables.contracts import CONTRACTS, Contract, contracts_of
-from saanphaen.workflows.processes.deploy_rules.outcomes import Stance, stance_of
+from saanphaen.workflows.processes.stances import Stance, stance_of
 
 ANY: Final = "any"
 _SUBJECT: Final = "matter"

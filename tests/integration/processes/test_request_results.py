@@ -1,0 +1,223 @@
+"""The result of a request comes from the ends that it reached."""
+
+import json
+
+import pytest
+from sqlalchemy import select
+
+from saanphaen.engine import DiagramSteps
+from saanphaen.engine.validation import validate
+from saanphaen.workflows import install
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.custom_cases import withdraw_case
+from saanphaen.workflows.processes.requests.results import RESULT_SETTING
+from saanphaen.workflows.processes.tasks.timeouts import find_timeouts
+from tests.support.core.conversions import run_conversion
+from tests.support.engine.bpmn import process
+from tests.support.processes.request_runs import (
+    FORMS,
+    GOVERNOR,
+    HEAD,
+    PLANNER,
+    complete,
+    deploy,
+    ending_of,
+    let_an_hour_pass,
+    open_task,
+    start,
+    withdraw,
+)
+
+REFUSES = '=outcome = "reject"'
+
+
+@pytest.fixture(scope="module")
+def product(shared_product):
+    return shared_product
+
+
+def asking(key):
+    return process(key).start().user_task("ask", groups=PLANNER, form="ask")
+
+
+def decision(builder, step, position=HEAD, condition=REFUSES, **refusal):
+    """Add an approval whose refusal leads to the end `STEP_no`. The caller goes on from its agreement."""
+    builder.user_task(step, name=step, groups=position, form="decide").exclusive(f"{step}_decided")
+    return builder.flow_if(condition).end(f"{step}_no", **refusal).at(f"{step}_decided").otherwise()
+
+
+def sent(product, key):
+    request_id = start(product, key)
+    complete(product, request_id, "ask")
+    return request_id
+
+
+def result(product, request_id):
+    ending = ending_of(product.engine, request_id)
+    return ending and (ending.result, ending.step, ending.word)
+
+
+@pytest.mark.both_databases
+def test_each_mark_gives_its_result_with_its_cause(product):
+    builder = decision(asking("marked"), "head").end().boundary("head", "timer", timer="PT1H").end("late")
+    deploy(product, builder, end="approved", head_no="refused", late="lapsed")
+    approved, refused, cancelled, lapsed = (sent(product, "marked") for _request in range(4))
+    task = open_task(product, lapsed, "head")
+    with product.engine.reading() as read:
+        timeout = find_timeouts(read, [task])[task.id]
+    assert (timeout.result, (timeout.at - task.created_at).seconds) == ("lapsed", 3600)
+    assert result(product, approved) is None
+
+    complete(product, approved, "head", "approve")
+    complete(product, refused, "head", "reject", "ไม่มีงบ")
+    with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
+        withdraw_case(uow, cancelled, "ยืมได้")
+    let_an_hour_pass(product)
+
+    assert result(product, approved) == ("approved", "head", "เห็นชอบ")
+    assert result(product, refused) == ("refused", "head", "ไม่เห็นชอบ")
+    assert result(product, lapsed) == ("lapsed", "head", "")
+    assert ending_of(product.engine, refused).reason == "ไม่มีงบ"
+    ending = ending_of(product.engine, cancelled)
+    assert (ending.result, ending.person_id, ending.reason) == ("cancelled", product.holder(PLANNER).actor.id, "ยืมได้")
+
+
+def test_an_unmarked_end_cites_no_agreement_and_an_old_refusal_is_recognised(product):
+    old = decision(asking("old"), "head", condition='={outcome: outcome}.outcome = "reject"', terminate="yes")
+    deploy(product, old.end(), {"end": "จบ"})
+    agreed, refused = sent(product, "old"), sent(product, "old")
+
+    complete(product, agreed, "head", "approve")
+    complete(product, refused, "head", "reject")
+
+    assert (result(product, agreed), ending_of(product.engine, agreed).end_name) == (("finished", "", ""), "จบ")
+    assert result(product, refused)[0] == "refused"
+
+
+@pytest.mark.parametrize(
+    ("marks", "head", "expected"),
+    [
+        ({"head_no": "refused"}, "reject", "refused"),
+        ({"head_no": "refused"}, "approve", "approved"),
+        ({}, "reject", "finished"),
+        ({"late": "lapsed"}, None, "lapsed"),
+        ({}, None, "finished"),
+    ],
+)
+def test_a_later_approval_on_a_parallel_path_hides_no_objection_or_expiry(product, marks, head, expected):
+    builder = decision(asking("both").parallel("fork"), "head").end("head_done")
+    builder.boundary("head", "timer", timer="PT1H").end("late")
+    builder.at("fork").user_task("governor", groups=GOVERNOR, form="decide").end()
+    deploy(product, builder, end="approved", **marks)
+    request_id = sent(product, "both")
+
+    complete(product, request_id, "head", head) if head else let_an_hour_pass(product)
+    complete(product, request_id, "governor", "approve")
+
+    assert result(product, request_id)[0] == expected
+
+
+def test_the_end_of_a_reminder_does_not_count(product):
+    builder = decision(asking("reminded"), "head").end()
+    builder.boundary("head", "timer", interrupting=False, timer="PT1H").end("reminder")
+    deploy(product, builder, end="approved")
+    request_id = sent(product, "reminded")
+    with product.engine.reading() as read:
+        assert find_timeouts(read, [open_task(product, request_id, "head")]) == {}
+
+    let_an_hour_pass(product)
+    complete(product, request_id, "head", "approve")
+
+    assert result(product, request_id) == ("approved", "head", "เห็นชอบ")
+
+
+@pytest.mark.parametrize("is_called", [False, True])
+@pytest.mark.parametrize(
+    ("head", "appeal", "outer", "expected"),
+    [
+        ("reject", False, "approved", "refused"),
+        ("reject", True, "approved", "approved"),
+        ("approve", False, "finished", "finished"),
+        ("approve", False, "approved", "approved"),
+    ],
+)
+def test_an_inner_end_refuses_unless_somebody_agrees_later_and_never_approves(
+    product, *, is_called, head, appeal, outer, expected
+):
+    builder = asking("outer")
+    inner_marks = {"inner_end": "approved", "head_no": "refused"}
+    if is_called:
+        deploy(product, decision(process("inner").start(), "head").end("inner_end"), **inner_marks)
+        builder.call("part", "inner")
+    else:
+        builder.sub("part", decision(builder.inner().start("inner_start"), "head").end("inner_end"))
+    if appeal:
+        builder.user_task("appeal", groups=GOVERNOR, form="decide")
+    deploy(product, builder.end(), end=outer, **({} if is_called else inner_marks))
+    request_id = sent(product, "outer")
+
+    complete(product, request_id, "head", head)
+    if appeal:
+        complete(product, request_id, "appeal", "approve")
+
+    assert result(product, request_id)[0] == expected
+
+
+def test_a_withdrawn_refusal_leaves_no_trace_in_the_result(product):
+    deploy(product, decision(asking("again"), "head", terminate="yes").end(), end="approved", head_no="refused")
+    request_id = sent(product, "again")
+
+    withdraw(product, complete(product, request_id, "head", "reject"))
+    assert result(product, request_id) is None
+    complete(product, request_id, "head", "approve")
+
+    assert result(product, request_id) == ("approved", "head", "เห็นชอบ")
+
+
+def test_a_refusal_still_counts_after_a_migration_has_removed_its_end(product):
+    def version(*, with_head):
+        builder = asking("moved").parallel("fork").user_task("governor", groups=GOVERNOR, form="decide").end()
+        return decision(builder.at("fork"), "head").end("head_done") if with_head else builder
+
+    deploy(product, version(with_head=True), end="approved", head_no="refused")
+    request_id = sent(product, "moved")
+    complete(product, request_id, "head", "reject")
+    deploy(product, version(with_head=False), end="approved")
+
+    assert product.engine.migrate(product.engine.plan_migration("moved", 1, 2), request_id).moves
+    complete(product, request_id, "governor", "approve")
+
+    assert result(product, request_id)[0] == "refused"
+
+
+def test_a_stored_notice_of_a_lapse_no_longer_cites_the_last_agreement(product):
+    builder = decision(decision(asking("stored"), "head"), "governor", GOVERNOR).end()
+    deploy(product, builder.boundary("governor", "timer", timer="PT1H").end("late"))
+    request_id = sent(product, "stored")
+    complete(product, request_id, "head", "approve")
+    let_an_hour_pass(product)
+    notice = select(Notification).where(Notification.key.startswith(f"matter:{request_id}:completed"))
+    with product.engine.unit_of_work() as uow:
+        stored = uow.session.scalars(notice).one()
+        written = json.loads(stored.facts)
+        old = {name: value for name, value in written.items() if name not in {"result", "end_name", "expired"}}
+        stored.facts = json.dumps(old | {"name": "head", "word": "เห็นชอบ"})
+
+    run_conversion(product.engine, "request_results")
+
+    with product.engine.reading() as read:
+        assert json.loads(read.session.scalars(notice).one().facts) == written
+    assert [written[name] for name in ("result", "name", "expired", "word")] == ["finished", "governor", True, ""]
+
+
+@pytest.mark.parametrize(("mark", "findings"), [("approve", [("end", "approve")]), ("approved", []), ("", [])])
+def test_a_mark_that_is_no_result_is_found(mark, findings):
+    ((file, content),) = asking("bad").end().file().items()
+    diagram = DiagramSteps(content, file)
+    diagram.assign("end", RESULT_SETTING, mark)
+
+    problems = validate({file: diagram.written()} | FORMS, rules=install.rules()).problems
+
+    assert [
+        (found.element_id, found.facts["value"]) for found in problems if found.rule == "result_unknown"
+    ] == findings

@@ -1,0 +1,197 @@
+"""The page of a request, and what lists, search and notifications say about it."""
+
+import io
+import re
+
+import pytest
+from lxml import html
+
+from tests.support.engine.bpmn import process
+from tests.support.pages.crawl import traced_statements
+from tests.support.pages.edit_forms import OpenForm
+from tests.support.processes.request_runs import (
+    GOVERNOR,
+    HEAD,
+    PLANNER,
+    complete,
+    deploy,
+    let_an_hour_pass,
+    open_task,
+    start,
+    withdraw,
+)
+
+TASK_PAGE_STATEMENTS = 47
+PDF = b"%PDF-1.4\n1 0 obj<<>>endobj\ntrailer<<>>\n%%EOF\n"
+
+
+@pytest.fixture(scope="module")
+def product(shared_product):
+    builder = process("buy", "ขอซื้อ").start().user_task("ask", name="ยื่นคำขอ", groups=PLANNER, form="ask")
+    for step, name, position in (("head", "หัวหน้าตรวจ", HEAD), ("governor", "ผู้ว่าฯ พิจารณา", GOVERNOR)):
+        builder.user_task(step, name=name, groups=position, form="decide").exclusive(f"{step}_decided")
+        builder.flow_if('=outcome = "return"').to("ask").at(f"{step}_decided")
+        builder.flow_if('=outcome = "reject"').end(f"{step}_no").at(f"{step}_decided").otherwise()
+    builder.end().boundary("governor", "timer", timer="PT1H").end("late")
+    deploy(shared_product, builder, end="approved", head_no="refused", governor_no="refused", late="lapsed")
+    return shared_product
+
+
+def browser(product, position):
+    return product.browser(product.holder(position).actor.id, position)
+
+
+def texts(response, path):
+    return [" ".join(element.text_content().split()) for element in html.fromstring(response.text).xpath(path)]
+
+
+def state(response):
+    (banner,) = html.fromstring(response.text).find_class("request-state")
+    return banner.get("data-request-state"), " ".join(banner.text_content().split())
+
+
+def answers(response):
+    return texts(response, "//*[@data-request-answers]/dl/div")
+
+
+def trail(response):
+    return texts(response, "//*[@data-request-trail]/ol/li/strong | //*[@data-request-trail]/ol/li/a")
+
+
+def with_governor(product, subject):
+    request_id = start(product, "buy", subject)
+    complete(product, request_id, "ask", item="เครื่องพิมพ์", amount=64_000)
+    complete(product, request_id, "head", "approve")
+    return request_id
+
+
+def test_the_approver_reads_what_changed_and_decides_on_the_page(product):
+    request_id = with_governor(product, "เครื่องพิมพ์ใหม่")
+    complete(product, request_id, "governor", "return", "แพงไป")
+    url = f"/requests/{request_id}"
+    returned = browser(product, PLANNER).get(url)
+    assert (state(returned)[0], "แพงไป" in state(returned)[1], answers(returned)) == ("returned", True, [])
+    assert "ไม่นับแล้ว" in texts(returned, "//*[@data-request-trail]/ol/li")[1]
+    complete(product, request_id, "ask", item="เครื่องพิมพ์", amount=58_000)
+    complete(product, request_id, "head", "approve")
+    governor = browser(product, GOVERNOR)
+
+    page = governor.get(url)
+
+    assert texts(page, "//h1") == ["เครื่องพิมพ์ใหม่"]
+    assert product.holder(PLANNER).name in texts(page, "//*[@data-requester]")[0]
+    assert answers(page) == [
+        "รายการ เครื่องพิมพ์",
+        "วงเงิน 58,000 แก้ไขแล้ว เดิม: 64,000",
+        "ด่วน ไม่ใช่",
+        "ใบเสนอราคา ไม่ระบุ",
+    ]
+    assert trail(page) == ["ส่งคำขอ", "เห็นชอบ", "ส่งกลับแก้ไข", "ส่งอีกครั้ง", "เห็นชอบ", "รอท่านดำเนินการ"]
+    task_page = governor.get(f"/tasks/{open_task(product, request_id, 'governor').id}")
+    assert (answers(task_page), trail(task_page), state(task_page)) == (answers(page), trail(page), state(page))
+
+    assert OpenForm(governor, page, "v:outcome").send({"v:outcome": "approve"}).status_code == 303
+    code, words = state(browser(product, PLANNER).get(url))
+    assert (code, product.holder(GOVERNOR).name in words) == ("approved", True)
+
+
+def test_a_lapse_is_announced_and_then_reads_the_same_everywhere(product):
+    request_id = with_governor(product, "กล้องถ่ายภาพ")
+    task = open_task(product, request_id, "governor")
+    planner, governor = browser(product, PLANNER), browser(product, GOVERNOR)
+    assert re.search("ผู้ว่าฯ พิจารณา” ไม่แล้วเสร็จภายใน.*คำขอจะตกไป", state(governor.get(f"/tasks/{task.id}"))[1])
+    assert product.holder(PLANNER).name in texts(governor.get("/tasks"), f"//*[@data-task-row={task.id}]")[0]
+
+    let_an_hour_pass(product)
+
+    planner, governor = browser(product, PLANNER), browser(product, GOVERNOR)
+    page = governor.get(f"/tasks/{task.id}")
+    assert (state(page)[0], trail(page)[-1]) == ("lapsed", "ไม่แล้วเสร็จภายในกำหนด")
+    assert "ไม่แล้วเสร็จภายในเวลาที่กำหนด" in texts(page, "//*[@data-withdrawn]")[0]
+    for url in ("/tasks?tab=done&q=กล้องถ่ายภาพ", "/start", "/search?q=กล้องถ่ายภาพ"):
+        assert "คำขอตกไป" in planner.get(url).text, url
+    admin = browser(product, "system_admin@TH")
+    assert "คำขอตกไป" in admin.get(f"/processes/runs/{request_id}").text
+    (link,) = html.fromstring(planner.get("/notifications").text).xpath("//main//li[contains(., 'กล้องถ่ายภาพ')]")
+    assert ("คำขอตกไป" in link.text_content(), "เห็นชอบ" in link.text_content()) == (True, False)
+    assert planner.get(link.xpath(".//a/@href")[0]).location == f"/requests/{request_id}"
+
+
+def test_a_withdrawn_decision_stays_on_record_and_an_old_task_leads_to_the_open_one(product):
+    request_id = start(product, "buy", "โต๊ะ")
+    complete(product, request_id, "ask", item="โต๊ะ")
+    withdraw(product, complete(product, request_id, "head", "reject", "ผิดเรื่อง"))
+    first = complete(product, request_id, "head", "return", "ระบุวงเงิน")
+    complete(product, request_id, "ask", item="โต๊ะ", amount=12_000)
+
+    page = browser(product, HEAD).get(f"/tasks/{first.id}")
+
+    assert "ถอนแล้ว" in texts(page, "//*[@data-request-trail]/ol/li")[1]
+    assert answers(page)[1] == "วงเงิน 12,000 แก้ไขแล้ว เดิม: ไม่ระบุ"
+    own_task = html.fromstring(page.text).xpath("//*[@data-own-task]/@href")
+    assert own_task == [f"/tasks/{open_task(product, request_id, 'head').id}"]
+
+
+def test_only_those_who_take_part_download_a_submitted_file(product):
+    request_id = start(product, "buy", "ตู้")
+    planner = browser(product, PLANNER)
+    url = f"/requests/{request_id}"
+    (upload,) = html.fromstring(planner.get(url).text).xpath("//input[@type='file']/@name")
+    task = open_task(product, request_id, "ask")
+    planner.post(f"/tasks/{task.id}/complete", {upload: (io.BytesIO(PDF), "ราคา.pdf")})
+
+    (link,) = html.fromstring(browser(product, HEAD).get(url).text).xpath("//*[@data-request-answers]//a")
+
+    assert link.text_content().strip() == "ราคา.pdf"
+    statuses = {
+        position: tuple(
+            browser(product, position).get(address, buffered=True).status_code for address in (url, link.get("href"))
+        )
+        for position in (PLANNER, HEAD, GOVERNOR, "system_admin@TH")
+    }
+    assert statuses == {PLANNER: (200, 200), HEAD: (200, 200), GOVERNOR: (404, 404), "system_admin@TH": (200, 404)}
+
+
+def test_a_request_that_an_incident_stops_stays_in_the_requesters_list(product):
+    builder = process("stuck").start().user_task("ask", groups=PLANNER, form="ask").service_task("send", "external.x")
+    deploy(product, builder.end())
+    request_id = start(product, "stuck", "เก้าอี้")
+    complete(product, request_id, "ask", item="เก้าอี้")
+    with product.engine.unit_of_work() as uow:
+        uow.incidents.open(request_id, code="no_worker", message="No worker.")
+    planner = browser(product, PLANNER)
+
+    (url,) = html.fromstring(planner.get("/tasks?tab=waiting").text).xpath("//*[@aria-labelledby='group-stuck']//@href")
+
+    assert (state(planner.get(url))[0], answers(planner.get(url))[0]) == ("stuck", "รายการ เก้าอี้")
+
+
+def test_the_page_and_the_lists_need_no_more_statements_as_requests_grow(product):
+    request_id = with_governor(product, "งบ")
+    visits = [(GOVERNOR, f"/requests/{request_id}"), (PLANNER, f"/requests/{request_id}"), (GOVERNOR, "/tasks")]
+    visits += [(PLANNER, "/tasks?tab=done"), (PLANNER, "/start")]
+
+    def costs():
+        counts = []
+        for position, url in visits:
+            visitor = browser(product, position)
+            visitor.get(url)
+            with traced_statements() as statements:
+                assert visitor.get(url).status_code == 200
+            counts.append(len(statements))
+        return counts
+
+    def go_round():
+        complete(product, with_governor(product, "อีกเรื่อง"), "governor", "reject")
+        with_governor(product, "อีกเรื่อง")
+        complete(product, request_id, "governor", "return")
+        complete(product, request_id, "ask", amount=1)
+        complete(product, request_id, "head", "approve")
+
+    go_round()
+    before = costs()
+    go_round()
+    go_round()
+
+    assert costs() == before
+    assert 0 < max(before[:2]) <= TASK_PAGE_STATEMENTS, before

@@ -1,0 +1,127 @@
+"""Reads what has happened in a request, with the same few queries however long it has run."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from typing import Final, NamedTuple
+
+from saanphaen.engine import HistoryEntry, Instance, Process, Task, TaskFilter, TaskState
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.core.lazy_property import lazy_property
+from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.organization.requests.readers import Request
+from saanphaen.workflows.organization.safeguards.excluded_people import has_rounds
+from saanphaen.workflows.processes.rounds import is_decision, is_outdated_decision, runs_side_by_side
+from saanphaen.workflows.processes.tasks.return_paths import repeats_after_return
+
+MAX_ENTRIES: Final = 500
+CREATED: Final = "task_created"
+COMPLETED: Final = "task_completed"
+REOPENED: Final = "task_reopened"
+CANCELLED: Final = "task_cancelled"
+TIMER_FIRED: Final = "timer_fired"
+REPAIRED: Final = "instance_repaired"
+_KINDS: Final = (CREATED, COMPLETED, REOPENED, CANCELLED, TIMER_FIRED, REPAIRED)
+
+
+class Completion(NamedTuple):
+    """A completed task with its audit entry."""
+
+    task: Task
+    entry: HistoryEntry
+
+
+class RequestRecord:
+    """The instances, tasks and audit entries of a request. Lists have the oldest first."""
+
+    def __init__(self, read: Reading, request: Request) -> None:
+        self.read = read
+        self.request = request
+        self.instances: Mapping[str, Instance] = {
+            instance.id: instance for instance in read.instances.find(root_id=request.id, limit=MAX_ENTRIES)
+        }
+        self.root = self.instances.get(request.id) or read.instances.get(request.id)
+        self.entries: Sequence[HistoryEntry] = read.history.of_tree(request.id, limit=MAX_ENTRIES, kinds=_KINDS)[::-1]
+        self.tasks = read.tasks.named({text(entry.details, "task") for entry in self.entries} - {""})
+        self.open_tasks = read.tasks.find(TaskFilter(root_id=request.id), limit=MAX_ENTRIES)
+
+    def process_of(self, instance_id: str) -> Process:
+        """Return the present version of one of the request's processes."""
+        return self.read.deployments.process(self.instances.get(instance_id, self.root).definition_id)
+
+    def task_of(self, entry: HistoryEntry) -> Task:
+        """Return the task that an entry is about."""
+        return self.tasks[text(entry.details, "task")]
+
+    @lazy_property
+    def names(self) -> HistoricalNames:
+        """The names of the requester and of everybody who has acted."""
+        return directory().names_then(
+            self.read.session, {self.request.requester, *(entry.actor for entry in self.entries)}
+        )
+
+    @lazy_property
+    def position_titles(self) -> dict[str, str]:
+        """The titles of the positions in which people have acted."""
+        positions = {split_capacity(entry.capacity)[0] for entry in self.entries if entry.kind == COMPLETED}
+        known = {position for position in (*positions, self.request.position) if "@" in position}
+        return directory().group_titles(self.read.session, known)
+
+    @lazy_property
+    def completions(self) -> list[Completion]:
+        """The completions that have not been withdrawn."""
+        latest = {self.task_of(entry).id: entry for entry in self.entries if entry.kind == COMPLETED}
+        return [
+            Completion(self.task_of(entry), entry)
+            for entry in self.entries
+            if latest.get(text(entry.details, "task")) is entry and self.task_of(entry).state is TaskState.COMPLETED
+        ]
+
+    @lazy_property
+    def rounds(self) -> list[list[Completion]]:
+        """The completions in groups, in each of which a later one replaces the earlier ones."""
+        groups: dict[tuple[object, ...], list[Completion]] = {}
+        for completion in self.completions:
+            groups.setdefault(self.round_key(completion.task), []).append(completion)
+        return list(groups.values())
+
+    def round_key(self, task: Task) -> tuple[object, ...]:
+        """Return the key that a task shares with those that repeat it, but not with those that run beside it."""
+        process = self.process_of(task.instance_id)
+        if has_rounds(process.elements.get(task.element_id)):
+            return (task.instance_id, task.element_id, task.candidate_groups, self._places_in_role.get(task.id))
+        return (task.id,) if runs_side_by_side(process, task.element_id) else (task.instance_id, task.element_id)
+
+    @lazy_property
+    def _places_in_role(self) -> dict[str, int]:
+        """Numbers the tasks that one step opens together for the same role, as it does for two deputies."""
+        places: dict[str, int] = {}
+        opened: Counter[tuple[object, ...]] = Counter()
+        for entry in self.entries:
+            if entry.kind != CREATED:
+                opened.clear()
+                continue
+            task = self.task_of(entry)
+            key = (task.instance_id, task.element_id, task.candidate_groups)
+            places[task.id] = opened[key]
+            opened[key] += 1
+        return places
+
+    def no_longer_counts(self, decision: Completion) -> bool:
+        """Return whether an agreement was given to work that has since been returned or done again."""
+        entry = decision.entry
+        if not is_decision(entry) or entry.details.get("outcome") == "return":
+            return False
+        process = self.process_of(entry.instance_id)
+        later = [
+            other.entry
+            for other in self.completions
+            if other.entry.instance_id == entry.instance_id and other.entry.seq > entry.seq
+        ]
+        returns = (other.element_id or "" for other in later if other.details.get("outcome") == "return")
+        return is_outdated_decision(process, entry, later) or any(
+            repeats_after_return(process, approval, entry.element_id or "") for approval in returns
+        )
