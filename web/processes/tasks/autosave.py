@@ -20,6 +20,7 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.permissions.visibility import visible_task
 from saanphaen.web.processes.tasks.concurrent_edits import merge_with_stored_draft
 from saanphaen.web.processes.tasks.form_drafts.others_drafts import save_form_draft
+from saanphaen.web.processes.tasks.form_drafts.removed_answers import inputs_of_earlier_form
 from saanphaen.web.processes.tasks.form_drafts.rows import identify_answered_rows
 from saanphaen.web.processes.tasks.form_drafts.unsent_answers import (
     describe_task_end,
@@ -71,7 +72,8 @@ def _save(uow: UnitOfWork, task: Task, *, is_claimed_now: bool) -> Response:
     form = read_form(uow, task)
     if form is None:
         return make_response("")
-    answers = form.keep_declared(TaskSubmission().answers)
+    sent = TaskSubmission().answers
+    answers = inputs_of_earlier_form(uow, task, form, sent) | form.keep_declared(sent)
     bound = form.open(composition().panels.variables(uow, task), answers)
     rows = identify_answered_rows(bound)
     version = TaskSubmission().draft_version

@@ -197,6 +197,20 @@ def test_the_answer_to_a_removed_field_stays_readable(product, ann, ending):
         assert ann.kept(task) == ["Acme"]
 
 
+@pytest.mark.parametrize("route", ["draft", "complete"])
+def test_a_page_from_before_a_migration_loses_no_answer(product, ann, route):
+    trip = TripRequest(product, SUPPLIER, {"type": "textfield", "key": "place", "label": "Place"})
+    task, engine = trip.task, product.engine
+    window = ann.form(task)
+    engine.deploy(trip_files(trip.key, [SUPPLIER | {"key": "seller", "saanphaen": {"identity": "supplier"}}]))
+    assert engine.migrate(engine.plan_migration(trip.key, 1, 2), trip.id).moves
+
+    ann.browser.post(f"/tasks/{task.id}/{route}", window.filled({"v:supplier": "Acme", "v:place": "Ngao"}))
+
+    assert ann.kept(task) == ["Ngao"]
+    assert (ann.form(task)["v:seller"] if route == "draft" else trip.variables["seller"]) == "Acme"
+
+
 def erase(product, person):
     with product.engine.unit_of_work(product.holder(ADMIN).actor) as uow:
         return anonymise(uow, find_subject(uow.session, person.id), reason="Asked for").reference

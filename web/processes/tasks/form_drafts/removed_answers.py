@@ -14,7 +14,8 @@ from saanphaen.web.core.task_forms.descriptions import describe_with_row_numbers
 from saanphaen.web.core.task_forms.schema import FieldType
 from saanphaen.web.core.task_forms.translation import translated_form
 from saanphaen.web.core.text.formatting import bangkok_date
-from saanphaen.web.processes.tasks.form_drafts.renamed_answers import form_in_version
+from saanphaen.web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version, form_in_version
+from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers
 from saanphaen.workflows.processes.tasks.drafts import Draft
 
 
@@ -38,6 +39,19 @@ def removed_inputs(form: TaskForm | None, draft: Draft | None) -> dict[str, list
         return name in declared and (keys is None or all(unquote(key) in keys for key in parts[3:4]))
 
     return {name: texts for name, texts in inputs.items() if not has_field(name)}
+
+
+def inputs_of_earlier_form(read: Reading, task: Task, form: TaskForm, sent: DraftAnswers) -> dict[str, list[str]]:
+    """Return what a page from before a migration sent for fields that have since been renamed or removed.
+
+    The inputs of a renamed field get their present names. Those that no version of the form declares are left out.
+    """
+    page = Draft(read.actor.id, 0, {name: list(texts) for name, texts in sent.items()}, task.created_at)
+    unknown = removed_inputs(form, page)
+    inputs: dict[str, list[str]] = {}
+    for old_form in _forms_of_other_versions(read, task) if unknown else ():
+        inputs |= old_form.keep_declared(unknown)
+    return draft_in_current_version(read, task, replace(page, typed=inputs)).typed if inputs else {}
 
 
 def describe_removed_answers(read: Reading, task: Task, form: TaskForm | None, draft: Draft) -> list[tuple[str, str]]:
