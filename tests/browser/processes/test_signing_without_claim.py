@@ -73,4 +73,4 @@ def test_typing_claims_and_the_slower_colleague_is_told_at_the_field(sqlite_url,
         assert office.engine.task(task.id).assignee == "first"
         assert_accessible(second, "slower")
         second.reload()
-        expect(second.locator("[data-brought-back] textarea")).to_have_value("ของคนที่สอง")
+        expect(second.locator("[data-kept] dd")).to_have_text("ของคนที่สอง")
