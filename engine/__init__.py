@@ -195,7 +195,15 @@ if TYPE_CHECKING:
     from saanphaen.engine.services.checked_variables import PreparedVariables
     from saanphaen.engine.services.example_paths import ExamplePaths
     from saanphaen.engine.services.history_search import HistoryFilter
-    from saanphaen.engine.services.inbox import COUNT_LIMIT, PART_LIMIT, InboxFilter, TaskList, TaskPage, Withheld
+    from saanphaen.engine.services.inbox import (
+        COUNT_LIMIT,
+        PART_LIMIT,
+        HiddenTasks,
+        InboxFilter,
+        TaskList,
+        TaskPage,
+        Withheld,
+    )
     from saanphaen.engine.services.inbox_lists import CameLate
     from saanphaen.engine.services.queries import Hit, QueryResult
     from saanphaen.engine.services.query_pages import Condition, Query
@@ -323,6 +331,7 @@ __all__ = [
     "GridColumn",
     "GridRule",
     "HandlerContext",
+    "HiddenTasks",
     "HistoryEntry",
     "HistoryFilter",
     "Hit",

@@ -40,6 +40,7 @@ MODULES: Final = {
     "validate_each": "saanphaen.engine.validation",
     "COUNT_LIMIT": "saanphaen.engine.services.inbox",
     "PART_LIMIT": "saanphaen.engine.services.inbox",
+    "HiddenTasks": "saanphaen.engine.services.inbox",
     "InboxFilter": "saanphaen.engine.services.inbox",
     "IsoCalendar": "saanphaen.engine.execution.calendar",
     "ADD_WORKING_DAYS": "saanphaen.engine.feel",

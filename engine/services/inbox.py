@@ -74,6 +74,18 @@ class Withheld:
     values: Mapping[str, object] = field(hash=False, default_factory=dict)
 
 
+@dataclass(frozen=True, slots=True)
+class HiddenTasks:
+    """Tasks that the application hides from a person, as SQL queries for their IDs.
+
+    Like `Withheld.keys`, the queries are the same for every person. They may use the parameters `person` and `at`, the
+    current time. A list looks up each task separately.
+    """
+
+    unreadable: Select[tuple[int]]  #: The tasks that the `WAITING` list omits.
+    unclaimable: Select[tuple[int]]  #: The unassigned tasks that the `TAKEABLE` and `TO_DO` lists omit.
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class InboxFilter:
     """The person whose inbox is read, their groups, and optional filters."""
@@ -90,6 +102,7 @@ class InboxFilter:
     # Selects or excludes the tasks that were already overdue when they were created.
     came_late: CameLate | None = None
     withheld: Withheld | None = None  #: The business keys to hide from the `WAITING` and `DONE` lists.
+    hidden: HiddenTasks | None = None
     min_priority: int = 0  #: The lowest priority to include. No index serves this filter, so it reads the whole list.
     element_ids: frozenset[str] = frozenset()  #: If not empty, only the tasks of these steps.
 
@@ -288,7 +301,7 @@ class Inbox:
         """Build the query for a list without its due date filter. The waiting list is scanned by subject."""
         # Candidates are stored with the prefix "u:" for a user and "g:" for a group. `holder` is the assignee to match.
         candidate_names = [f"u:{criteria.person}", *(f"g:{group}" for group in sorted(criteria.groups))]
-        values: dict[str, Any] = {"person": criteria.person, "holder": NO_ASSIGNEE}
+        values: dict[str, Any] = {"person": criteria.person, "holder": NO_ASSIGNEE, "at": self._tx.now}
         scan = ScanStrategy.HELD
         withheld = criteria.withheld
         unclaimed_name_count = len(candidate_names) if which is TaskList.TO_DO else 0
@@ -323,6 +336,7 @@ class Inbox:
             element_ids=criteria.element_ids,
             search_filter=search,
             withheld=withheld.keys if withheld is not None else None,
+            hidden=_hidden_tasks(which, criteria.hidden),
             already_overdue_filter=criteria.came_late,
             task=criteria.task_id is not None,
         )
@@ -395,6 +409,12 @@ class _WaitingListSize:
     def is_small(self) -> bool:
         """Whether the list is small enough to read and sort in full."""
         return self.steps <= _MAX_COMPLETED_STEPS and self.tasks <= _MAX_SORTED_TASKS
+
+
+def _hidden_tasks(which: TaskList, hidden: HiddenTasks | None) -> Select[tuple[int]] | None:
+    if hidden is None or which in {TaskList.MINE, TaskList.DONE}:
+        return None
+    return hidden.unreadable if which is TaskList.WAITING else hidden.unclaimable
 
 
 def _urgency(row: Any) -> tuple[bool, dt.datetime | None, int]:

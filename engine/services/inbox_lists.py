@@ -130,6 +130,8 @@ class QueryShape(NamedTuple):
     search_filter: SearchTerms | None = None
     # Selects the business keys that are hidden from the user.
     withheld: Select[tuple[str]] | None = None
+    # Selects the IDs of the waiting or unassigned tasks that are hidden from the user.
+    hidden: Select[tuple[int]] | None = None
     already_overdue_filter: CameLate | None = None
     # The list is limited to one task ID.
     task: bool = False
@@ -370,7 +372,9 @@ def _select_held(shape: QueryShape) -> Select[Any]:
     """Return a query for the due date and ID of the candidates' first tasks, claimed by one user or unclaimed."""
     names = [bindparam(f"name_{index}", type_=Text()) for index in range(shape.names)]
     holder = bindparam("holder", type_=Text())
-    queries = [_select_held_by(shape, name, holder).limit(_limit(shape)) for name in names]
+    # If the list has both claimed and unclaimed tasks, only the latter can be hidden.
+    of_holder = shape._replace(hidden=None) if shape.unclaimed else shape
+    queries = [_select_held_by(of_holder, name, holder).limit(_limit(shape)) for name in names]
     queries += [_select_held_by(shape, name, NO_ASSIGNEE).limit(_limit(shape)) for name in names[: shape.unclaimed]]
     if len(queries) == 1:
         return queries[0]
@@ -408,7 +412,7 @@ def _select_held_by(shape: QueryShape, name: Any, holder: Any) -> Select[Any]:
             _CANDIDATE.due_at >= cursor_time,
             tuple_(_CANDIDATE.due_at, _CANDIDATE.task_id) > tuple_(cursor_time, cursor_id),
         )
-    return query.order_by(_CANDIDATE.due_at, _CANDIDATE.task_id)
+    return query.where(*_not_hidden(shape, _CANDIDATE.task_id)).order_by(_CANDIDATE.due_at, _CANDIDATE.task_id)
 
 
 def _is_not_excluded() -> ColumnElement[bool]:
@@ -435,7 +439,12 @@ def _waiting_conditions(shape: QueryShape, *, scans_whole_list: bool = False) ->
             claimable.where(_CANDIDATE.due_at == _due_or_never(), _CANDIDATE.task_id == TASK_COLUMNS.id)
         )
     belongs_to_others = or_(TASK_COLUMNS.assignee != _PERSON, and_(TASK_COLUMNS.assignee.is_(None), ~can_claim))
-    return [OPEN, _HAS_BUSINESS_KEY, *_due_date_conditions(shape), *_filter_conditions(shape), belongs_to_others]
+    conditions = [OPEN, _HAS_BUSINESS_KEY, *_due_date_conditions(shape), *_filter_conditions(shape), belongs_to_others]
+    return [*conditions, *_not_hidden(shape, TASK_COLUMNS.id)]
+
+
+def _not_hidden(shape: QueryShape, task_id: Any) -> list[ColumnElement[bool]]:
+    return [] if shape.hidden is None else [_is_visible(shape.hidden, task_id)]
 
 
 def _filter_conditions(shape: QueryShape) -> list[ColumnElement[bool]]:
@@ -481,8 +490,8 @@ def _select_process_versions() -> Select[tuple[int]]:
     return select(_DEFINITION.id).where(_DEFINITION.key == bindparam("process", type_=Text()))
 
 
-def _is_visible(withheld: Select[tuple[str]], key: Any) -> ColumnElement[bool]:
-    """Return the condition that a business key is not withheld.
+def _is_visible(withheld: Select[Any], key: Any) -> ColumnElement[bool]:
+    """Return the condition that a business key or a task ID is not withheld.
 
     Each key is looked up separately, because PostgreSQL would otherwise compute all withheld keys.
     """

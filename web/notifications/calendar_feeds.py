@@ -31,6 +31,7 @@ from saanphaen.workflows.deadlines.due_dates.revisions import Revision, due_date
 from saanphaen.workflows.notifications.models import Address
 from saanphaen.workflows.notifications.preference_commands import get_preferences
 from saanphaen.workflows.organization.positions.capacities import is_active
+from saanphaen.workflows.organization.requests.readers import is_kept_from
 from saanphaen.workflows.plans.queries import subjects
 
 if TYPE_CHECKING:
@@ -114,7 +115,8 @@ def _due_tasks(read: Reading, person: str) -> Iterator[Task]:
     last: Task | None = None
     for _page in range(MAX_EVENTS // _PAGE):
         tasks = read.tasks.find(TaskFilter(actor=Actor(person)), order="due", limit=_PAGE, after=last)
-        yield from (task for task in tasks if task.due_at is not None)
+        due_tasks = (task for task in tasks if task.due_at is not None)
+        yield from (task for task in due_tasks if not is_kept_from(read.session, task, person, read.now))
         if len(tasks) < _PAGE or tasks[-1].due_at is None:
             return
         last = tasks[-1]

@@ -35,7 +35,8 @@ class MessageKind(StrEnum):
     decision was skipped).
 
     `nobodys_task` has `name`, `business_key`, `group`, `position` (for which the task waits), `title` (of that
-    position) and `exists` (whether the position exists). `unsignable` is set if all holders are away or wrote the plan.
+    position) and `exists` (whether the position exists). `unsignable` is set if all holders are away or wrote the plan,
+    and `requester_left` with it if the task waits for a requester who has left.
     It adds `excluded` if the diagram keeps people from the task.
 
     `own_matter` has `business_key`, `how` and `reason`, and the step (`name`) and outcome (`word`) that caused it. A

@@ -6,12 +6,13 @@ from uuid import uuid4
 
 from sqlalchemy import select
 
-from saanphaen.engine import HandlerContext
+from saanphaen.engine import HandlerContext, UnitOfWork, before_commit
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import Notice, notify
 from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.notifications.muting import WITHDRAWN, withdraw
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.requests.readers import is_case_hidden_from
 
 
 def recipient_positions(context: HandlerContext) -> set[str]:
@@ -60,15 +61,25 @@ def _recipients(context: HandlerContext) -> dict[str, str]:
 
 
 def _send(context: HandlerContext, people: dict[str, str], key: str, **more_facts: str) -> None:
-    facts = {
-        "business_key": context.business_key,
-        "as": "concerned",
-        "name": context.element_name or "",
-        "text": context.headers["text"],
-        **more_facts,
-    }
-    notices = [
-        Notice(person_id=person, kind=MessageKind.PROCESS_NOTICE, key=key, facts={**facts, "group": group}, urgent=True)
-        for person, group in sorted(people.items())
-    ]
-    notify(context.session, notices, now=context.now)
+    """Send the notices. Of a request, only its readers are told the subject."""
+    facts = {"as": "concerned", "name": context.element_name or "", "text": context.headers["text"], **more_facts}
+
+    def send(uow: UnitOfWork) -> None:
+        def subject_for(person: str) -> str | None:
+            is_hidden = is_case_hidden_from(uow.session, context.instance_id, person, uow.now)
+            return None if is_hidden else context.business_key
+
+        notices = [
+            Notice(
+                person_id=person,
+                kind=MessageKind.PROCESS_NOTICE,
+                key=key,
+                facts={**facts, "business_key": subject_for(person), "group": group},
+                urgent=True,
+            )
+            for person, group in sorted(people.items())
+        ]
+        notify(uow.session, notices, now=uow.now)
+
+    # The readers are known only once the engine has reported this transaction's start and tasks.
+    before_commit(context.session, (__name__, key), send)

@@ -26,6 +26,7 @@ from saanphaen.workflows.organization.assignees import (
 )
 from saanphaen.workflows.organization.geography import areas_or_nation, cluster_of, province_of
 from saanphaen.workflows.organization.positions.capacities import Directory, capacities_of, is_active
+from saanphaen.workflows.organization.requests.readers import is_hidden_from
 from saanphaen.workflows.organization.roles import ADMIN, CYCLE_MANAGER, READ_ONLY_ROLES, split_group, superiors_of
 from saanphaen.workflows.organization.safeguards.excluded_people import (
     Exclusion,
@@ -81,6 +82,9 @@ CORRECT_ACTION: Final = "correct"
 GRANT_TIME: Final = "grant_time"
 """The action of giving another person's open task a later due date, within a province or cluster."""
 
+_OVERSEEING_ACTIONS: Final = frozenset({"set_due", "assign", GRANT_TIME})
+"""Actions on other people's tasks. On the task of a request, only its readers perform them."""
+
 AuthorshipCheck = Callable[[Session, Task, str], bool]
 """Returns whether a person wrote the content that they would sign with a task."""
 
@@ -113,8 +117,18 @@ class SecondAnswer(OwnWork):
 
 
 def require_not_excluded(session: Session, action: str, task: Task, person: str) -> None:
-    """Raise `OwnRequest` or `SecondAnswer` if the diagram keeps a person from working on a task."""
-    if action in WORK_ACTIONS and (exclusion := excluded_people(session, task).get(person)):
+    """Raise an error if a person is kept from working on a task.
+
+    Raises:
+        NotAuthorized: The task is in somebody else's request. This also holds for withdrawing or reassigning it.
+        OwnWork: The diagram excludes the person, as the requester or for having another task of the round.
+    """
+    exclusion = excluded_people(session, task).get(person)
+    if exclusion is Exclusion.OTHERS_REQUEST:
+        raise NotAuthorized(
+            f"Expected the requester to {action} this task, but {person!r} tried.", act=action, task_id=task.id
+        )
+    if exclusion and action in WORK_ACTIONS:
         error = OwnRequest if exclusion is Exclusion.REQUESTER else SecondAnswer
         raise error(act=action, task_id=task.id)
 
@@ -241,6 +255,7 @@ class Authority:
         if actor is SYSTEM and act != CORRECT_ACTION:
             return
         groups = self._directory.groups_of(session, actor, at)
+        _require_reader(session, act, task, actor, at)
         if act == "set_due":
             if not may_perform(act, groups):
                 raise _not_authorized_error(act, actor, task)
@@ -467,6 +482,11 @@ def _province_heads(position: str) -> tuple[str, ...]:
     unit = split_group(position)[1]
     province = province_of(unit)
     return () if province in {None, unit} else (f"province_office_head@{province}", f"governor@{province}")
+
+
+def _require_reader(session: Session, action: str, task: Task, actor: Actor, at: dt.datetime) -> None:
+    if action in _OVERSEEING_ACTIONS and is_hidden_from(session, task, actor.id, at):
+        raise _not_authorized_error(action, actor, task)
 
 
 def _not_authorized_error(action: str, actor: Actor, task: Task) -> NotAuthorized:

@@ -25,12 +25,13 @@ from saanphaen.workflows.organization.geography import NATION, clusters, provinc
 from saanphaen.workflows.organization.instance_trees import cancel_tree, lock_active_tree
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.requests.readers import find_request, may_cancel_request
 from saanphaen.workflows.organization.roles import UnitKind, group, role_of, split_group
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-    from saanphaen.engine import Instance, Process, UnitOfWork
+    from saanphaen.engine import Actor, Instance, Process, UnitOfWork
 
 MAX_SUBJECT_LENGTH: Final = 120
 MAX_OFFICES: Final = 2_000  # of one kind in one province
@@ -162,25 +163,26 @@ def start_case(
     return uow.instances.start(new_case.process_id, variables, business_key, idempotency_key=idempotency_key)
 
 
-def is_own_case(read: UnitOfWork, instance: Instance, person_id: str) -> bool:
-    """Return whether an instance is a case that this person started."""
-    return (
-        instance.started_by == person_id
-        and instance.parent_id is None
-        and is_custom_case(instance.process_id, instance.business_key)
-        and is_standalone(read.deployments.process(instance.definition_id))
-    )
+def may_cancel_case(read: UnitOfWork, instance_id: str, actor: Actor) -> bool:
+    """Return whether an instance is a request that a person may cancel in their capacity."""
+    request = find_request(read.session, instance_id)
+    if request is None or request.id != instance_id:
+        return False
+    groups = Directory().groups_of(read.session, actor, read.now)
+    return may_cancel_request(read.session, request, actor.id, groups, read.now)
+
+
 
 
 def withdraw_case(uow: UnitOfWork, instance_id: str, reason: str) -> None:
-    """End a case at the request of the person who started it. Its completed steps stay on record.
+    """Cancel a request for its requester, its position or an administrator. Its completed steps stay on record.
 
     Raises:
-        NotAuthorized: The instance is not a case that the actor started.
+        NotAuthorized: The instance is not a request that the actor may cancel.
         CaseNotRunning: The case is paused or has ended.
     """
-    if not is_own_case(uow, uow.instances.get(instance_id), uow.actor.id):
-        raise NotAuthorized("Expected the person who started this case, but the actor did not.")
+    if not may_cancel_case(uow, instance_id, uow.actor):
+        raise NotAuthorized("Expected the person or position to whom this request belongs, but the actor is neither.")
     tree = lock_active_tree(uow, instance_id)
     if not tree:
         raise CaseNotRunning

@@ -14,12 +14,17 @@ from flask import url_for
 from flask_babel import gettext as _
 
 from saanphaen.web.core.composition import Reading, composition, directory
-from saanphaen.web.core.display.acting_orders import no_signer_message
+from saanphaen.web.core.display.acting_orders import no_signer_message, requester_left_message
 from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.withdrawals.kinds import take_back_url
 from saanphaen.web.organization.accounts.unattended_tasks import UnattendedTask, find_unattended_tasks
 from saanphaen.web.processes.repairs.page import instance_title
 from saanphaen.web.processes.repairs.values import InstanceValues
-from saanphaen.workflows.notifications.new_tasks.unsignable import excludes_all_candidates, find_unsignable_tasks
+from saanphaen.workflows.notifications.new_tasks.unsignable import (
+    excludes_all_candidates,
+    find_unsignable_tasks,
+    has_lost_requester,
+)
 from saanphaen.workflows.organization.delegation.coverage_gaps import find_tasks_of_absent_people
 from saanphaen.workflows.organization.directory.vacancies import filter_existing_positions
 from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
@@ -126,13 +131,23 @@ def _order_url(position: str) -> str:
 def _unsignable_task_row(read: Reading, task: Task) -> StrandedPlanRow:
     """Return the row for a task that no available person may sign."""
     instance = read.instances.get(task.instance_id)
+    page_url = url_for("processes.instance", instance_id=instance.id)
+    if has_lost_requester(read, task):
+        return StrandedPlanRow(
+            instance_title(read, instance),
+            page_url,
+            task.created_at,
+            requester_left_message(task.name),
+            _("Cancel the case"),
+            take_back_url("case", int(instance.root_id)),
+            remedy_is_post=False,
+        )
     position = task.candidate_groups[0]
     reason = no_signer_message(
         task.name,
         directory().group_title(read.session, position),
         has_excluded=excludes_all_candidates(read, task),
     )
-    page_url = url_for("processes.instance", instance_id=instance.id)
     remedy_url = url_for("staffing.show", position=position, order=1)
     remedy = _("Record an acting order")
     return StrandedPlanRow(

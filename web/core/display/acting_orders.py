@@ -142,6 +142,16 @@ def cover_gap_message_for_office(absent: str, substitute: str, start: dt.datetim
     return str(message)
 
 
+def requester_left_message(task: str) -> str:
+    """Explain that a task of a personal request waits for a person who has left, and what to do."""
+    return str(
+        _(
+            "“%(task)s” waits for the person who made this request, who has left the position. Cancel the case.",
+            task=task,
+        )
+    )
+
+
 def no_signer_message(task: str, position: str, *, has_excluded: bool = False) -> str:
     """Explain that nobody at work may sign a task, and how to fix that."""
     if has_excluded:

@@ -17,6 +17,7 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.users.current_user import Capacity, SignedIn
 from saanphaen.workflows.notifications.new_tasks.unsignable import is_barred_from_signing
 from saanphaen.workflows.organization.geography import province_of
+from saanphaen.workflows.organization.requests.readers import HIDDEN_TASKS, request_of_task, takes_part
 from saanphaen.workflows.organization.roles import IN_PROVINCES, find_role
 from saanphaen.workflows.organization.safeguards.barred_signers import includes_signer
 from saanphaen.workflows.plans.access.visibility import Sight, withheld_keys
@@ -53,7 +54,9 @@ def hidden_business_keys(user: SignedIn) -> Withheld | None:
 def task_filter(user: SignedIn) -> InboxFilter:
     """Return the inbox filter for a user's current capacity. Without a capacity, the lists are empty."""
     if user.capacity is None:
-        return InboxFilter(person="", groups=user.actor.groups, withheld=hidden_business_keys(user))
+        return InboxFilter(
+            person="", groups=user.actor.groups, withheld=hidden_business_keys(user), hidden=HIDDEN_TASKS
+        )
     return _capacity_filter(user.person_id, user.capacity)
 
 
@@ -82,20 +85,28 @@ def count_work(read: Reading, person_id: str, capacity: Capacity) -> int:
 
 def _capacity_filter(person_id: str, capacity: Capacity) -> InboxFilter:
     return InboxFilter(
-        person=person_id, groups=capacity.groups, withheld=withheld_keys(visibility_of_capacity(capacity))
+        person=person_id,
+        groups=capacity.groups,
+        withheld=withheld_keys(visibility_of_capacity(capacity)),
+        hidden=HIDDEN_TASKS,
     )
 
 
 def visible_task(read: Reading, user: SignedIn, task_id: str) -> Task:
     """Return a task that this person may see.
 
-    A task is visible if it is offered to the current capacity, if it is the person's own task in a position that they
-    still hold, or if it belongs to a visible plan of which they have completed a step.
+    The tasks of a request are visible to those who take part in it. Any other task is visible if it is offered to the
+    current capacity, if it is the person's own task in a position that they still hold, or if it belongs to a visible
+    plan of which they have completed a step.
 
     Raises:
         TaskNotFound: The task does not exist or is not visible. The two cases look the same.
     """
     task = read.tasks.get(task_id)
+    if request := request_of_task(read.session, task):
+        if takes_part(read.session, request, user.person_id, read.now):
+            return task
+        raise TaskNotFound
     if task.is_offered_to(user.person_id, user.actor.groups):
         return task
     if user.person_id in {task.assignee, task.completed_by} and task.is_offered_to(user.person_id, user.all_groups):
@@ -116,7 +127,7 @@ def readable_task(read: Reading, user: SignedIn, task_id: str) -> Task:
         return visible_task(read, user, task_id)
     except TaskNotFound:
         task = read.tasks.get(task_id)
-        if not _waited_for(read, user, task):
+        if request_of_task(read.session, task) or not _waited_for(read, user, task):
             raise
         return task
 

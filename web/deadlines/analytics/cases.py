@@ -10,6 +10,7 @@ from functools import partial
 from flask import abort, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from flask_login import current_user
 
 from saanphaen.web.core.composition import Reading, composition, reading, update_analytics
 from saanphaen.web.core.inputs import Code, OneOf, Parameter, Query
@@ -31,6 +32,7 @@ from saanphaen.workflows.deadlines.analytics import (
     path_cases,
     step_cases,
 )
+from saanphaen.workflows.deadlines.analytics.cases import hide_private_requests
 from saanphaen.workflows.organization.positions.titles import unit_name
 from saanphaen.workflows.organization.units import unit_names
 
@@ -71,15 +73,16 @@ def cases() -> str:
         page = offset_page("page", case_page.total)
         if page.number != page_number():
             case_page = figure.find(offset=page.offset, limit=PAGE_SIZE)
-        keys = {key for row in case_page.rows if (key := row.plan_key or row.business_key)}
-        offices = unit_names(read.session, {row.office for row in case_page.rows if row.office})
+        rows = hide_private_requests(read, case_page.rows, current_user.person_id)
+        keys = {key for row in rows if (key := row.plan_key or row.business_key)}
+        offices = unit_names(read.session, {row.office for row in rows if row.office})
         return render_template(
             "analytics/cases.html",
             words=labels,
             filters=filters,
             fields=filter_fields(read, filters),
             figure=figure,
-            rows=case_page.rows,
+            rows=rows,
             page=page,
             plans=composition().panels.subjects(read, sorted(keys)),
             offices={code: unit_name(names, language=language()) for code, names in offices.items()},

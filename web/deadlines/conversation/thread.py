@@ -38,6 +38,7 @@ from saanphaen.workflows.deadlines.overview import find_visible_units
 from saanphaen.workflows.deadlines.overview.worklist import task_of_deadline
 from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.organization.positions.capacities import Directory, filter_filled_positions, split_capacity
+from saanphaen.workflows.organization.requests.readers import is_hidden_from, request_of_task
 from saanphaen.workflows.organization.roles import unit_of
 
 RECENT_ENTRIES: Final = 15
@@ -228,6 +229,10 @@ class TaskThread:
     @property
     def task_side_readers(self) -> str:
         """Who reads a note on the task's side."""
+        if request_of_task(self._read.session, self.task):
+            return str(
+                _("Read by those who take part in this request, within the same province, cluster or organisation.")
+            )
         readers = _(
             "Read by the office that has the task, its superiors and the planning staff who wait for it, within the "
             "same province, cluster or organisation."
@@ -292,7 +297,13 @@ class TaskThread:
         """Whether the user may open the deadline's page."""
         session = self._read.session
         units = find_visible_units(session, sight(), self.now)
-        return self.deadline is not None and task_of_deadline(session, units, self.deadline.id) is not None
+        if self.deadline is None or self._is_hidden:
+            return False
+        return task_of_deadline(session, units, self.deadline.id) is not None
+
+    @property
+    def _is_hidden(self) -> bool:
+        return is_hidden_from(self._read.session, self.task, current_user.person_id, self.now)
 
     @property
     def is_visible(self) -> bool:

@@ -15,7 +15,7 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from saanphaen.web.core.display.acting_orders import no_signer_message
+from saanphaen.web.core.display.acting_orders import no_signer_message, requester_left_message
 from saanphaen.web.core.display.instance_labels import INCIDENT_MESSAGES
 from saanphaen.web.core.task_panels.registry import TaskSubject
 from saanphaen.web.core.text.formatting import bangkok_date, describe_received_overdue, format_due_date, weekday_date
@@ -328,6 +328,8 @@ def _skipped_decision(facts: Mapping[str, object], _unit: str) -> str:
 
 
 def _blocked_task(facts: Mapping[str, object], unit: str) -> str:
+    if facts.get("requester_left"):
+        return requester_left_message(_text(facts, "name"))
     if facts.get("unsignable"):
         return no_signer_message(_text(facts, "name"), _text(facts, "title"), has_excluded=bool(facts.get("excluded")))
     return _unassignable_task(facts, unit)

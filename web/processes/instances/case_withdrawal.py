@@ -1,4 +1,4 @@
-"""Describes the withdrawal of one's own case for the page that takes entries back."""
+"""Describes the cancellation of a request for the page that takes entries back."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from flask_login import current_user
 
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
-from saanphaen.workflows.organization.custom_cases import is_own_case, withdraw_case
+from saanphaen.workflows.organization.custom_cases import may_cancel_case, withdraw_case
 
 
 def _load_case(read: Reading, instance_id: int) -> Entry:
     case = read.instances.get_many([str(instance_id)]).get(str(instance_id))
-    if case is None or not is_own_case(read, case, current_user.person_id):
+    if case is None or not may_cancel_case(read, case.id, current_user.actor):
         abort(404)
     return Entry(
         action=_("Cancel the case"),

@@ -15,6 +15,7 @@ from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import (
@@ -65,7 +66,9 @@ from saanphaen.web.processes.tasks.assignees import describe_task_holders
 from saanphaen.web.processes.text.expressions.instance_data import DescribedData, instance_data, known_values_of_bundle
 from saanphaen.web.processes.text.instance_rows import InstanceRow, build_instance_rows, request_results
 from saanphaen.workflows.core.calendar import late_from
+from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.deadlines.due_dates.queries import task_arrival_times
+from saanphaen.workflows.organization.custom_cases import may_cancel_case
 from saanphaen.workflows.organization.roles import ADMINISTRATOR, unit_of
 from saanphaen.workflows.plans.access.masked_variables import masked_variables
 from saanphaen.workflows.processes.repairs import needs_second_approver
@@ -85,6 +88,7 @@ class InstancePage:
     subject: TaskSubject | None
     process_name: str
     started_by: str
+    may_cancel_request: bool
     parent: Instance | None
     children: Sequence[tuple[InstanceRow, str]]  # Each child instance with the name of its process.
     steps: Sequence[Step]
@@ -262,6 +266,8 @@ def build_page(read: Reading, instance_id: str, *, after: int, all_entries: bool
         started_by=directory()
         .names_of(read.session, [process_instance.started_by])
         .get(process_instance.started_by, ""),
+        may_cancel_request=process_instance.process_id not in SHIPPED
+        and may_cancel_case(read, process_instance.id, current_user.actor),
         parent=read.instances.get(process_instance.parent_id) if process_instance.parent_id else None,
         children=_child_instances(read, instance_id),
         steps=steps,

@@ -54,6 +54,7 @@ from saanphaen.web.processes.tasks.page import (
 from saanphaen.web.processes.tasks.return_url import ListQuery, redirect_to_task
 from saanphaen.web.processes.tasks.withdrawal_offer import WithdrawalOffer, find_withdrawal_offer
 from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.requests.readers import is_hidden_from
 from saanphaen.workflows.organization.roles import READ_ONLY_ROLES
 from saanphaen.workflows.plans.queries import any_cycle
 from saanphaen.workflows.processes.requests.listing import own_stuck_requests
@@ -188,7 +189,7 @@ def show(task_id: str) -> str:
             position = offered_position(present_user(), task)
             if request.headers.get("HX-Request"):
                 raise
-            if position is not None:
+            if position is not None and not is_hidden_from(read.session, task, current_user.person_id, read.now):
                 return render_template("tasks/other_position.html", task=task, position=position)
             if not (answers := answers_left_behind(read, task, current_user.person_id)):
                 raise

@@ -15,6 +15,7 @@ from flask_babel import gettext as _
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.text.template_texts import language
 from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.install import CONTRACTS
 from saanphaen.workflows.processes.contracts import Action, Contract, NotFollowedBy, Reason, Required, Requirement
 from saanphaen.workflows.processes.deploy_rules.required_steps import laws_by_step
@@ -48,6 +49,7 @@ class EditorContract(TypedDict):
     process: str
     actions: list[EditorAction]
     laws: dict[str, FixedNote]
+    is_shipped: bool
 
 
 def describe_requirement(requirement: Requirement, title: Callable[[Action], str], *, brief: bool = False) -> str:
@@ -101,7 +103,9 @@ def editor_contract(read: Reading, process_id: str) -> EditorContract:
         )
         for action in contract.actions
     ]
-    return EditorContract(process=process_id, actions=actions, laws=_law_notes(read, process_id))
+    return EditorContract(
+        process=process_id, actions=actions, laws=_law_notes(read, process_id), is_shipped=process_id in SHIPPED
+    )
 
 
 def fixed_notes(read: Reading, process: Process) -> dict[str, list[FixedNote]]:

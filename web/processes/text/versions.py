@@ -50,6 +50,7 @@ from saanphaen.workflows.organization.assignees import (
     has_task_per_role,
     role_at_level,
 )
+from saanphaen.workflows.organization.requests.readers import BELONGS_TO, POSITION
 from saanphaen.workflows.organization.roles import UnitKind, find_role
 from saanphaen.workflows.organization.safeguards.excluded_people import NOT_BY
 from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
@@ -72,6 +73,7 @@ _SETTING_LABELS: Final[tuple[tuple[str, LazyString], ...]] = (
     (r"properties\.saanphaen:ladder", _l("the escalation policy")),
     (r"properties\.saanphaen:notBy", _l("who may not do it")),
     (r"properties\.saanphaen:result", _l("the result of the request")),
+    (r"properties\.saanphaen:belongsTo", _l("to whom its requests belong")),
     (r"work\.headers\.text", _l("the message")),
     (r"lane", _l("the lane")),
     (r"user_task\.(candidate_groups|candidate_users|assignee)", _l("who does it")),
@@ -94,6 +96,10 @@ _SETTING_LABELS: Final[tuple[tuple[str, LazyString], ...]] = (
     (r"(inputs|outputs|keeps|data|data_objects)\..*", _l("its inputs and outputs")),
     (r"version_tag", _l("the label of the version")),
 )
+_UNSET_VALUES: Final = {
+    "properties.saanphaen:ladder": _l("the default policy"),
+    f"properties.{BELONGS_TO}": _l("The requester alone"),
+}
 _CONDITIONS: Final = re.compile(
     r"(events\.\d+\.|standard_loop\.)?condition|(multi_instance|ad_hoc)\.completion_condition|activation"
 )
@@ -248,7 +254,7 @@ class VersionDescriber:
     def value(self, setting: str, text: str | None, element_id: str) -> str:
         """Describe the value of a setting of a step, or of a path that leaves the step."""
         if not text:
-            return str(_("the default policy") if setting == "properties.saanphaen:ladder" else _("nothing"))
+            return str(_UNSET_VALUES.get(setting) or _("nothing"))
         if _CONDITIONS.fullmatch(setting):
             return describe_condition(text, self._known_values.at(element_id))
         if setting == "properties.saanphaen:notBy":
@@ -277,7 +283,9 @@ class VersionDescriber:
         return str(translated(self._titles(setting).get(text, "")))
 
     def _titles(self, setting: str) -> Mapping[str, str]:
-        """Return the titles of the escalation policies, results or stages that a setting can name, by code."""
+        """Return the titles of the escalation policies, results, stages or owners that a setting can name, by code."""
+        if setting == f"properties.{BELONGS_TO}":
+            return {POSITION: _("The requester's position")}
         if setting == "properties.saanphaen:ladder":
             policies = read_escalation_policies(self._read.session).policies_by_name
             return {name: policy.title for name, policy in policies.items()}

@@ -6,17 +6,21 @@ of a step, and `EscalationFact` for each reminder that fired.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import ColumnElement, Row, Select, func, select
 
 from saanphaen.engine import read_variables
+from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.deadlines.analytics.models import CaseFact, EscalationFact, StepFact
 from saanphaen.workflows.deadlines.analytics.owners import area_of, task_unit
 from saanphaen.workflows.deadlines.analytics.results import MEASURED_STATES, CasePage, CaseRow, StepKind, Subset
 from saanphaen.workflows.deadlines.analytics.selection import AnalyticsScope, Selection
 from saanphaen.workflows.deadlines.analytics.sources import INSTANCES, TASKS
 from saanphaen.workflows.deadlines.analytics.working_days import WorkingDays
+from saanphaen.workflows.organization.requests.readers import case_is_readable
 from saanphaen.workflows.plans.access.visibility import Sight
 from saanphaen.workflows.plans.models import Document
 
@@ -98,6 +102,16 @@ def path_cases(read: UnitOfWork, selection: Selection, key: str = "", *, offset:
         for row, case in rows
     )
     return CasePage(tuple(cases), total)
+
+
+def hide_private_requests(read: UnitOfWork, rows: Sequence[CaseRow], person: str) -> list[CaseRow]:
+    """Remove the subject and the office from the rows of requests that a person may not read. The figures stay."""
+    instance_ids = {int(row.instance_id) for row in rows if row.process_id not in SHIPPED}
+    query = select(INSTANCES.c.id).where(
+        INSTANCES.c.id.in_(instance_ids), ~case_is_readable(INSTANCES.c.id, person, read.now)
+    )
+    hidden = set(map(str, read.session.scalars(query))) if instance_ids else set()
+    return [replace(row, business_key=None, office="") if row.instance_id in hidden else row for row in rows]
 
 
 def _step_page(read: UnitOfWork, scope: AnalyticsScope, query: Select[Any], offset: int, limit: int) -> CasePage:

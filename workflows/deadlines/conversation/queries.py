@@ -14,6 +14,7 @@ from saanphaen.workflows.deadlines.conversation.errors import NoteNotFound
 from saanphaen.workflows.deadlines.conversation.models import AWAITS_ANSWER, CaseFile, CaseNote, NoteKind, is_unanswered
 from saanphaen.workflows.deadlines.conversation.permissions import TASK_SIDE, TASKS, Participant, participant_in
 from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.organization.requests.readers import is_case_hidden_from
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -60,7 +61,16 @@ def asked_of(session: Session, person: str, positions: Collection[str]) -> list[
         .where(AWAITS_ANSWER, TASKS.c.ended_at.is_(None), CaseNote.author != person, is_asked)
         .order_by(CaseNote.id)
     )
-    return [AskedNote(note, name, key) for note, name, key, due in rows if is_unanswered(note, due)][:MAX_ASKED]
+    return [
+        AskedNote(note, name, key)
+        for note, name, key, due in rows
+        if is_unanswered(note, due) and not _is_private(session, note, person)
+    ][:MAX_ASKED]
+
+
+def _is_private(session: Session, note: CaseNote, person: str) -> bool:
+    """Return whether a note went to a position, and this holder may not read the request that it is about."""
+    return note.addressee != person and is_case_hidden_from(session, str(note.instance_id), person, session.info["now"])
 
 
 def find_delay(session: Session, task_id: str) -> Delay:

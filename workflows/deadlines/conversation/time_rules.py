@@ -17,7 +17,8 @@ from saanphaen.workflows.deadlines.impact.results import SafeDate
 from saanphaen.workflows.deadlines.impact.safe_dates import task_safe_dates
 from saanphaen.workflows.organization.authority import Authority, positions_allowed_to
 from saanphaen.workflows.organization.positions.capacities import Directory
-from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.requests.readers import request_of_task
+from saanphaen.workflows.organization.roles import ADMIN, split_group
 from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.organization.supervision import BODY_HEADS
 from saanphaen.workflows.plans.editions.required_files import HOLD_MEETING_STEP
@@ -77,6 +78,8 @@ def time_rule_for(read: UnitOfWork, task: Task, deadline: DeadlineView) -> TimeR
     if not is_custom and task.element_id in _REVIEW_STEPS and read_period(deadline.rule) is None:
         return _by_order(OrderReason.REVIEW_DATE)
     granters = local_granters(read, task)
+    if not granters and request_of_task(read.session, task):
+        return TimeRule(Extension.BY_ORDER, frozenset({ADMIN}), OrderReason.NO_LOCAL_GRANTER)
     return TimeRule(Extension.LOCAL, granters) if granters else _by_order(OrderReason.NO_LOCAL_GRANTER)
 
 

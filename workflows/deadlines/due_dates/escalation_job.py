@@ -39,8 +39,10 @@ from saanphaen.workflows.deadlines.due_dates.escalation_recipients import (
     EscalationRecipient,
     Ownership,
     all_candidate_groups,
+    excluded_candidates,
     find_recipients,
     ownership_of,
+    record_escalation,
 )
 from saanphaen.workflows.deadlines.due_dates.listener import deadline_event_row
 from saanphaen.workflows.deadlines.due_dates.models import (
@@ -248,7 +250,7 @@ class _Batch:
         step: EscalationStep,
         informed: frozenset[str],
     ) -> list[tuple[EscalationRecipient, tuple[str, ...]]]:
-        excluded = self._positions.excluded_from(deadline.task_id)
+        excluded = excluded_candidates(self._positions, ownership)
         candidates = (deadline.assignee, deadline.users, deadline.groups, deadline.unit, excluded, ownership.planner)
         cache_key = (policy.name, step.days, ownership.stays_local, candidates, informed)
         if cache_key not in self._people:
@@ -273,6 +275,7 @@ class _Batch:
             for step in takewhile(lambda step: moment_of_level(step.days, due, days_off) <= self._now, later_steps)
             for recipient, channels in self._recipients(deadline, policy, ownership, step, informed)
         }
+        record_escalation(self._session, deadline, (recipient for recipient, _channels in people))
         if not people and not informed:
             log.info("rung_without_anybody", extra={"clock": deadline.id, "rung": planned.step.days})
         key = escalation_notification_key(deadline.id, planned.step.days, deadline.due)

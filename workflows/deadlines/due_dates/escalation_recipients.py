@@ -11,12 +11,16 @@ from dataclasses import dataclass, replace
 from typing import Any, Final
 
 from sqlalchemy import Row
+from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import POSITION, ROLE
 from saanphaen.workflows.notifications.kinds import Audience
 from saanphaen.workflows.notifications.new_tasks.office_requests import waiting_planner
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions
 from saanphaen.workflows.organization.geography import cluster_of, province_of
+from saanphaen.workflows.organization.request_recording import add_readers
+from saanphaen.workflows.organization.requests.readers import find_request
 from saanphaen.workflows.organization.roles import office_manager_of, split_group, unit_of
 
 _AUDIENCE_BY_HEIGHT: Final = (Audience.OWNER, Audience.SUPERIOR, Audience.SECOND_SUPERIOR)
@@ -47,6 +51,7 @@ class Ownership:
     stays_local: bool = False
     task_id: int | None = None
     planner: str | None = None  # The position that waits for an office's work. It is notified with the superior.
+    may_be_request: bool = False
 
     def may_reach(self, position: str) -> bool:
         """Return whether the task may be escalated to a position.
@@ -64,8 +69,36 @@ def ownership_of(deadline: Row[Any], *, stays_local: bool = False) -> Ownership:
     groups = _split(deadline.groups)
     planner = waiting_planner(deadline.process_id, deadline.business_key, groups)
     return Ownership(
-        deadline.assignee, _split(deadline.users), groups, deadline.unit, stays_local, deadline.task_id, planner
+        deadline.assignee,
+        _split(deadline.users),
+        groups,
+        deadline.unit,
+        stays_local,
+        deadline.task_id,
+        planner,
+        may_be_request=deadline.process_id not in SHIPPED,
     )
+
+
+def excluded_candidates(positions: CachedPositions, ownership: Ownership) -> frozenset[str]:
+    """Return the candidates who may not do a task, because of its diagram or because it is another's request."""
+    if ownership.task_id is None:
+        return frozenset()
+    return positions.excluded_from(ownership.task_id) | _kept_out(positions, ownership)
+
+
+def _kept_out(positions: CachedPositions, ownership: Ownership) -> frozenset[str]:
+    if not ownership.may_be_request:
+        return frozenset()
+    holders = (holder.person for group in ownership.groups for holder in positions.holders_of(group))
+    return positions.kept_from(ownership.task_id, [*ownership.users, *holders])
+
+
+def record_escalation(session: Session, deadline: Row[Any], recipients: Iterable[EscalationRecipient]) -> None:
+    """Make the people to whom the task of a request is escalated its readers."""
+    people = [recipient.person for recipient in recipients if recipient.audience != Audience.OWNER]
+    if people and deadline.process_id not in SHIPPED and (request := find_request(session, str(deadline.instance_id))):
+        add_readers(session, request.id, people=people)
 
 
 def all_candidate_groups(deadlines: Iterable[Row[Any]]) -> set[str]:
@@ -111,7 +144,8 @@ def _recipients_in_audience(
             yield from _nearest_holders(positions, ownership, group, 0, audience)
         return
     if audience in {Audience.OWNER, Audience.GROUP} and ownership.users:
-        yield from (EscalationRecipient(user, Audience.OWNER, "") for user in ownership.users)
+        kept_out = _kept_out(positions, ownership)
+        yield from (EscalationRecipient(user, Audience.OWNER, "") for user in ownership.users if user not in kept_out)
         if not any(positions.holders_of(group) for group in ownership.groups):
             return
     for group in ownership.groups:
@@ -132,8 +166,9 @@ def _nearest_holders(
     """
     for height, above in enumerate(_chain_of_superiors(positions, ownership, group)):
         holders = positions.holders_of(above) if height >= min_height else ()
-        if height == 0 and not audience and ownership.task_id is not None:
-            holders = [holder for holder in holders if holder.person not in positions.excluded_from(ownership.task_id)]
+        if holders and height == 0 and not audience:
+            excluded = excluded_candidates(positions, ownership)
+            holders = [holder for holder in holders if holder.person not in excluded]
         if holders:
             recipient_audience = audience or _AUDIENCE_BY_HEIGHT[min(height, len(_AUDIENCE_BY_HEIGHT) - 1)]
             yield from (EscalationRecipient(holder.person, recipient_audience, above) for holder in holders)

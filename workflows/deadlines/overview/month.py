@@ -65,7 +65,9 @@ def due_days(
     """Count the due dates on each day from `first` up to but excluding `end`, ignoring cancelled ones."""
     group_columns = (_DEADLINE.due, _DEADLINE.state, _ARRIVED_OVERDUE_COLUMN)
     sums = (
-        select(*group_columns, func.count()).where(*_due_between(session, extent, first, end)).group_by(*group_columns)
+        select(*group_columns, func.count())
+        .where(*_due_between(first, end), extent.unit_condition(session, _DEADLINE.unit))
+        .group_by(*group_columns)
     )
     days: dict[dt.date, DueDay] = {}
     for due, state, came_late, count in session.connection().execute(sums):
@@ -104,22 +106,19 @@ def steps_due(
         _DEADLINE.task_id,
     )
     query = (
-        columns.where(*_due_between(session, extent, first, end))
+        columns.where(*_due_between(first, end), extent.listed_deadlines(session))
         .order_by(_DEADLINE.due, _DEADLINE.unit, _DEADLINE.id)
         .limit(limit)
     )
     return tuple(_step(row, now) for row in session.connection().execute(query))
 
 
-def _due_between(
-    session: Session, extent: VisibleUnits, first: dt.date, end: dt.date
-) -> tuple[ColumnElement[bool], ...]:
+def _due_between(first: dt.date, end: dt.date) -> tuple[ColumnElement[bool], ...]:
     midnight = dt.time()
     return (
         _DEADLINE.due >= moment_of(first, midnight),
         _DEADLINE.due < moment_of(end, midnight),
         _DEADLINE.state != DeadlineState.CANCELLED,
-        extent.unit_condition(session, _DEADLINE.unit),
     )
 
 

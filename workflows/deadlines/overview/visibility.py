@@ -12,12 +12,13 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Any, Final
 
-from sqlalchemy import ColumnElement, select, true
+from sqlalchemy import ColumnElement, and_, select, true
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.deadlines.due_dates.models import IS_RUNNING, TaskDeadline
 from saanphaen.workflows.organization.geography import NATION, province_of
 from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.requests.readers import task_is_readable
 from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind
 from saanphaen.workflows.organization.structure.installation_scope import served_units
 from saanphaen.workflows.organization.structure.region_tree import GroupedUnit, grouping_at
@@ -46,12 +47,21 @@ class VisibleUnits:
     """The places that a user sees, ordered by region and cluster.
 
     `units` holds the codes of the units whose work counts towards them, or None for all units. `is_narrowed` means that
-    a filter has narrowed the places.
+    a filter has narrowed the places. `reader` is the person who sees the lists of steps, with the current time. Without
+    one, as for a service account, the lists include all requests.
     """
 
     places: tuple[DeadlineBoardUnit, ...]
     units: frozenset[str] | None
     is_narrowed: bool = False
+    reader: tuple[str, dt.datetime] | None = None
+
+    def listed_deadlines(self, session: Session) -> ColumnElement[bool]:
+        """Return the SQL condition for the deadlines that may be shown one by one. Statistics count all of a unit's."""
+        in_units = self.unit_condition(session, TaskDeadline.__table__.c.unit)
+        if self.reader is None:
+            return in_units
+        return and_(in_units, task_is_readable(TaskDeadline.__table__.c.task_id, *self.reader))
 
     def unit_condition(self, session: Session, column: Any) -> ColumnElement[bool]:
         """Return the SQL condition that a column names a unit whose work counts towards one of the places."""

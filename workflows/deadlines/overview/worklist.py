@@ -93,7 +93,7 @@ def worklist(
     page = max(1, min(page, MAX_PAGES))
     conditions: list[ColumnElement[bool] | TextClause] = [
         IS_RUNNING,
-        extent.unit_condition(session, _DEADLINE.unit),
+        extent.listed_deadlines(session),
         *_column_conditions(criteria.column),
     ]
     conditions += _lateness_conditions(criteria.lateness, now, days_off_of)
@@ -117,9 +117,7 @@ def find_work_item(
     """Return one open step, or None if its deadline is not running or its unit is not visible."""
     row = (
         session.connection()
-        .execute(
-            _select_deadlines(IS_RUNNING, _DEADLINE.id == deadline_id, extent.unit_condition(session, _DEADLINE.unit))
-        )
+        .execute(_select_deadlines(IS_RUNNING, _DEADLINE.id == deadline_id, extent.listed_deadlines(session)))
         .first()
     )
     if row is None:
@@ -130,7 +128,7 @@ def find_work_item(
 def task_of_deadline(session: Session, extent: VisibleUnits, deadline_id: int) -> str | None:
     """Return the ID of a visible deadline's task, whether the deadline is running or not."""
     task_id = session.scalar(
-        select(_DEADLINE.task_id).where(_DEADLINE.id == deadline_id, extent.unit_condition(session, _DEADLINE.unit))
+        select(_DEADLINE.task_id).where(_DEADLINE.id == deadline_id, extent.listed_deadlines(session))
     )
     return None if task_id is None else str(task_id)
 

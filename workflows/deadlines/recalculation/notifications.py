@@ -19,6 +19,7 @@ from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import rea
 from saanphaen.workflows.deadlines.due_dates.escalation_recipients import (
     EscalationRecipient,
     all_candidate_groups,
+    excluded_candidates,
     find_recipients,
     ownership_of,
 )
@@ -27,6 +28,7 @@ from saanphaen.workflows.deadlines.recalculation.models import DeadlineRecalcula
 from saanphaen.workflows.notifications.kinds import Audience, MessageKind
 from saanphaen.workflows.notifications.messages import Notice, notify
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions
+from saanphaen.workflows.organization.requests.readers import is_case_hidden_from
 
 _BATCH_SIZE: Final = 500
 _DEADLINE: Final = TaskDeadline.__table__.c
@@ -109,18 +111,20 @@ def _notices(
     for move in moved:
         deadline = move[0]
         stays_local = read_escalation_policies(session).stays_local(deadline)
+        ownership = ownership_of(deadline, stays_local=stays_local)
         ownership_key = (
             deadline.assignee,
             deadline.users,
             deadline.groups,
             stays_local,
-            holders.excluded_from(deadline.task_id),
+            excluded_candidates(holders, ownership),
         )
         if ownership_key not in owners:
-            owners[ownership_key] = find_recipients(
-                holders, ownership_of(deadline, stays_local=stays_local), (Audience.OWNER,)
-            )
+            owners[ownership_key] = find_recipients(holders, ownership, (Audience.OWNER,))
         for owner in owners[ownership_key]:
+            stands_in = ownership.may_be_request and owner.audience != Audience.OWNER
+            if stands_in and is_case_hidden_from(session, str(deadline.instance_id), owner.person, now):
+                continue
             counts[owner.person] = counts.get(owner.person, 0) + 1
             first_moves.setdefault(owner.person, (owner, move))
     for recipient, (deadline, old_due, due) in first_moves.values():

@@ -1,4 +1,4 @@
-"""Notifies the person who started a case when someone else returns it, when it ends, and when its end is undone.
+"""Notifies the person or position to whom a case belongs when somebody else returns it, ends it or undoes its end.
 
 A case is an instance of a custom process. Stored kinds and keys call it a "matter". `events` are rows of
 `QueuedTaskEvent`.
@@ -19,6 +19,7 @@ from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.notifications.muting import WITHDRAWN, withdraw
 from saanphaen.workflows.notifications.new_tasks.models import TaskEventKind
 from saanphaen.workflows.organization.custom_cases import is_custom_case
+from saanphaen.workflows.organization.requests.readers import find_request, result_recipients
 
 if TYPE_CHECKING:
     from saanphaen.engine import HistoryEntry, Instance, Task, UnitOfWork
@@ -44,14 +45,16 @@ def build_case_notices(
             continue
         instance = uow.instances.get(str(event.instance_id))
         root = instance if instance.parent_id is None else uow.instances.get(instance.root_id)
-        if root.started_by in {SYSTEM.id, event.actor} or (has_ended and instance is not root):
+        if has_ended and instance is not root:
             continue
         if has_ended and root.ended_at is None:  # The last step was undone.
             continue
-        if has_ended or (root.started_by, root.business_key) not in returned_to:
+        for person in _addressees(uow, root):
+            if person == event.actor or (not has_ended and (person, root.business_key) in returned_to):
+                continue
             how = str(root.state) if has_ended else "returned"
             yield Notice(
-                person_id=root.started_by,
+                person_id=person,
                 kind=MessageKind.OWN_MATTER,
                 key=f"matter:{root.id}:{how}:{event.at.isoformat()}",
                 facts={
@@ -64,18 +67,24 @@ def build_case_notices(
             )
 
 
+def _addressees(uow: UnitOfWork, case: Instance) -> list[str]:
+    if request := find_request(uow.session, case.id):
+        return result_recipients(uow.session, request, uow.now)
+    return [] if case.started_by == SYSTEM.id else [case.started_by]
+
+
 def _retract_result(uow: UnitOfWork, event: Row[Any]) -> Iterator[Notice]:
-    """Withdraw any notification that a case has finished, and yield a notice that tells its starter why."""
+    """Withdraw any notification that a case has finished, and yield a notice that tells its recipient why."""
     case = uow.instances.get(str(event.instance_id))
-    results = select(Notification.key).where(
-        Notification.person_id == case.started_by,
+    results = select(Notification.person_id, Notification.key).where(
+        Notification.person_id.in_(_addressees(uow, case)),
         Notification.key.startswith(f"matter:{case.id}:completed:"),
         ~Notification.key.contains(WITHDRAWN),
     )
-    for key in uow.session.scalars(results).all():
-        withdraw(uow.session, [case.started_by], key, now=uow.now)
+    for person, key in uow.session.execute(results).all():
+        withdraw(uow.session, [person], key, now=uow.now)
         yield Notice(
-            person_id=case.started_by,
+            person_id=person,
             kind=MessageKind.OWN_MATTER,
             key=f"matter:{case.id}:reopened:{event.at.isoformat()}",
             facts={"business_key": case.business_key, "as": "concerned", "how": "reopened", "reason": event.detail},

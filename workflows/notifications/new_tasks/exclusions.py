@@ -17,7 +17,11 @@ from saanphaen.workflows.notifications.models import UNREAD_NEW_TASK, Notificati
 from saanphaen.workflows.notifications.muting import Outdated, dismiss_notifications
 from saanphaen.workflows.notifications.new_tasks.unsignable import notify_unsignable_tasks
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
-from saanphaen.workflows.organization.safeguards.excluded_people import excluded_people, has_exclusions, round_task_ids
+from saanphaen.workflows.organization.safeguards.excluded_people import (
+    excluded_by_diagram,
+    has_exclusions,
+    round_task_ids,
+)
 
 if TYPE_CHECKING:
     from saanphaen.engine import Task, UnitOfWork
@@ -39,7 +43,7 @@ def _refresh(instance_id: str, uow: UnitOfWork) -> None:
     session = uow.session
     open_tasks = uow.tasks.open_in(instance_id, limit=_MAX_TASKS)
     tasks = [_release_if_excluded(uow, task) for task in open_tasks if has_exclusions(engine.element_of(session, task))]
-    exclusions = [(task, person) for task in tasks for person in excluded_people(session, task)]
+    exclusions = [(task, person) for task in tasks for person in excluded_by_diagram(session, task)]
     engine.set_excluded_users(session, instance_id, [*exclusions, *_duplicate_offers(uow, tasks)])
     if not exclusions:
         return
@@ -72,7 +76,7 @@ def _duplicate_offers(uow: UnitOfWork, tasks: Sequence[Task]) -> Iterator[tuple[
 
 def _tasks_by_candidate(uow: UnitOfWork, round_tasks: Sequence[Task]) -> dict[str, list[Task]]:
     """Return the tasks of a round that each person may take, with substitutes after the appointed holders."""
-    excluded = excluded_people(uow.session, round_tasks[0])
+    excluded = excluded_by_diagram(uow.session, round_tasks[0])
     groups = sorted({group for task in round_tasks for group in task.candidate_groups})
     positions: dict[str, set[str]] = {}
     for holder in sorted(holders_of_any(uow.session, groups, uow.now), key=lambda holder: holder.order is not None):
@@ -86,7 +90,7 @@ def _tasks_by_candidate(uow: UnitOfWork, round_tasks: Sequence[Task]) -> dict[st
 
 def _release_if_excluded(uow: UnitOfWork, task: Task) -> Task:
     """Release a task that a migration, an escalation or the diagram has left with an excluded person."""
-    if task.assignee and task.assignee in excluded_people(uow.session, task):
+    if task.assignee and task.assignee in excluded_by_diagram(uow.session, task):
         with uow.as_system(), suppress(engine.InstanceNotActive):
             return uow.tasks.release(task.id)
     return task

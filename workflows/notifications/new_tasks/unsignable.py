@@ -17,6 +17,13 @@ from saanphaen.workflows.organization.authority import OwnWork, appointing_posit
 from saanphaen.workflows.organization.delegation.absences import substitutes_of_absent
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
 from saanphaen.workflows.organization.positions.titles import position_title
+from saanphaen.workflows.organization.requests.readers import (
+    is_abandoned,
+    is_hidden_from,
+    is_requesters_task,
+    request_of_task,
+    unclaimed_requesters_tasks,
+)
 from saanphaen.workflows.organization.roles import ADMIN, office_manager_of
 from saanphaen.workflows.organization.safeguards.barred_signers import includes_signer
 from saanphaen.workflows.organization.safeguards.excluded_people import (
@@ -45,7 +52,11 @@ def filter_unsignable_tasks(uow: UnitOfWork, tasks: Iterable[Task]) -> list[Task
         for task in tasks
         if task.candidate_groups
         and not task.assignee
-        and (includes_signer(task.candidate_groups) or excluded_people(uow.session, task))
+        and (
+            includes_signer(task.candidate_groups)
+            or excluded_people(uow.session, task)
+            or has_lost_requester(uow, task)
+        )
     ]
     holders = holders_of_any(uow.session, {group for task in waiting for group in task.candidate_groups}, uow.now)
     absent = substitutes_of_absent(uow.session, {holder.person for holder in holders}, uow.now) if holders else {}
@@ -55,11 +66,25 @@ def filter_unsignable_tasks(uow: UnitOfWork, tasks: Iterable[Task]) -> list[Task
             *(holder.person for holder in holders if holder.position in task.candidate_groups),
             *task.candidate_users,
         ]
+        if _waits_for_requester(uow, task):
+            return has_lost_requester(uow, task)
         return bool(people) and all(
             is_barred_from_signing(uow, task, person) for person in people if person not in absent
         )
 
     return list(filter(is_unsignable, waiting))
+
+
+def _waits_for_requester(uow: UnitOfWork, task: Task) -> bool:
+    """Return whether a task waits for the requester of a personal request."""
+    request = request_of_task(uow.session, task)
+    return request is not None and request.is_personal and is_requesters_task(uow.session, task.id)
+
+
+def has_lost_requester(uow: UnitOfWork, task: Task) -> bool:
+    """Return whether a task waits for a requester who has left, so that an administrator must cancel the request."""
+    request = request_of_task(uow.session, task) if _waits_for_requester(uow, task) else None
+    return request is not None and is_abandoned(uow.session, request, uow.now)
 
 
 def excludes_all_candidates(uow: UnitOfWork, task: Task) -> bool:
@@ -74,7 +99,7 @@ def find_unsignable_tasks(uow: UnitOfWork) -> list[Task]:
     from saanphaen.engine import TaskFilter
 
     tasks_by_id: dict[str, Task] = {}
-    restricted_ids = list(engine.excluded_users(uow.session))
+    restricted_ids = [*engine.excluded_users(uow.session), *unclaimed_requesters_tasks(uow.session)]
     for start in range(0, len(restricted_ids), _PAGE):
         restricted = uow.tasks.named(restricted_ids[start : start + _PAGE])
         tasks_by_id |= {task.id: task for task in filter_unsignable_tasks(uow, restricted.values())}
@@ -101,6 +126,8 @@ def _notices(uow: UnitOfWork, task: Task) -> Iterator[Notice]:
     has_excluded = excludes_all_candidates(uow, task)
     heads = appointing_positions(position) if excluded_people(uow.session, task) else ()
     recipient_positions = [ADMIN, *heads, *filter(None, [office_manager_of(position)]), position]
+    if lost_requester := has_lost_requester(uow, task):
+        recipient_positions = [ADMIN]
     holders = sorted(
         holders_of_any(uow.session, recipient_positions, uow.now),
         key=lambda holder: recipient_positions.index(holder.position),
@@ -108,13 +135,19 @@ def _notices(uow: UnitOfWork, task: Task) -> Iterator[Notice]:
     people = {
         holder.person: holder.position for holder in holders if holder.position != position or holder.order is None
     }
-    facts = {"name": task.name, "business_key": task.business_key, "as": "concerned", "position": position}
-    facts |= {"title": position_title(uow.session, position)}
+    facts = {"name": task.name, "as": "concerned", "position": position, "title": position_title(uow.session, position)}
+    flags = {
+        "exists": not lost_requester,
+        "unsignable": True,
+        "excluded": has_excluded,
+        "requester_left": lost_requester,
+    }
     for person, group in sorted(people.items()):
+        subject = None if is_hidden_from(uow.session, task, person, uow.now) else task.business_key
         yield Notice(
             person_id=person,
             kind=MessageKind.NOBODYS_TASK,
             key=f"unsignable:{task.id}:{day_of(uow.now).isoformat()}",
-            facts={**facts, "group": group, "exists": True, "unsignable": True, "excluded": has_excluded},
+            facts={**facts, **flags, "business_key": subject, "group": group},
             urgent=True,
         )

@@ -13,6 +13,7 @@ from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.organization import roles
 from saanphaen.workflows.organization.delegation.absences import substitutes_of_absent
 from saanphaen.workflows.organization.positions import capacities
+from saanphaen.workflows.organization.requests.readers import people_kept_from
 from saanphaen.workflows.organization.supervision import first_positions_of
 
 
@@ -89,6 +90,7 @@ class CachedPositions:
         self._expected = set(expected)
         self._holders: dict[str, Sequence[Holder]] = {}
         self._superiors: dict[str, str | None] = {}
+        self._kept_out: dict[tuple[str, frozenset[str]], frozenset[str]] = {}
         self._excluded: Mapping[str, frozenset[str]] | None = None
 
     def excluded_from(self, task_id: object) -> frozenset[str]:
@@ -96,6 +98,13 @@ class CachedPositions:
         if self._excluded is None:
             self._excluded = engine.excluded_users(self._session)
         return self._excluded.get(str(task_id), frozenset())
+
+    def kept_from(self, task_id: object, candidates: Iterable[str]) -> frozenset[str]:
+        """Return the candidates who may not work on a task, because it is in somebody else's request."""
+        key = str(task_id), frozenset(candidates)
+        if key not in self._kept_out:
+            self._kept_out[key] = people_kept_from(self._session, *key, self._at)
+        return self._kept_out[key]
 
     def holders_of(self, group: str) -> Sequence[Holder]:
         """Return who may act in the group."""

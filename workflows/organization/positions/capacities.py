@@ -12,7 +12,6 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from sqlalchemy import (
-    BindParameter,
     ColumnElement,
     CompoundSelect,
     Executable,
@@ -265,19 +264,19 @@ def _has_not_left(at: MomentExpression) -> ColumnElement[bool]:
     return or_(Person.left_at.is_(None), Person.left_at > at)
 
 
-def select_positions_of(person: str | BindParameter[str], at: MomentExpression) -> CompoundSelect[str]:
+def select_positions_of(person: str | ColumnElement[str], at: MomentExpression) -> CompoundSelect[str]:
     """Return a query for the positions in which a person may act at a moment."""
     return union_all(_groups_held(person, at), _groups_under_orders(person, at))
 
 
-def _groups_held(person: str | BindParameter[str], at: MomentExpression) -> Select[str]:
+def _groups_held(person: str | ColumnElement[str], at: MomentExpression) -> Select[str]:
     positions = select(PositionAppointment.position).join(Person, Person.id == PositionAppointment.person_id)
-    return positions.where(Person.id == person, _appointment_in_force(at))
+    return positions.where(Person.id == person, _appointment_in_force(at)).correlate_except(PositionAppointment, Person)
 
 
-def _groups_under_orders(person: str | BindParameter[str], at: MomentExpression) -> Select[str]:
+def _groups_under_orders(person: str | ColumnElement[str], at: MomentExpression) -> Select[str]:
     positions = select(ActingOrder.position).join(Person, Person.id == ActingOrder.person_id)
-    return positions.where(Person.id == person, _order_in_force(at))
+    return positions.where(Person.id == person, _order_in_force(at)).correlate_except(ActingOrder, Person)
 
 
 _AT: Final = bindparam("at", type_=UtcDateTime())

@@ -17,14 +17,14 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, TypeAlias
 
-from sqlalchemy import BindParameter, ColumnElement, Select, Text, and_, bindparam, literal, or_, select
+from sqlalchemy import BindParameter, ColumnElement, Select, Text, and_, bindparam, literal, or_, select, text
 from sqlalchemy.orm import Session
 
-from saanphaen.engine import EngineTables, Prepared, UtcDateTime
+from saanphaen.engine import EngineTables, HiddenTasks, Prepared, PreparedOfSome, UtcDateTime
 from saanphaen.workflows.core.database.columns import BIG
 from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.core.process_ids import SHIPPED
-from saanphaen.workflows.organization.models import Absence, covers
+from saanphaen.workflows.organization.models import Absence, Person, covers
 from saanphaen.workflows.organization.positions.capacities import (
     capacities_of,
     holders_of,
@@ -41,7 +41,7 @@ BELONGS_TO: Final = "saanphaen:belongsTo"
 """The attribute of a process that gives its requests to the requester's position, with the value `POSITION`."""
 POSITION: Final = "position"
 
-_PersonId: TypeAlias = str | BindParameter[str]
+_PersonId: TypeAlias = str | ColumnElement[str]
 _Moment: TypeAlias = dt.datetime | BindParameter[dt.datetime]
 
 _REQUEST: Final = RequestRow.__table__.c
@@ -49,6 +49,7 @@ _READER: Final = RequestReader.__table__.c
 _REQUEST_TASK: Final = RequestTask.__table__.c
 _INSTANCE: Final = EngineTables.instances.alias("request_instance")
 _HELD_TASK: Final = EngineTables.tasks.alias("held_task")
+_CANDIDATE: Final = Person.__table__.alias("candidate_person")
 _PERSON: Final = bindparam("person", type_=Text())
 _AT: Final = bindparam("at", type_=UtcDateTime())
 _KEY: Final = bindparam("key", type_=BIG)
@@ -93,10 +94,15 @@ def may_read_request(session: Session, request: Request, person: str, at: dt.dat
     return _holds(_MAY_READ, session, request.id, person, at)
 
 
+def is_case_hidden_from(session: Session, instance_id: str, person: str, at: dt.datetime) -> bool:
+    """Return whether an instance belongs to a request that a person may not read."""
+    request = find_request(session, instance_id)
+    return request is not None and not may_read_request(session, request, person, at)
+
+
 def is_hidden_from(session: Session, task: Task, person: str, at: dt.datetime) -> bool:
     """Return whether a task belongs to a request that a person may not read."""
-    request = request_of_task(session, task)
-    return request is not None and not may_read_request(session, request, person, at)
+    return task.process_id not in SHIPPED and is_case_hidden_from(session, task.instance_id, person, at)
 
 
 @once_per_reading
@@ -105,10 +111,27 @@ def is_requesters_task(session: Session, task_id: str) -> bool:
     return bool(_IS_REQUESTERS.scalar(session.connection(), {"key": int(task_id)}))
 
 
+def unclaimed_requesters_tasks(session: Session) -> list[str]:
+    """Return the IDs of the requesters' own tasks that are open and that nobody holds."""
+    task = EngineTables.tasks.c
+    is_requesters = select(_REQUEST_TASK.is_requesters).where(_REQUEST_TASK.task_id == task.id).scalar_subquery()
+    is_open = text("state IN ('created', 'assigned')")  # A literal, so that the partial index applies.
+    return list(map(str, session.scalars(select(task.id).where(is_open, task.assignee.is_(None), is_requesters))))
+
+
 @once_per_reading
-def is_kept_from(session: Session, task_id: str, person: str, at: dt.datetime) -> bool:
-    """Return whether a request keeps a person from a task, even if the task is offered to their position."""
-    return _holds(_IS_KEPT_FROM, session, task_id, person, at)
+def people_kept_from(session: Session, task_id: str, candidates: frozenset[str], at: dt.datetime) -> frozenset[str]:
+    """Return those of a task's candidates who may not work on it, because it is in somebody else's request."""
+    if not candidates:
+        return frozenset()
+    session.flush()
+    rows = _KEPT_FROM.rows(session.connection(), candidates, {"key": int(task_id), "at": at})
+    return frozenset(row["id"] for row in rows)
+
+
+def is_kept_from(session: Session, task: Task, person: str, at: dt.datetime) -> bool:
+    """Apply `people_kept_from` to one person. A task of a shipped process costs no query."""
+    return task.process_id not in SHIPPED and bool(people_kept_from(session, task.id, frozenset({person}), at))
 
 
 def may_cancel_request(
@@ -141,6 +164,8 @@ def result_recipients(session: Session, request: Request, at: dt.datetime) -> li
     return sorted(people)
 
 
+
+
 def task_is_readable(task_id: Any, person: str, at: dt.datetime) -> ColumnElement[bool]:
     """Return the SQL condition that a column names no task of a request that a person may not read."""
     hidden = _select_tasks(~_may_read(person, at)).where(_REQUEST_TASK.task_id == task_id)
@@ -166,12 +191,16 @@ def _is_on_requesters_side(person: _PersonId, at: _Moment) -> ColumnElement[bool
     return or_(_is_among_people_of(_REQUEST.requester, person, at), holds_position)
 
 
-def _takes_part(person: _PersonId, at: _Moment) -> ColumnElement[bool]:
-    has_part = select(literal(1)).where(
+def _has_later_part(person: _PersonId, at: _Moment) -> ColumnElement[bool]:
+    part = select(literal(1)).where(
         _READER.request_id == _REQUEST.id,
         or_(_READER.position.in_(select_positions_of(person, at)), _is_among_people_of(_READER.person_id, person, at)),
     )
-    return or_(_is_on_requesters_side(person, at), has_part.correlate_except(RequestReader.__table__).exists())
+    return part.correlate_except(RequestReader.__table__).exists()
+
+
+def _takes_part(person: _PersonId, at: _Moment) -> ColumnElement[bool]:
+    return or_(_is_on_requesters_side(person, at), _has_later_part(person, at))
 
 
 def _may_read(person: _PersonId, at: _Moment) -> ColumnElement[bool]:
@@ -186,8 +215,8 @@ def _is_kept_from(person: _PersonId, at: _Moment) -> ColumnElement[bool]:
         _HELD_TASK.c.id == _REQUEST_TASK.task_id,
         or_(_HELD_TASK.c.assignee == person, _HELD_TASK.c.completed_by == person),
     )
-    is_anothers = and_(~_is_on_requesters_side(person, at), ~held.correlate_except(_HELD_TASK).exists())
-    return or_(and_(_REQUEST_TASK.is_requesters, is_anothers), ~_takes_part(person, at))
+    is_reserved = and_(_REQUEST_TASK.is_requesters, ~held.correlate_except(_HELD_TASK).exists())
+    return and_(~_is_on_requesters_side(person, at), or_(is_reserved, ~_has_later_part(person, at)))
 
 
 def _select_tasks(condition: ColumnElement[bool]) -> Select[Any]:
@@ -203,13 +232,19 @@ def _holds(query: Prepared, session: Session, key: str, person: str, at: dt.date
     return query.row(session.connection(), {"key": int(key), "person": person, "at": at}) is not None
 
 
-UNREADABLE_TASKS: Final = _select_tasks(~_may_read(_PERSON, _AT))
-"""Selects the tasks of the requests that the parameter `person` may not read at the moment `at`."""
-RESERVED_TASKS: Final = _select_tasks(_is_kept_from(_PERSON, _AT))
-"""Selects the tasks of requests on which the parameter `person` may not work at the moment `at`."""
+HIDDEN_TASKS: Final = HiddenTasks(
+    unreadable=_select_tasks(~_may_read(_PERSON, _AT)), unclaimable=_select_tasks(_is_kept_from(_PERSON, _AT))
+)
+"""The tasks of other people's requests, which the inbox omits."""
 
 _REQUEST_OF_INSTANCE: Final = Prepared(_select_request_of(_KEY))
 _TAKES_PART: Final = Prepared(select(_REQUEST.id).where(_REQUEST.id == _KEY, _takes_part(_PERSON, _AT)))
 _MAY_READ: Final = Prepared(select(_REQUEST.id).where(_REQUEST.id == _KEY, _may_read(_PERSON, _AT)))
-_IS_KEPT_FROM: Final = Prepared(RESERVED_TASKS.where(_REQUEST_TASK.task_id == _KEY))
+_KEPT_FROM: Final = PreparedOfSome(
+    lambda people: (
+        select(_CANDIDATE.c.id)
+        .select_from(RequestTask.__table__.join(RequestRow.__table__).join(_CANDIDATE, _CANDIDATE.c.id.in_(people)))
+        .where(_REQUEST_TASK.task_id == _KEY, _is_kept_from(_CANDIDATE.c.id, _AT))
+    )
+)
 _IS_REQUESTERS: Final = Prepared(select(_REQUEST_TASK.is_requesters).where(_REQUEST_TASK.task_id == _KEY))

@@ -25,6 +25,7 @@ from saanphaen.engine import TaskFilter
 from saanphaen.workflows.core.calendar import end_of
 from saanphaen.workflows.core.process_ids import CLOSE_INTAKE_STEP
 from saanphaen.workflows.organization.models import Position, PositionAppointment
+from saanphaen.workflows.organization.requests.readers import is_hidden_from
 from saanphaen.workflows.organization.roles import unit_of
 from saanphaen.workflows.organization.units import get_unit
 from saanphaen.workflows.plans.content.offers.record import load_proposals
@@ -356,7 +357,7 @@ def closed_office_effects(unit: str, uow: UnitOfWork) -> Iterator[Effect]:
                 name=task.name,
                 unit=unit,
                 groups=groups,
-                subject=task.business_key,
+                subject=None if is_hidden_from(uow.session, task, uow.actor.id, uow.now) else task.business_key,
                 due=due,
                 key=task.id,
             )

@@ -34,6 +34,19 @@ const documentation = {
   },
 };
 
+// A pool stands for its process.
+const processOf = (element) => getBusinessObject(element).get("processRef") ?? getBusinessObject(element);
+
+const requestOwnerField = (translate) => ({
+  id: "belongs-to",
+  label: "Requests belong to",
+  description: "Colleagues and successors read, continue and cancel a request that belongs to the position, such as a purchase.",
+  kind: "select",
+  get: (element) => processOf(element).get("saanphaen:belongsTo") ?? "",
+  set: ({ modeling }, element, value) => modeling.updateModdleProperties(element, processOf(element), { "saanphaen:belongsTo": value || undefined }),
+  options: () => inWords({ "": "The requester alone", position: "The requester's position" }, translate),
+});
+
 /**
  * Create the panel module. `known` holds the variables that conditions may test, as last reported by the
  * server. `pages` holds the URLs of the form and table editors.
@@ -116,6 +129,7 @@ export function panelModule({ choices, levels, offices, known, pages, file, cont
     const details = isTask ? [] : general; // A task's deadline and role come before its long texts.
     if (isAny(element, ["bpmn:Activity", "bpmn:Process", "bpmn:Participant", "bpmn:Event"])) details.push(documentation);
     if (is(element, "bpmn:EndEvent") && (choices.results.length || endResult.get(element))) general.splice(1, 0, pick(endResult, choices.results));
+    if (is(processOf(element), "bpmn:Process") && !contract.is_shipped) general.push(requestOwnerField(translate));
     if (is(element, "bpmn:Lane")) general.push(laneField(choices.roles));
     if (is(element, "bpmn:Activity")) details.push(lawField, attribute("stage-name", "saanphaen:stageName", "Begins a stage named"));
     if (is(element, "bpmn:FlowNode")) details.push(...actionFields(contract, element, translate));

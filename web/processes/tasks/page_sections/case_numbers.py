@@ -7,9 +7,12 @@ from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final
 
+from flask_login import current_user
+
 from saanphaen.engine import InstanceNotFound, Task
 from saanphaen.web.core.composition import Reading
 from saanphaen.workflows.organization.custom_cases import is_custom_case, parse_case_key
+from saanphaen.workflows.organization.requests.readers import is_case_hidden_from
 
 _CASE_NUMBER_PATTERN: Final = re.compile(r"(?:เรื่อง(?:เลข)?ที่|case|matter)\s*(\d{1,15})", re.IGNORECASE)
 
@@ -22,10 +25,11 @@ def case_numbers_of(read: Reading, tasks: Sequence[Task]) -> dict[str, str]:
 
 
 def subject_of_cited_case(read: Reading, search_text: str) -> str:
-    """Return the subject of the case that a search cites by number, or an empty string."""
+    """Return the subject of the case that a search cites by number, or an empty string if the user may not know it."""
     if cited := _CASE_NUMBER_PATTERN.fullmatch(search_text):
         with suppress(InstanceNotFound):
             instance = read.instances.get(str(int(cited[1])))
-            if subject_and_unit := parse_case_key(instance.business_key or ""):
+            is_hidden = is_case_hidden_from(read.session, instance.id, current_user.person_id, read.now)
+            if not is_hidden and (subject_and_unit := parse_case_key(instance.business_key or "")):
                 return subject_and_unit[0]
     return ""

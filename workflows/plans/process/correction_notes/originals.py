@@ -19,6 +19,7 @@ from saanphaen.workflows.organization.approvals.models import ApprovalRequest, R
 from saanphaen.workflows.organization.approvals.queries import is_from_system
 from saanphaen.workflows.organization.authority import administers
 from saanphaen.workflows.organization.positions.capacities import Directory, split_capacity
+from saanphaen.workflows.organization.requests.readers import is_kept_from
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
 from saanphaen.workflows.plans.editions.lifecycle import find_document, planner_group_of
 from saanphaen.workflows.plans.models import Document, IssuedFile, PaperRecord, PaperRecordKind
@@ -75,7 +76,7 @@ def may_correct(kind: str, capacity: str, groups: Collection[str]) -> bool:
 
 def _task(read: UnitOfWork, actor: Actor, groups: Collection[str], task_id: str) -> Original:
     task = read.tasks.named([task_id]).get(task_id)
-    if task is None or task.state is not TaskState.COMPLETED:
+    if task is None or task.state is not TaskState.COMPLETED or is_kept_from(read.session, task, actor.id, read.now):
         raise OriginalNotFound
     completions = numbered_completions(read, task.instance_id)
     completion = next((entry for entry in completions if entry.details.get("task") == task.id), None)

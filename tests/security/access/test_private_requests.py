@@ -1,0 +1,187 @@
+"""A word that is planted in a request appears only for its readers, on every route and in every notification.
+
+One installation holds a request in each state, each with its own word. The routes come from the URL map. Everybody
+opens each route that shows a reader a word, and a sample of the others.
+"""
+
+import io
+import re
+import zipfile
+from collections import defaultdict
+from itertools import product as combinations
+from types import SimpleNamespace
+
+import pytest
+from sqlalchemy import select
+
+from saanphaen.engine import Actor, EngineTables
+from saanphaen.web.notifications.calendar_feeds import FEED, lookup_hash
+from saanphaen.workflows.deadlines.conversation.commands import add_comment
+from saanphaen.workflows.deadlines.conversation.models import CaseFile, CaseNote
+from saanphaen.workflows.deadlines.conversation.time_requests import request_time
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.deadlines.overview import Cause
+from saanphaen.workflows.notifications.preference_commands import add_address
+from saanphaen.workflows.organization.custom_cases import withdraw_case
+from saanphaen.workflows.simulation.replay.people import people
+from tests.support.organization.demo_people import ADMIN, AUDITOR, DEPUTY, GOVERNOR, HEAD, PLANNER
+from tests.support.processes.private_requests import (
+    AGENCY,
+    COLLEAGUE,
+    PLANNERS,
+    PlannersRequest,
+    notified_facts,
+    prepare_office,
+)
+from tests.support.speedups.sampling import is_sampled
+
+HEADS = "province_office_head@TH-52"
+READERS = {
+    "unsent": {PLANNER},
+    "waiting": {PLANNER, HEAD},
+    "returned": {PLANNER, HEAD},
+    "cancelled": {PLANNER, HEAD},
+    "called": {PLANNER, HEAD, AGENCY},
+    "approved": {PLANNER, HEAD, AGENCY},
+    "escalated": {PLANNER, HEAD, GOVERNOR, DEPUTY},  # The deputy acts for the governor under a standing order.
+    "shared": {PLANNER, HEAD, COLLEAGUE},
+}
+OVERSEERS = {ADMIN, AUDITOR}
+_OTHER_PROVINCES = ("demo-th50", "demo-th51", "demo-th58")
+EVERYBODY = [
+    COLLEAGUE,
+    "demo-th51-governor",
+    *(person for person in people() if not person.startswith(_OTHER_PROVINCES) and "second-admin" not in person),
+]
+_WORD = re.compile(rb"zq([a-z]+)qz")
+_ANALYTICS = [f"process={key}" for key in ("leave", "purchase", "countersign")]
+QUERIES = {
+    "/tasks": ["tab=waiting", "tab=done", "q=Request", "tab=waiting&q=Request"],
+    "/tasks/<task_id>": ["detail=all"],
+    "/search": ["q=Request", "q=case+1"],
+    "/deadlines": ["show=all"],
+    "/deadlines/rates": ["cause="],
+    "/analytics/cases": [*_ANALYTICS, "process=leave&step=decide&subset=open"],
+    "/analytics/export": _ANALYTICS,
+}
+"""The queries with which a route shows more than it does without one."""
+
+
+@pytest.fixture(scope="module")
+def office(shared_product):
+    product = shared_product
+    prepare_office(product)
+
+    def commented(state, key="leave"):
+        request = PlannersRequest(product, f"zq{state}qz", key).send()
+        with product.engine.unit_of_work(Actor(HEAD, HEADS)) as uow:
+            add_comment(uow, request.task.id, f"A comment on {request.word}")
+            request_time(uow, request.task.id, product.day(20), Cause.OTHER, f"Studying {request.word}")
+        return request
+
+    commented("escalated")
+    for _day in range(3):
+        product.clock.advance(days=1)
+        product.engine.work()
+    PlannersRequest(product, "zqunsentqz")
+    commented("waiting")
+    commented("returned").complete("return")
+    commented("called").complete()
+    commented("approved").complete().complete()
+    commented("shared", "purchase")
+    cancelled = commented("cancelled")
+    with product.engine.unit_of_work(Actor(PLANNER, PLANNERS)) as uow:
+        withdraw_case(uow, cancelled.id, f"No more {cancelled.word}")
+    product.engine.work()
+    with product.engine.unit_of_work() as uow:
+        for person in EVERYBODY:
+            add_address(uow.session, person, FEED, lookup=lookup_hash(person), address="", now=uow.now)
+        return SimpleNamespace(product=product, arguments=_arguments(uow))
+
+
+def _arguments(read):
+    """Return the values of the placeholders in routes. Any other placeholder gets 1, the first record of its kind."""
+
+    def ids(column):
+        return read.session.scalars(select(column)).all()
+
+    tasks, cases = ids(EngineTables.tasks.c.id), ids(EngineTables.instances.c.id)
+    return {
+        "task_id": tasks,
+        "instance_id": cases,
+        "clock_id": ids(TaskDeadline.id),
+        "note_id": ids(CaseNote.id),
+        "upload_id": ids(CaseFile.id),
+        "entry_kind": ["case", "task", "note"],
+        "entry_id": cases[:3],
+        "original_kind": ["task"],
+        "original_key": tasks,
+        "definition_id": [read.deployments.latest("leave").id],
+        "position": [PLANNERS, HEADS],
+        "person_id": [PLANNER, HEAD],
+    }
+
+
+def _urls(app, rule, arguments):
+    """Return a route's URLs with all combinations of its placeholders and queries."""
+    names = sorted(rule.arguments)
+    choices = [sorted(getattr(rule._converters[name], "items", None) or arguments.get(name, [1])) for name in names]
+    routes = app.url_map.bind("localhost")
+    paths = (routes.build(rule.endpoint, dict(zip(names, values, strict=True))) for values in combinations(*choices))
+    return [f"{path}?{query}" for path in paths for query in ("", *QUERIES.get(rule.rule, ()))]
+
+
+def _states_in(content):
+    if zipfile.is_zipfile(io.BytesIO(content)):
+        with zipfile.ZipFile(io.BytesIO(content)) as archive:
+            content = b" ".join(map(archive.read, archive.namelist()))
+    return {state.decode() for state in _WORD.findall(content.replace(b"\r\n ", b""))}  # A calendar folds its lines.
+
+
+def test_only_readers_find_the_word_on_any_route(office):
+    app = office.product.app
+    rules = [rule for rule in app.url_map.iter_rules() if "GET" in rule.methods]
+    assert QUERIES.keys() <= {rule.rule for rule in rules}
+    browsers = {person: office.product.browser(person) for person in EVERYBODY}
+    found = defaultdict(set)  # the states by person and route
+
+    def visit(person, rule, *, every=1):
+        for url in _urls(app, rule, office.arguments | {"secret": [person]}):
+            if every == 1 or is_sampled(f"{person} {url}", every=every):
+                with browsers[person].client.get(url) as response:
+                    assert response.status_code < 500, (person, url)
+                    found[person, rule.rule] |= _states_in(response.get_data())
+
+    scouts = (PLANNER, HEAD, ADMIN)
+    for person, rule in combinations(scouts, rules):
+        visit(person, rule)
+    revealing = {route for (_person, route), states in found.items() if states}
+    for person, rule in combinations(sorted(set(EVERYBODY) - {*scouts, AUDITOR}), rules):
+        is_closest = person in {COLLEAGUE, GOVERNOR}
+        names_one_record = any(len(office.arguments.get(name, ())) > 3 for name in rule.arguments)
+        is_exhaustive = rule.rule in revealing and (is_closest or not names_one_record)
+        visit(person, rule, every=1 if is_exhaustive else 20)
+
+    leaks = [
+        (person, route, state)
+        for (person, route), states in found.items()
+        for state in sorted(states)
+        if person not in READERS[state] | OVERSEERS
+    ]
+    assert leaks == []
+    assert found[PLANNER, "/task-files/<int:upload_id>"] == READERS.keys() - {"unsent"}
+    assert found[ADMIN, "/processes/runs/<instance_id>"] == READERS.keys()
+    assert {"/search", "/deadlines", "/analytics/cases", "/feeds/<secret>.ics", "/notifications"} <= revealing
+    for person in (PLANNER, HEAD, COLLEAGUE, GOVERNOR):
+        seen = set().union(*(states for (reader, _route), states in found.items() if reader == person))
+        assert seen == {state for state, readers in READERS.items() if person in readers}, person
+
+
+def test_only_readers_are_notified_of_the_word(office):
+    notified = {person: _states_in(notified_facts(office.product, person).encode()) for person in EVERYBODY}
+
+    for person, states in notified.items():
+        assert [state for state in states if person not in READERS[state] | OVERSEERS] == [], person
+    assert notified[GOVERNOR] == {"escalated"}
+    assert {"approved", "returned"} <= notified[PLANNER]
+    assert '"text":"Done"' in notified_facts(office.product, COLLEAGUE)  # A notify step reaches him without a subject.

@@ -1,0 +1,186 @@
+"""A request stays with its requester, or with the position if its diagram says so, through absences and departures."""
+
+import datetime as dt
+
+import pytest
+from sqlalchemy import delete, select
+
+from saanphaen.engine import SYSTEM, Actor, NotAuthorized
+from saanphaen.workflows.organization.delegation.absences import record_absence
+from saanphaen.workflows.organization.positions.appointments import record_departure
+from saanphaen.workflows.organization.requests.models import RequestReader, RequestRow, RequestTask
+from tests.support.core.conversions import run_conversion
+from tests.support.engine.unchecked import deploy_unchecked
+from tests.support.organization.demo_people import ADMIN, GOVERNOR, HEAD, PLANNER
+from tests.support.pages.edit_forms import OpenForm
+from tests.support.processes.private_requests import (
+    COLLEAGUE,
+    PLANNERS,
+    PlannersRequest,
+    employ,
+    notified_facts,
+    prepare_office,
+    request_files,
+)
+from tests.support.product import Product
+
+AS_COLLEAGUE = Actor(COLLEAGUE, PLANNERS)
+
+
+@pytest.fixture
+def office(product):
+    prepare_office(product)
+    return product
+
+
+def reads(office, person, task):
+    return office.browser(person).get(f"/tasks/{task.id}", follow_redirects=True).status_code == 200
+
+
+def inbox(office, person, tab="todo"):
+    return office.browser(person).get(f"/tasks?tab={tab}").text
+
+
+def leave_service(office):
+    with office.engine.unit_of_work() as uow:
+        record_departure(uow.session, PLANNER, at=uow.now + dt.timedelta(hours=1), reason="Retired", actor=SYSTEM)
+    office.clock.advance(hours=2)
+    office.engine.work()
+
+
+def cancel(office, person, request):
+    form = OpenForm(office.browser(person), f"/take-back/case/{request.id}", "reason")
+    assert form.send({"reason": "Not needed"}).status_code == 303
+    assert office.engine.instance(request.id).state == "cancelled"
+
+
+def wait_until_escalated(office):
+    for _day in range(3):
+        office.clock.advance(days=1)
+        office.engine.work()
+
+
+@pytest.mark.both_databases
+def test_two_requests_with_one_subject_stay_apart(database_url, tmp_path):
+    office = Product(database_url, tmp_path)
+    try:
+        prepare_office(office)
+        hers, his = (PlannersRequest(office, "sick", requester=person) for person in (PLANNER, COLLEAGUE))
+        assert f"/tasks/{hers.task.id}" not in inbox(office, COLLEAGUE)
+        hers.send()
+        his.send()
+        wait_until_escalated(office)
+
+        for page in (inbox(office, COLLEAGUE, "waiting"), office.browser(COLLEAGUE).get("/search?q=sick").text):
+            assert (f"/tasks/{his.task.id}" in page, f"/tasks/{hers.task.id}" in page) == (True, False)
+        assert (reads(office, COLLEAGUE, his.task), reads(office, COLLEAGUE, hers.task)) == (True, False)
+        board = office.browser("demo-th52-business").get("/deadlines").text
+        assert ("sick" in board, "data-private-requests" in board) == (False, True)
+        assert "sick" in office.browser(GOVERNOR).get("/deadlines").text
+    finally:
+        office.close()
+
+
+@pytest.mark.parametrize("returns_to", ["ask", "correct"])
+def test_a_colleague_neither_takes_over_nor_withdraws_the_requesters_tasks(office, returns_to):
+    deploy_unchecked(office.engine, request_files("own", returns_to=returns_to))
+    request = PlannersRequest(office, "kidney", "own")
+    with pytest.raises(NotAuthorized):
+        office.engine.claim(request.task.id, AS_COLLEAGUE)
+    request.send()
+    with office.engine.reading() as read:
+        assert read.tasks.refusal("reopen", read.tasks.get(request.first_task.id), AS_COLLEAGUE)
+
+    request.complete("return")
+
+    with pytest.raises(NotAuthorized), office.engine.unit_of_work(Actor(ADMIN)) as uow:
+        uow.tasks.assign(request.task.id, COLLEAGUE)
+    assert "kidney" in inbox(office, PLANNER)
+    assert "kidney" not in inbox(office, COLLEAGUE) + notified_facts(office, COLLEAGUE)
+    assert not reads(office, COLLEAGUE, request.task)
+
+
+def test_a_substitute_reads_during_the_absence_only(office):
+    request = PlannersRequest(office, "kidney").send()
+    with office.engine.unit_of_work() as uow:
+        period = {"start": uow.now, "end": uow.now + dt.timedelta(hours=2)}
+        record_absence(uow.session, PLANNER, COLLEAGUE, **period, reason="Away", dated=None, actor=SYSTEM, now=uow.now)
+    assert reads(office, COLLEAGUE, request.first_task)
+
+    office.clock.advance(hours=3)
+
+    assert not reads(office, COLLEAGUE, request.first_task)
+
+
+def test_a_request_of_the_position_passes_to_the_successor(office):
+    finished, unwanted, returned = (
+        PlannersRequest(office, word, "purchase").send() for word in ("desk", "lamp", "fan")
+    )
+    leave_service(office)
+    employ(office, "successor", PLANNERS)
+
+    finished.complete().complete()
+    returned.complete("return")
+
+    assert '"how":"completed"' in notified_facts(office, "successor")
+    assert "fan" in inbox(office, "successor")
+    assert f"/take-back/case/{unwanted.id}" in office.browser("successor").get("/start").text
+    assert office.browser(ADMIN).get(f"/take-back/case/{unwanted.id}").status_code == 404
+    cancel(office, "successor", unwanted)
+
+
+def test_an_administrator_cancels_a_leavers_personal_request(office):
+    waiting = PlannersRequest(office, "kidney").send()
+    returned = PlannersRequest(office, "divorce").send().complete("return")
+    assert office.browser(ADMIN).get(f"/take-back/case/{waiting.id}").status_code == 404
+
+    leave_service(office)
+
+    assert "Request" not in inbox(office, COLLEAGUE) + notified_facts(office, COLLEAGUE) + notified_facts(
+        office, GOVERNOR
+    )
+    assert office.browser(COLLEAGUE).get(f"/take-back/case/{waiting.id}").status_code == 404
+    assert '"requester_left":true' in notified_facts(office, ADMIN)
+    admin = office.browser(ADMIN)
+    assert "divorce" in admin.get("/notifications").text
+    assert f"/take-back/case/{returned.id}" in admin.get("/operations").text
+    assert f"/take-back/case/{waiting.id}" in admin.get(f"/processes/runs/{waiting.id}").text
+    cancel(office, ADMIN, returned)
+    cancel(office, ADMIN, waiting)
+
+
+def test_a_migrated_request_follows_the_declaration_of_its_new_version(office):
+    request = PlannersRequest(office, "desk").send()
+    deploy_unchecked(office.engine, request_files("leave", of_position=True))
+    with office.engine.reading() as read:
+        new = read.deployments.latest("leave").id
+    comparison = office.browser(ADMIN).get(f"/processes/{new}/compare").text
+    assert "ตำแหน่งของผู้ยื่นคำขอ" in comparison
+    assert not reads(office, COLLEAGUE, request.task)
+
+    assert office.engine.migrate(office.engine.plan_migration("leave", 1, 2), request.id).moves
+
+    assert reads(office, COLLEAGUE, request.task)
+
+
+def test_the_upgrade_finds_the_same_readers_as_the_running_product(office):
+    PlannersRequest(office, "late").send()
+    wait_until_escalated(office)
+    PlannersRequest(office, "unsent")
+    PlannersRequest(office, "returned").send().complete("return")
+    PlannersRequest(office, "called", "purchase").send().complete()
+    tables = (RequestReader, RequestTask, RequestRow)
+
+    def stored():
+        with office.engine.reading() as read:
+            return [set(map(tuple, read.session.execute(select(table.__table__)))) for table in tables]
+
+    recorded = stored()
+    assert {HEAD, GOVERNOR} <= {person for _request, person, _position in recorded[0]}
+    with office.engine.unit_of_work() as uow:
+        for table in tables:
+            uow.session.execute(delete(table))
+
+    run_conversion(office.engine, "request_readers")
+
+    assert stored() == recorded
