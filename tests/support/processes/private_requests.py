@@ -5,7 +5,7 @@ import json
 
 from sqlalchemy import select
 
-from saanphaen.engine import SYSTEM, Actor
+from saanphaen.engine import SYSTEM, Actor, TaskFilter
 from saanphaen.web.organization.accounts.service import create_account
 from saanphaen.workflows.core.job_types import NOTIFY
 from saanphaen.workflows.notifications.models import Notification
@@ -86,7 +86,8 @@ class PlannersRequest:
 
     @property
     def task(self):
-        (task,) = self.product.engine.tasks(root_id=self.id)
+        with self.product.engine.reading() as read:
+            (task,) = read.tasks.find(TaskFilter(root_id=self.id))
         return task
 
     def send(self):
