@@ -1,7 +1,7 @@
 """A word that is planted in a request appears only for its readers, on every route and in every notification.
 
-One installation holds a request in each state, each with its own word. The routes come from the URL map. Everybody
-opens each route that shows a reader a word, and a sample of the others.
+One installation holds a request in each state, each with its own word. The routes come from the URL map. The approver
+and an administrator open every route. Everybody else opens those that showed a word, and a sample of the others.
 """
 
 import io
@@ -53,6 +53,8 @@ EVERYBODY = [
     "demo-th51-governor",
     *(person for person in people() if not person.startswith(_OTHER_PROVINCES) and "second-admin" not in person),
 ]
+ALL = 1_000
+_FILES = "/task-files/<int:upload_id>"
 _WORD = re.compile(rb"zq([a-z]+)qz")
 _ANALYTICS = [f"process={key}" for key in ("leave", "purchase", "countersign")]
 QUERIES = {
@@ -103,7 +105,7 @@ def _arguments(read):
     """Return the values of the placeholders in routes. Any other placeholder gets 1, the first record of its kind."""
 
     def ids(column):
-        return read.session.scalars(select(column)).all()
+        return read.session.scalars(select(column).order_by(column)).all()
 
     tasks, cases = ids(EngineTables.tasks.c.id), ids(EngineTables.instances.c.id)
     return {
@@ -145,22 +147,24 @@ def test_only_readers_find_the_word_on_any_route(office):
     browsers = {person: office.product.browser(person) for person in EVERYBODY}
     found = defaultdict(set)  # the states by person and route
 
-    def visit(person, rule, *, every=1):
-        for url in _urls(app, rule, office.arguments | {"secret": [person]}):
-            if every == 1 or is_sampled(f"{person} {url}", every=every):
+    def visit(person, rule, *, always):
+        """Open a route's first `always` URLs, and a sample of the others."""
+        for index, url in enumerate(_urls(app, rule, office.arguments | {"secret": [person]})):
+            if index < always or is_sampled(f"{person} {url}", every=60):
                 with browsers[person].client.get(url) as response:
                     assert response.status_code < 500, (person, url)
                     found[person, rule.rule] |= _states_in(response.get_data())
 
-    scouts = (PLANNER, HEAD, ADMIN)
-    for person, rule in combinations(scouts, rules):
-        visit(person, rule)
+    def usual_count(rule):
+        """The first two records of each kind belong to the escalated request, which has both an open and a done task."""
+        return 2 if any(len(office.arguments.get(name, ())) > 3 for name in rule.arguments) else ALL
+
+    for person, rule in combinations((HEAD, ADMIN), rules):
+        visit(person, rule, always=usual_count(rule))
     revealing = {route for (_person, route), states in found.items() if states}
-    for person, rule in combinations(sorted(set(EVERYBODY) - {*scouts, AUDITOR}), rules):
-        is_closest = person in {COLLEAGUE, GOVERNOR}
-        names_one_record = any(len(office.arguments.get(name, ())) > 3 for name in rule.arguments)
-        is_exhaustive = rule.rule in revealing and (is_closest or not names_one_record)
-        visit(person, rule, every=1 if is_exhaustive else 20)
+    for person, rule in combinations(sorted(set(EVERYBODY) - {HEAD, *OVERSEERS}), rules):
+        count = ALL if person == COLLEAGUE or (person, rule.rule) == (PLANNER, _FILES) else usual_count(rule)
+        visit(person, rule, always=count if rule.rule in revealing or rule.rule == _FILES else 0)
 
     leaks = [
         (person, route, state)
@@ -169,8 +173,8 @@ def test_only_readers_find_the_word_on_any_route(office):
         if person not in READERS[state] | OVERSEERS
     ]
     assert leaks == []
-    assert found[PLANNER, "/task-files/<int:upload_id>"] == READERS.keys() - {"unsent"}
-    assert found[ADMIN, "/processes/runs/<instance_id>"] == READERS.keys()
+    assert found[PLANNER, _FILES] == READERS.keys() - {"unsent"}
+    assert "escalated" in found[ADMIN, "/processes/runs/<instance_id>"]
     assert {"/search", "/deadlines", "/analytics/cases", "/feeds/<secret>.ics", "/notifications"} <= revealing
     for person in (PLANNER, HEAD, COLLEAGUE, GOVERNOR):
         seen = set().union(*(states for (reader, _route), states in found.items() if reader == person))

@@ -1,6 +1,7 @@
 """A request stays with its requester, or with the position if its diagram says so, through absences and departures."""
 
 import datetime as dt
+import re
 
 import pytest
 from sqlalchemy import delete, select
@@ -136,9 +137,8 @@ def test_an_administrator_cancels_a_leavers_personal_request(office):
 
     leave_service(office)
 
-    assert "Request" not in inbox(office, COLLEAGUE) + notified_facts(office, COLLEAGUE) + notified_facts(
-        office, GOVERNOR
-    )
+    for person in (COLLEAGUE, GOVERNOR):
+        assert not re.search("kidney|divorce", inbox(office, person) + notified_facts(office, person)), person
     assert office.browser(COLLEAGUE).get(f"/take-back/case/{waiting.id}").status_code == 404
     assert '"requester_left":true' in notified_facts(office, ADMIN)
     admin = office.browser(ADMIN)

@@ -10,7 +10,7 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from saanphaen.engine import NotAuthorized, Task
+from saanphaen.engine import NotAuthorized, Task, TaskNotFound
 from saanphaen.web.core.composition import Reading, composition, directory, reading
 from saanphaen.web.core.display.due_date_explanations import due_date_context
 from saanphaen.web.core.display.skipped_tasks import skipped_tasks
@@ -28,6 +28,7 @@ from saanphaen.workflows.deadlines.conversation.queries import find_delay
 from saanphaen.workflows.deadlines.due_dates import DeadlineView, find_deadline, upcoming_escalations
 from saanphaen.workflows.organization.authority import Authority, may_read_all_deadlines
 from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.requests.readers import is_hidden_from
 from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 _POLICY: Final = Authority(Directory())
@@ -73,6 +74,8 @@ def order(task_id: str) -> str | tuple[str, int] | Response:
 def _task_with_permission(read: Reading, task_id: str) -> tuple[Task, bool]:
     """Return a task whose deadline the user may see, and whether they may record orders on it."""
     task = read.tasks.get(task_id)
+    if is_hidden_from(read.session, task, current_user.person_id, read.now):
+        raise TaskNotFound
     try:
         _POLICY.check_task(read.session, "set_due", task, current_user.actor, read.now)
     except NotAuthorized:
