@@ -301,7 +301,7 @@ class Inbox:
         """Build the query for a list without its due date filter. The waiting list is scanned by subject."""
         # Candidates are stored with the prefix "u:" for a user and "g:" for a group. `holder` is the assignee to match.
         candidate_names = [f"u:{criteria.person}", *(f"g:{group}" for group in sorted(criteria.groups))]
-        values: dict[str, Any] = {"person": criteria.person, "holder": NO_ASSIGNEE, "at": self._tx.now}
+        values: dict[str, Any] = {"person": criteria.person, "holder": NO_ASSIGNEE}
         scan = ScanStrategy.HELD
         withheld = criteria.withheld
         unclaimed_name_count = len(candidate_names) if which is TaskList.TO_DO else 0
@@ -324,6 +324,8 @@ class Inbox:
         values |= {f"name_{index}": name for index, name in enumerate(candidate_names)}
         if withheld is not None:
             values.update(withheld.values)
+        if criteria.hidden is not None:
+            values["at"] = self._tx.now
         values["process"] = criteria.process_id
         if criteria.task_id is not None:
             values["task"] = parse_id(criteria.task_id, TaskNotFound)

@@ -82,7 +82,7 @@ CORRECT_ACTION: Final = "correct"
 GRANT_TIME: Final = "grant_time"
 """The action of giving another person's open task a later due date, within a province or cluster."""
 
-_OVERSEEING_ACTIONS: Final = frozenset({"set_due", "assign", GRANT_TIME})
+_OVERSEEING_ACTIONS: Final = frozenset({"set_due", "assign"})
 """Actions on other people's tasks. On the task of a request, only its readers perform them."""
 
 AuthorshipCheck = Callable[[Session, Task, str], bool]

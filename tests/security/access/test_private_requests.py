@@ -55,6 +55,7 @@ EVERYBODY = [
 ]
 ALL = 1_000
 _FILES = "/task-files/<int:upload_id>"
+_FEED = "/feeds/<secret>.ics"
 _WORD = re.compile(rb"zq([a-z]+)qz")
 _ANALYTICS = [f"process={key}" for key in ("leave", "purchase", "countersign")]
 QUERIES = {
@@ -78,7 +79,7 @@ def office(shared_product):
         request = PlannersRequest(product, f"zq{state}qz", key).send()
         with product.engine.unit_of_work(Actor(HEAD, HEADS)) as uow:
             add_comment(uow, request.task.id, f"A comment on {request.word}")
-            request_time(uow, request.task.id, product.day(20), Cause.OTHER, f"Studying {request.word}")
+            request_time(uow, request.task.id, product.day(20), Cause.OTHER, "Still studying it")
         return request
 
     commented("escalated")
@@ -164,7 +165,7 @@ def test_only_readers_find_the_word_on_any_route(office):
     revealing = {route for (_person, route), states in found.items() if states}
     for person, rule in combinations(sorted(set(EVERYBODY) - {HEAD, *OVERSEERS}), rules):
         count = ALL if person == COLLEAGUE or (person, rule.rule) == (PLANNER, _FILES) else usual_count(rule)
-        visit(person, rule, always=count if rule.rule in revealing or rule.rule == _FILES else 0)
+        visit(person, rule, always=count if rule.rule in {*revealing, _FILES, _FEED} else 0)
 
     leaks = [
         (person, route, state)
@@ -175,10 +176,16 @@ def test_only_readers_find_the_word_on_any_route(office):
     assert leaks == []
     assert found[PLANNER, _FILES] == READERS.keys() - {"unsent"}
     assert "escalated" in found[ADMIN, "/processes/runs/<instance_id>"]
-    assert {"/search", "/deadlines", "/analytics/cases", "/feeds/<secret>.ics", "/notifications"} <= revealing
+    assert {"/search", "/deadlines", "/analytics/cases", "/notifications"} <= revealing
     for person in (PLANNER, HEAD, COLLEAGUE, GOVERNOR):
         seen = set().union(*(states for (reader, _route), states in found.items() if reader == person))
         assert seen == {state for state, readers in READERS.items() if person in readers}, person
+
+
+def test_a_calendar_feed_omits_a_colleagues_own_tasks(office):
+    feeds = (office.product.browser(person).get(f"/feeds/{person}.ics").text for person in (PLANNER, COLLEAGUE))
+
+    assert [feed.count("BEGIN:VEVENT") for feed in feeds] == [2, 0]  # The unsent and the returned request.
 
 
 def test_only_readers_are_notified_of_the_word(office):

@@ -3,6 +3,7 @@
 import datetime as dt
 import json
 import re
+from dataclasses import replace
 from decimal import Decimal
 from types import SimpleNamespace
 
@@ -55,7 +56,7 @@ COMMENT = {"type": "textarea", "key": "comment", "label": "ข้อสังเ
 OUTCOME = {"type": "radio", "key": "outcome", "label": "ผล", "values": OUTCOMES, "saanphaen": {"role": "outcome"}}
 DIAGRAM = """<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" id="d" targetNamespace="urn:test"
   xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" xmlns:saanphaen="https://saanphaen.org/schema/1.0">
-<process id="{key}" isExecutable="true"><startEvent id="start"/><endEvent id="end"/>
+<process id="{key}" isExecutable="true" {owner}><startEvent id="start"/><endEvent id="end"/>
 <userTask id="ask" name="เสนอเรื่อง"><extensionElements><zeebe:userTask/><zeebe:formDefinition formId="ask"/>
   <zeebe:assignmentDefinition candidateGroups="{requester}"/></extensionElements></userTask>
 <userTask id="review" name="พิจารณา" {not_by}><extensionElements><zeebe:userTask/>
@@ -82,9 +83,12 @@ def product(shared_product):
     return shared_product
 
 
-def files(key, requester, roles, not_by="ask", variable="approval_0a1b2c_answer"):
+def files(key, requester, roles, not_by="ask", variable="approval_0a1b2c_answer", *, belongs_to=""):
     attribute = f'saanphaen:notBy="{not_by}"' if not_by else ""
-    diagram = DIAGRAM.format(key=key, requester=requester, roles=json.dumps(roles), not_by=attribute, answer=variable)
+    owner = f'saanphaen:belongsTo="{belongs_to}"' if belongs_to else ""
+    diagram = DIAGRAM.format(
+        owner=owner, key=key, requester=requester, roles=json.dumps(roles), not_by=attribute, answer=variable
+    )
     forms = {"ask": [COMMENT], "review": [OUTCOME, COMMENT]}
     return {f"{key}.bpmn": diagram.encode()} | {
         f"{name}.form": json.dumps({"id": name, "type": "default", "components": fields}).encode()
@@ -146,7 +150,8 @@ def test_a_role_that_only_the_requester_holds_counts_as_vacant(product):
         uow.tasks.assign(task.id, head.id)
     assert lists_with(product, head.id, task) == [TaskList.WAITING]
     assert "ท่านเป็นผู้เสนอเรื่องนี้" in browser(product, HEAD).get(f"/tasks/{task.id}").text
-    assert messages(product, GOVERNOR, task, "nobodys_task")
+    assert messages(product, ADMIN, task, "nobodys_task")
+    assert messages(product, GOVERNOR, replace(task, business_key=None), "nobodys_task")  # He reads no subject.
     with product.engine.reading() as read:
         assert task in find_unsignable_tasks(read)
         positions = CachedPositions(OrganizationPositions(), read.session, read.now)
@@ -382,7 +387,7 @@ def test_an_approver_reads_a_long_request_in_order_and_sees_what_is_missing(prod
 
 
 def test_a_requester_stays_excluded_when_a_colleague_sends_the_request_again(product):
-    (first,) = request(product, "resent", PLANNER, [HEAD])
+    (first,) = request(product, "resent", PLANNER, [HEAD], belongs_to="position")
     (sent,) = product.engine.tasks(instance_id=first.instance_id, state="completed")
     colleague_id = product.holder("deputy_governor@TH-52").actor.id
     with product.engine.unit_of_work(SYSTEM) as uow:

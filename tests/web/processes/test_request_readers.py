@@ -7,6 +7,8 @@ import pytest
 from sqlalchemy import delete, select
 
 from saanphaen.engine import SYSTEM, Actor, NotAuthorized
+from saanphaen.workflows.deadlines.conversation.time_requests import request_time
+from saanphaen.workflows.deadlines.overview import Cause
 from saanphaen.workflows.organization.delegation.absences import record_absence
 from saanphaen.workflows.organization.positions.appointments import record_departure
 from saanphaen.workflows.organization.requests.models import RequestReader, RequestRow, RequestTask
@@ -111,6 +113,24 @@ def test_a_substitute_reads_during_the_absence_only(office):
     office.clock.advance(hours=3)
 
     assert not reads(office, COLLEAGUE, request.first_task)
+
+
+def test_a_superior_gives_more_time_without_reading_the_request(office):
+    request = PlannersRequest(office, "kidney").send()
+    due = request.task.due_at
+    with office.engine.unit_of_work(office.holder("province_office_head@TH-52").actor) as uow:
+        note_id = request_time(uow, request.task.id, office.day(8), Cause.OTHER, "Still studying it").id
+    governor = office.browser(GOVERNOR)
+    assert f"/notes/{note_id}" in inbox(office, GOVERNOR)
+    thread = governor.get(f"/notes/{note_id}", follow_redirects=True)
+    assert "Still studying it" in thread.text
+
+    granted = OpenForm(governor, f"/conversations/{request.task.id}/time", "request_id").send()
+
+    assert request.task.due_at > due
+    pages = thread.text + governor.get(granted.location).text + inbox(office, GOVERNOR)
+    assert "kidney" not in pages + notified_facts(office, GOVERNOR)
+    assert office.holder(PLANNERS).name not in pages
 
 
 def test_a_request_of_the_position_passes_to_the_successor(office):

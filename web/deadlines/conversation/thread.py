@@ -38,7 +38,7 @@ from saanphaen.workflows.deadlines.overview import find_visible_units
 from saanphaen.workflows.deadlines.overview.worklist import task_of_deadline
 from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.organization.positions.capacities import Directory, filter_filled_positions, split_capacity
-from saanphaen.workflows.organization.requests.readers import is_hidden_from, request_of_task
+from saanphaen.workflows.organization.requests.readers import as_told_to, is_hidden_from, request_of_task
 from saanphaen.workflows.organization.roles import unit_of
 
 RECENT_ENTRIES: Final = 15
@@ -70,7 +70,8 @@ class TaskThread:
 
     def __init__(self, read: Reading, task: Task) -> None:
         self._read = read
-        self.task = task
+        self._is_hidden = is_hidden_from(read.session, task, current_user.person_id, read.now)
+        self.task = as_told_to(read.session, task, current_user.person_id, read.now)
         self.now = read.now
         self.is_open = task.ended_at is None
 
@@ -107,6 +108,8 @@ class TaskThread:
 
     def history_entries(self, *, with_case: bool) -> ThreadEntries:
         """Return the system's lines about the deadline, and optionally the case, unless a note says the same."""
+        if self._is_hidden:
+            return ThreadEntries([], [])
         entries = list(reversed(self.case_history.lines)) if with_case else []
         if self.deadline:
             told = {(_EVENT_OF_NOTE.get(note.kind), note.at, note.author) for note in self.notes}
@@ -269,12 +272,16 @@ class TaskThread:
     @lazy_property
     def holder(self) -> str:
         """Who has the task."""
+        if self._is_hidden:
+            return str(_("Private request"))
         return describe_task_holders(self._read, [self.task], reader=current_user)[self.task.id]
 
     @lazy_property
     def completed_by(self) -> str:
         """The name of the person who completed the task."""
         task = self.task
+        if self._is_hidden:
+            return "–"
         if is_anothers_opinion(task) and is_partner_by_key(task.business_key or ""):
             return hidden_office_label()
         return (
@@ -302,12 +309,10 @@ class TaskThread:
         return task_of_deadline(session, units, self.deadline.id) is not None
 
     @property
-    def _is_hidden(self) -> bool:
-        return is_hidden_from(self._read.session, self.task, current_user.person_id, self.now)
-
-    @property
     def is_visible(self) -> bool:
         """Whether the user may know of the task. Having been asked a question is not enough."""
+        if self._is_hidden:
+            return any(map(self.reader.is_asked_to_decide, self.notes))
         # A person's new superiors learn nothing of the ended tasks that named that person.
         if self.reader.is_on_task_side and (self.is_open or self.task.candidate_groups):
             return True

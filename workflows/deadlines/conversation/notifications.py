@@ -15,6 +15,7 @@ from saanphaen.workflows.notifications.messages import Notice, notify
 from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.notifications.muting import HAS_REACHED_RECIPIENT, Outdated, dismiss_notifications
 from saanphaen.workflows.organization.positions.capacities import Holder, capacities_of_any, holders_of_any
+from saanphaen.workflows.organization.requests.readers import as_told_to
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -25,8 +26,13 @@ def notify_of_note(uow: UnitOfWork, task: Task, note: CaseNote) -> None:
     facts: dict[str, object] = {"note_id": note.id, "how": note.kind, "by": note.author, "as": "reader"}
     if note.until:
         facts["day"] = note.until.isoformat()
-    if note.kind != NoteKind.QUESTION:  # A colleague who is asked learns nothing about the case.
-        facts |= {"name": task.name, "business_key": task.business_key}
+
+    def about_task(person: str) -> dict[str, object]:
+        if note.kind == NoteKind.QUESTION:  # A colleague who is asked learns nothing about the case.
+            return {}
+        told = as_told_to(uow.session, task, person, uow.now)
+        return {"name": told.name, "business_key": told.business_key}
+
     positions = {
         holder.person: holder.position
         for holder in reversed(_concerned_people(uow, task, note))
@@ -37,7 +43,7 @@ def notify_of_note(uow: UnitOfWork, task: Task, note: CaseNote) -> None:
             person_id=person,
             kind=MessageKind.TASK_NOTE,
             key=_notification_key(note),
-            facts=facts | {"group": position},
+            facts=facts | about_task(person) | {"group": position},
             urgent=True,
         )
         for person, position in positions.items()

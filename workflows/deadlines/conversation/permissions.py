@@ -25,7 +25,7 @@ from saanphaen.workflows.deadlines.conversation.models import CaseNote, NoteKind
 from saanphaen.workflows.organization.custom_cases import is_custom_case
 from saanphaen.workflows.organization.geography import containing_units, province_of
 from saanphaen.workflows.organization.people_search import Among, Others
-from saanphaen.workflows.organization.positions.capacities import Directory, holders_of_any, split_capacity
+from saanphaen.workflows.organization.positions.capacities import Directory, split_capacity
 from saanphaen.workflows.organization.requests.readers import is_hidden_from, request_of_task, takes_part
 from saanphaen.workflows.organization.roles import READ_ONLY_ROLES, split_group, superiors_of, unit_of
 from saanphaen.workflows.organization.supervision import (
@@ -99,10 +99,13 @@ def may_read_content(person: str, note: CaseNote) -> bool:
 
 
 def participant_in(read: UnitOfWork, task: Task, person: str, positions: Collection[str]) -> Participant:
-    """Return the place of a person who works in `positions`. Auditors and outsiders to a request take no part."""
+    """Return the place of a person who works in `positions`. Auditors take no part.
+
+    Somebody who may not read the task's request reads only the questions and requests for time that are sent to them.
+    """
     held = frozenset(position for position in positions if split_group(position)[0] not in READ_ONLY_ROLES)
     if not held or is_hidden_from(read.session, task, person, read.now):
-        return Participant(person, frozenset(), (), lambda _responsible: False)
+        return Participant(person, held, (), lambda _responsible: False)
     responsible = responsible_positions(read.session, task, read.now)
     offices = tuple(sorted({office_of(position) for position in held}))
     is_on_side_of = cache(partial(_is_on_task_side, read, task, person, held))
@@ -173,17 +176,8 @@ def _is_invited(position: str) -> bool:
 
 
 def local_granters(read: UnitOfWork, task: Task) -> frozenset[str]:
-    """Return the positions that can give a task time.
-
-    In a custom process, planners must have done one of its steps. In a request, a holder must be among its readers.
-    """
-    granters = _granters_for(read, task, responsible_positions(read.session, task, read.now))
-    if request_of_task(read.session, task) is None:
-        return granters
-    holders = holders_of_any(read.session, granters, read.now)
-    return frozenset(
-        holder.position for holder in holders if not is_hidden_from(read.session, task, holder.person, read.now)
-    )
+    """Return the positions that can give a task time. In a custom process, planners must have done one of its steps."""
+    return _granters_for(read, task, responsible_positions(read.session, task, read.now))
 
 
 def _granters_for(read: UnitOfWork, task: Task, responsible: tuple[str, ...]) -> frozenset[str]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
@@ -14,7 +14,7 @@ from saanphaen.workflows.deadlines.conversation.errors import NoteNotFound
 from saanphaen.workflows.deadlines.conversation.models import AWAITS_ANSWER, CaseFile, CaseNote, NoteKind, is_unanswered
 from saanphaen.workflows.deadlines.conversation.permissions import TASK_SIDE, TASKS, Participant, participant_in
 from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
-from saanphaen.workflows.organization.requests.readers import is_case_hidden_from
+from saanphaen.workflows.organization.requests.readers import task_is_readable
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -61,16 +61,20 @@ def asked_of(session: Session, person: str, positions: Collection[str]) -> list[
         .where(AWAITS_ANSWER, TASKS.c.ended_at.is_(None), CaseNote.author != person, is_asked)
         .order_by(CaseNote.id)
     )
+    asked = [AskedNote(note, name, key) for note, name, key, due in rows if is_unanswered(note, due)][:MAX_ASKED]
+    return _without_private_details(session, asked, person) if asked else []
+
+
+def _without_private_details(session: Session, asked: Sequence[AskedNote], person: str) -> list[AskedNote]:
+    """Leave out what a person may not know of requests. They still get questions, and requests for more time."""
+    is_readable = task_is_readable(TASKS.c.id, person, session.info["now"])
+    task_ids = {entry.note.task_id for entry in asked}
+    hidden = set(session.scalars(select(TASKS.c.id).where(TASKS.c.id.in_(task_ids), ~is_readable)))
     return [
-        AskedNote(note, name, key)
-        for note, name, key, due in rows
-        if is_unanswered(note, due) and not _is_private(session, note, person)
-    ][:MAX_ASKED]
-
-
-def _is_private(session: Session, note: CaseNote, person: str) -> bool:
-    """Return whether a note went to a position, and this holder may not read the request that it is about."""
-    return note.addressee != person and is_case_hidden_from(session, str(note.instance_id), person, session.info["now"])
+        AskedNote(entry.note, "", None) if entry.note.task_id in hidden else entry
+        for entry in asked
+        if entry.note.task_id not in hidden or entry.note.kind != NoteKind.RETURN_REQUEST
+    ]
 
 
 def find_delay(session: Session, task_id: str) -> Delay:

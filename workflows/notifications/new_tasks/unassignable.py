@@ -26,7 +26,7 @@ from saanphaen.workflows.organization.positions.capacities import (
     holders_of_any,
 )
 from saanphaen.workflows.organization.positions.titles import position_title
-from saanphaen.workflows.organization.requests.readers import is_hidden_from
+from saanphaen.workflows.organization.requests.readers import as_told_to
 from saanphaen.workflows.organization.roles import ADMIN, split_group
 from saanphaen.workflows.organization.safeguards.closed_accounts import people_with_closed_accounts
 from saanphaen.workflows.organization.safeguards.last_administrator import can_sign_in
@@ -158,15 +158,17 @@ def _vacancy_notices(session: Session, waiting: dict[str, Task], now: dt.datetim
         unit = split_group(position)[1]
         if not people or province_of(unit) in {None, unit}:
             people = {holder.person: ADMIN for holder in holders if holder.position == ADMIN} | people
-        facts = {"name": task.name, "as": "concerned", "position": position}
+        facts = {"as": "concerned", "position": position}
         for person, group in sorted(people.items()):
+            told = as_told_to(session, task, person, now)
             yield Notice(
                 person_id=person,
                 kind=MessageKind.NOBODYS_TASK,
                 key=f"nobody:{position}:{day_of(now).isoformat()}",
                 facts={
                     **facts,
-                    "business_key": None if is_hidden_from(session, task, person, now) else task.business_key,
+                    "name": told.name,
+                    "business_key": told.business_key,
                     "group": group,
                     "exists": position in existing_positions,
                     "title": position_title(session, position),

@@ -18,8 +18,8 @@ from saanphaen.workflows.organization.delegation.absences import substitutes_of_
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
 from saanphaen.workflows.organization.positions.titles import position_title
 from saanphaen.workflows.organization.requests.readers import (
+    as_told_to,
     is_abandoned,
-    is_hidden_from,
     is_requesters_task,
     request_of_task,
     unclaimed_requesters_tasks,
@@ -135,7 +135,7 @@ def _notices(uow: UnitOfWork, task: Task) -> Iterator[Notice]:
     people = {
         holder.person: holder.position for holder in holders if holder.position != position or holder.order is None
     }
-    facts = {"name": task.name, "as": "concerned", "position": position, "title": position_title(uow.session, position)}
+    facts = {"as": "concerned", "position": position, "title": position_title(uow.session, position)}
     flags = {
         "exists": not lost_requester,
         "unsignable": True,
@@ -143,11 +143,11 @@ def _notices(uow: UnitOfWork, task: Task) -> Iterator[Notice]:
         "requester_left": lost_requester,
     }
     for person, group in sorted(people.items()):
-        subject = None if is_hidden_from(uow.session, task, person, uow.now) else task.business_key
+        told = as_told_to(uow.session, task, person, uow.now)
         yield Notice(
             person_id=person,
             kind=MessageKind.NOBODYS_TASK,
             key=f"unsignable:{task.id}:{day_of(uow.now).isoformat()}",
-            facts={**facts, **flags, "business_key": subject, "group": group},
+            facts={**facts, **flags, "name": told.name, "business_key": told.business_key, "group": group},
             urgent=True,
         )

@@ -14,13 +14,13 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Final, TypeAlias
 
 from sqlalchemy import BindParameter, ColumnElement, Select, Text, and_, bindparam, literal, or_, select, text
 from sqlalchemy.orm import Session
 
-from saanphaen.engine import EngineTables, HiddenTasks, Prepared, PreparedOfSome, UtcDateTime
+from saanphaen.engine import EngineTables, HiddenTasks, Prepared, PreparedOfSome, UtcDateTime, element_of
 from saanphaen.workflows.core.database.columns import BIG
 from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.core.process_ids import SHIPPED
@@ -103,6 +103,14 @@ def is_case_hidden_from(session: Session, instance_id: str, person: str, at: dt.
 def is_hidden_from(session: Session, task: Task, person: str, at: dt.datetime) -> bool:
     """Return whether a task belongs to a request that a person may not read."""
     return task.process_id not in SHIPPED and is_case_hidden_from(session, task.instance_id, person, at)
+
+
+def as_told_to(session: Session, task: Task, person: str, at: dt.datetime) -> Task:
+    """Return a task as a person may hear of it. Outside its readers, a request has no subject or computed names."""
+    if not is_hidden_from(session, task, person, at):
+        return task
+    step = element_of(session, task)
+    return replace(task, name=(step and step.name) or task.element_id, business_key=None, variables={})
 
 
 @once_per_reading

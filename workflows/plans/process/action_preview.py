@@ -25,7 +25,7 @@ from saanphaen.engine import TaskFilter
 from saanphaen.workflows.core.calendar import end_of
 from saanphaen.workflows.core.process_ids import CLOSE_INTAKE_STEP
 from saanphaen.workflows.organization.models import Position, PositionAppointment
-from saanphaen.workflows.organization.requests.readers import is_hidden_from
+from saanphaen.workflows.organization.requests.readers import as_told_to
 from saanphaen.workflows.organization.roles import unit_of
 from saanphaen.workflows.organization.units import get_unit
 from saanphaen.workflows.plans.content.offers.record import load_proposals
@@ -349,7 +349,8 @@ def closed_office_effects(unit: str, uow: UnitOfWork) -> Iterator[Effect]:
             key=key,
         )
     if positions:
-        for task in uow.tasks.find(TaskFilter(candidate_groups=positions), limit=_MAX_LISTED_TASKS):
+        for waiting in uow.tasks.find(TaskFilter(candidate_groups=positions), limit=_MAX_LISTED_TASKS):
+            task = as_told_to(uow.session, waiting, uow.actor.id, uow.now)
             groups = task.candidate_groups
             due = task.due_at
             yield Effect(
@@ -357,7 +358,7 @@ def closed_office_effects(unit: str, uow: UnitOfWork) -> Iterator[Effect]:
                 name=task.name,
                 unit=unit,
                 groups=groups,
-                subject=None if is_hidden_from(uow.session, task, uow.actor.id, uow.now) else task.business_key,
+                subject=task.business_key,
                 due=due,
                 key=task.id,
             )

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
@@ -16,7 +16,6 @@ from saanphaen.web.core.composition import Reading, composition
 from saanphaen.web.core.display.instance_labels import instance_title
 from saanphaen.web.core.users.current_user import SignedIn
 from saanphaen.workflows.organization.authority import can_be_asked_to_choose, is_asked_to_choose
-from saanphaen.workflows.organization.requests.readers import is_case_hidden_from
 
 INSTANCES_PER_PAGE: Final = 100
 _ID_PATTERN: Final = re.compile(r"[0-9]{1,18}")
@@ -46,12 +45,14 @@ def optional_work(read: Reading, user: SignedIn, *, after: str) -> OptionalPage:
     last_id = int(after) if _ID_PATTERN.fullmatch(after) else None
     instance_ids = read.optional_work.reached(is_relevant, limit=INSTANCES_PER_PAGE + 1, after=last_id)
     rows = [
-        row for instance_id in instance_ids[:INSTANCES_PER_PAGE] for row in _rows_for_instance(read, instance_id, user)
+        row
+        for instance_id in instance_ids[:INSTANCES_PER_PAGE]
+        for row in _rows_for_instance(read, instance_id, groups)
     ]
     return OptionalPage(rows, instance_ids[INSTANCES_PER_PAGE - 1] if len(instance_ids) > INSTANCES_PER_PAGE else None)
 
 
-def _rows_for_instance(read: Reading, instance_id: str, user: SignedIn) -> Iterator[OptionalWorkRow]:
+def _rows_for_instance(read: Reading, instance_id: str, groups: frozenset[str]) -> Iterator[OptionalWorkRow]:
     open_choices = [
         choice for choice in read.optional_work.choices(instance_id) if choice.elements or choice.may_conclude
     ]
@@ -60,13 +61,11 @@ def _rows_for_instance(read: Reading, instance_id: str, user: SignedIn) -> Itera
     instance = read.instances.get(instance_id)
     process = read.deployments.process(instance.definition_id)
     for choice in open_choices:
-        if is_asked_to_choose(user.actor.groups, process, choice.element_id, instance.variables):
-            yield OptionalWorkRow(instance.id, _describe_subject(read, instance, user), choice)
+        if is_asked_to_choose(groups, process, choice.element_id, instance.variables):
+            yield OptionalWorkRow(instance.id, _describe_subject(read, instance), choice)
 
 
-def _describe_subject(read: Reading, instance: Instance, user: SignedIn) -> str:
-    if is_case_hidden_from(read.session, instance.id, user.person_id, read.now):
-        return instance_title(read, replace(instance, business_key=None))
+def _describe_subject(read: Reading, instance: Instance) -> str:
     key = instance.business_key
     subject = composition().panels.subjects(read, [key], linked=False).get(key) if key else None
     return " · ".join(filter(None, (subject.title, subject.unit))) if subject else instance_title(read, instance)
