@@ -26,12 +26,10 @@ from saanphaen.workflows.organization.assignees import (
 )
 from saanphaen.workflows.organization.geography import areas_or_nation, cluster_of, province_of
 from saanphaen.workflows.organization.positions.capacities import Directory, capacities_of, is_active
+from saanphaen.workflows.organization.requests.exclusions import excluded_people
 from saanphaen.workflows.organization.requests.readers import is_hidden_from
 from saanphaen.workflows.organization.roles import ADMIN, CYCLE_MANAGER, READ_ONLY_ROLES, split_group, superiors_of
-from saanphaen.workflows.organization.safeguards.excluded_people import (
-    Exclusion,
-    excluded_people,
-)
+from saanphaen.workflows.organization.safeguards.excluded_people import Exclusion
 from saanphaen.workflows.organization.safeguards.two_person_rule import (
     ALWAYS_TWO_PERSON,
     TWO_PERSON_DEFAULTS,

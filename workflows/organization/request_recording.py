@@ -147,4 +147,5 @@ def _follows_return(session: Session, instance_id: str, at: dt.datetime) -> bool
 
 
 def _insert(session: Session, table: Any) -> postgresql.Insert | sqlite.Insert:
-    return (postgresql if session.connection().dialect.name == "postgresql" else sqlite).insert(table)
+    is_postgresql = session.connection().dialect.name == "postgresql"
+    return postgresql.insert(table) if is_postgresql else sqlite.insert(table)

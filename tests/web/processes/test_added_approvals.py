@@ -30,7 +30,7 @@ from saanphaen.workflows.organization.directory.position_holders import CachedPo
 from saanphaen.workflows.organization.directory.vacancies import units_with_too_few_people
 from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
 from saanphaen.workflows.organization.positions.appointments import appoint
-from saanphaen.workflows.organization.safeguards.excluded_people import excluded_people
+from saanphaen.workflows.organization.requests.exclusions import excluded_people
 from saanphaen.workflows.plans.documents.errors import NotPrinted
 from saanphaen.workflows.plans.documents.official_letters.added_fields import format_answer, require_known_added_fields
 from saanphaen.workflows.plans.documents.official_letters.printing import build_letter_order, list_plan_letters

@@ -71,6 +71,7 @@ class TaskThread:
     def __init__(self, read: Reading, task: Task) -> None:
         self._read = read
         self._is_hidden = is_hidden_from(read.session, task, current_user.person_id, read.now)
+        self._whole_task = task
         self.task = as_told_to(read.session, task, current_user.person_id, read.now)
         self.now = read.now
         self.is_open = task.ended_at is None
@@ -176,7 +177,7 @@ class TaskThread:
         """How the deadline can be extended."""
         if self.deadline is None:
             return TimeRule(Extension.FIXED)
-        return time_rules.time_rule_for(self._read, self.task, self.deadline)
+        return time_rules.time_rule_for(self._read, self._whole_task, self.deadline)
 
     @lazy_property
     def may_decide(self) -> bool:

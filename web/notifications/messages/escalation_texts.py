@@ -32,9 +32,7 @@ from saanphaen.workflows.deadlines.overview.models import ARRIVED_OVERDUE_CAUSE,
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import NotificationMessage
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions
-from saanphaen.workflows.organization.safeguards.excluded_people import (
-    excluded_people,
-)
+from saanphaen.workflows.organization.requests.exclusions import excluded_people
 from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 _MAX_NAMED: Final = 3

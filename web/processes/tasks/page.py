@@ -76,10 +76,8 @@ from saanphaen.workflows.deadlines.due_dates import is_paused
 from saanphaen.workflows.deadlines.due_dates.queries import task_arrival_times
 from saanphaen.workflows.organization.authority import OwnRequest, OwnWork, SecondAnswer
 from saanphaen.workflows.organization.positions.capacities import Holder, holders_of_any
+from saanphaen.workflows.organization.requests.exclusions import excluded_people
 from saanphaen.workflows.organization.roles import unit_of
-from saanphaen.workflows.organization.safeguards.excluded_people import (
-    excluded_people,
-)
 from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
 from saanphaen.workflows.plans.access.partner_masking import PartnerMask
 from saanphaen.workflows.plans.editions.lifecycle import find_document

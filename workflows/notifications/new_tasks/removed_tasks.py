@@ -23,10 +23,8 @@ from saanphaen.workflows.notifications.muting import HAS_REACHED_RECIPIENT
 from saanphaen.workflows.notifications.new_tasks.facts import new_task_key
 from saanphaen.workflows.notifications.new_tasks.office_requests import answers_call
 from saanphaen.workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
-from saanphaen.workflows.organization.safeguards.excluded_people import (
-    excluded_people,
-    has_rounds,
-)
+from saanphaen.workflows.organization.requests.exclusions import excluded_people
+from saanphaen.workflows.organization.safeguards.excluded_people import has_rounds
 
 if TYPE_CHECKING:
     from saanphaen.engine import Task, UnitOfWork

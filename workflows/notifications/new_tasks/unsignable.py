@@ -17,6 +17,7 @@ from saanphaen.workflows.organization.authority import OwnWork, appointing_posit
 from saanphaen.workflows.organization.delegation.absences import substitutes_of_absent
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
 from saanphaen.workflows.organization.positions.titles import position_title
+from saanphaen.workflows.organization.requests.exclusions import excluded_people
 from saanphaen.workflows.organization.requests.readers import (
     as_told_to,
     is_abandoned,
@@ -26,9 +27,6 @@ from saanphaen.workflows.organization.requests.readers import (
 )
 from saanphaen.workflows.organization.roles import ADMIN, office_manager_of
 from saanphaen.workflows.organization.safeguards.barred_signers import includes_signer
-from saanphaen.workflows.organization.safeguards.excluded_people import (
-    excluded_people,
-)
 
 if TYPE_CHECKING:
     from saanphaen.engine import Task, UnitOfWork

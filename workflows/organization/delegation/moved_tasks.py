@@ -35,8 +35,8 @@ from saanphaen.workflows.organization.models import (
     MovedTask,
     covers,
 )
+from saanphaen.workflows.organization.requests.exclusions import excluded_people
 from saanphaen.workflows.organization.requests.readers import is_requesters_task, request_of_task
-from saanphaen.workflows.organization.safeguards.excluded_people import excluded_people
 
 if TYPE_CHECKING:
     from saanphaen.engine import Task, UnitOfWork

@@ -1,7 +1,6 @@
-"""Finds the candidates who may not do a task.
+"""Finds the people whom a diagram keeps from a task: the requester, and those who take part in the same round.
 
-A diagram can exclude the requester, and those who take part in the same round. A request keeps the requester's
-colleagues from the requester's own tasks. A round is one pass through a step that all of several roles must answer.
+A round is one pass through a step that all of several roles must answer.
 """
 
 from __future__ import annotations
@@ -17,8 +16,6 @@ from sqlalchemy.orm import Session
 from saanphaen import engine
 from saanphaen.engine import EngineTables, Task, TaskState
 from saanphaen.workflows.core.database.read_cache import once_per_reading
-from saanphaen.workflows.organization.positions.capacities import holders_of_any
-from saanphaen.workflows.organization.requests.readers import people_kept_from, request_of_task
 
 if TYPE_CHECKING:
     from saanphaen.engine import Element
@@ -57,22 +54,8 @@ def has_exclusions(element: Element | None) -> bool:
     return element is not None and (NOT_BY in element.properties or has_rounds(element))
 
 
-def excluded_people(session: Session, task: Task) -> Mapping[str, Exclusion]:
-    """Return who may not do a task in any position. An ordinary task of a shipped process costs no query."""
-    kept_out = dict.fromkeys(_kept_out_by_request(session, task), Exclusion.OTHERS_REQUEST)
-    return {**excluded_by_diagram(session, task), **kept_out}
-
-
-def _kept_out_by_request(session: Session, task: Task) -> frozenset[str]:
-    if request_of_task(session, task) is None:
-        return frozenset()
-    now = session.info["now"]
-    holders = (holder.person for holder in holders_of_any(session, task.candidate_groups, now))
-    return people_kept_from(session, task.id, frozenset({*holders, *task.candidate_users}), now)
-
-
 def excluded_by_diagram(session: Session, task: Task) -> Mapping[str, Exclusion]:
-    """Return whom the diagram keeps from a task.
+    """Return whom the diagram keeps from a task in any position. An ordinary task costs no query.
 
     A requester of any earlier round stays excluded, even if a colleague has withdrawn their request and sent it again.
     If another system completed a task, its assignee counts too.
