@@ -26,6 +26,7 @@ from saanphaen.workflows.organization.instance_trees import cancel_tree, lock_ac
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.positions.capacities import Directory
 from saanphaen.workflows.organization.requests.readers import find_request, may_cancel_request
+from saanphaen.workflows.organization.requests.recording import SUBJECT_SEPARATOR
 from saanphaen.workflows.organization.roles import UnitKind, group, role_of, split_group
 
 if TYPE_CHECKING:
@@ -36,7 +37,6 @@ if TYPE_CHECKING:
 MAX_SUBJECT_LENGTH: Final = 120
 MAX_OFFICES: Final = 2_000  # of one kind in one province
 _MAX_UNIT_NAME_LENGTH: Final = 120  # The subject and the unit's name form the business key.
-_KEY_SEPARATOR: Final = " · "
 
 
 @dataclass(frozen=True, slots=True)
@@ -172,8 +172,6 @@ def may_cancel_case(read: UnitOfWork, instance_id: str, actor: Actor) -> bool:
     return may_cancel_request(read.session, request, actor.id, groups, read.now)
 
 
-
-
 def withdraw_case(uow: UnitOfWork, instance_id: str, reason: str) -> None:
     """Cancel a request for its requester, its position or an administrator. Its completed steps stay on record.
 
@@ -192,7 +190,7 @@ def withdraw_case(uow: UnitOfWork, instance_id: str, reason: str) -> None:
 def case_business_key(subject: str, unit_name: str) -> str:
     """Return the business key under which lists show a subject with the name of its unit."""
     short_name = unit_name if len(unit_name) <= _MAX_UNIT_NAME_LENGTH else f"{unit_name[:_MAX_UNIT_NAME_LENGTH]}…"
-    return f"{subject}{_KEY_SEPARATOR}{short_name}"
+    return f"{subject}{SUBJECT_SEPARATOR}{short_name}"
 
 
 def is_custom_case(process_id: str, business_key: str | None) -> bool:
@@ -210,7 +208,7 @@ def is_multi_instance_step(process: Process, step: str) -> bool:
 
 def parse_case_key(business_key: str) -> tuple[str, str] | None:
     """Return the subject and the unit's name from a case's business key, or None for any other key."""
-    subject, separator, unit = business_key.rpartition(_KEY_SEPARATOR)
+    subject, separator, unit = business_key.rpartition(SUBJECT_SEPARATOR)
     return (subject, unit) if separator else None
 
 

@@ -112,6 +112,7 @@ def _arguments(read):
     return {
         "task_id": tasks,
         "instance_id": cases,
+        "request_id": cases,
         "clock_id": ids(TaskDeadline.id),
         "note_id": ids(CaseNote.id),
         "upload_id": ids(CaseFile.id),
@@ -176,7 +177,7 @@ def test_only_readers_find_the_word_on_any_route(office):
     assert leaks == []
     assert found[PLANNER, _FILES] == READERS.keys() - {"unsent"}
     assert "escalated" in found[ADMIN, "/processes/runs/<instance_id>"]
-    assert {"/search", "/deadlines", "/analytics/cases", "/notifications"} <= revealing
+    assert {"/requests/<int:request_id>", "/search", "/deadlines", "/analytics/cases", "/notifications"} <= revealing
     for person in (PLANNER, HEAD, COLLEAGUE, GOVERNOR):
         seen = set().union(*(states for (reader, _route), states in found.items() if reader == person))
         assert seen == {state for state, readers in READERS.items() if person in readers}, person

@@ -125,7 +125,7 @@ def test_a_superior_gives_more_time_without_reading_the_request(office):
     thread = governor.get(f"/notes/{note_id}", follow_redirects=True)
     assert "Still studying it" in thread.text
 
-    granted = OpenForm(governor, thread, "request_id", containing="/time").send()
+    granted = OpenForm(governor, f"/conversations/{request.task.id}/time", "request_id").send()
 
     assert request.task.due_at > due
     pages = thread.text + governor.get(granted.location).text + inbox(office, GOVERNOR)

@@ -13,15 +13,15 @@ from saanphaen.web.conversions.conversion import Conversion, Installation
 from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
 from saanphaen.workflows.notifications.kinds import Audience
-from saanphaen.workflows.organization.request_recording import (
+from saanphaen.workflows.organization.requests.models import RequestRow, RequestTask
+from saanphaen.workflows.organization.requests.readers import Request, find_request
+from saanphaen.workflows.organization.requests.recording import (
     Start,
     add_readers,
     record_offer,
     record_start,
     record_task,
 )
-from saanphaen.workflows.organization.requests.models import RequestRow, RequestTask
-from saanphaen.workflows.organization.requests.readers import Request, find_request
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork

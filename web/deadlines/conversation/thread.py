@@ -219,6 +219,8 @@ class TaskThread:
     @lazy_property
     def readers(self) -> dict[str, str]:
         """Who reads a comment, for the user's own side and then for each side that they can address."""
+        if not self.reader.sides:
+            return {TASK_SIDE: self.task_side_readers}
         if not self.reader.is_on_task_side:
             return {
                 self.reader.sides[0]: _("Only your own office reads this."),

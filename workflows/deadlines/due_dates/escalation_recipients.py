@@ -19,8 +19,8 @@ from saanphaen.workflows.notifications.kinds import Audience
 from saanphaen.workflows.notifications.new_tasks.office_requests import waiting_planner
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions
 from saanphaen.workflows.organization.geography import cluster_of, province_of
-from saanphaen.workflows.organization.request_recording import add_readers
 from saanphaen.workflows.organization.requests.readers import find_request
+from saanphaen.workflows.organization.requests.recording import add_readers
 from saanphaen.workflows.organization.roles import office_manager_of, split_group, unit_of
 
 _AUDIENCE_BY_HEIGHT: Final = (Audience.OWNER, Audience.SUPERIOR, Audience.SECOND_SUPERIOR)

@@ -172,8 +172,6 @@ def result_recipients(session: Session, request: Request, at: dt.datetime) -> li
     return sorted(people)
 
 
-
-
 def task_is_readable(task_id: Any, person: str, at: dt.datetime) -> ColumnElement[bool]:
     """Return the SQL condition that a column names no task of a request that a person may not read."""
     hidden = _select_tasks(~_may_read(person, at)).where(_REQUEST_TASK.task_id == task_id)

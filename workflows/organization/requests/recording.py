@@ -16,13 +16,15 @@ from saanphaen import engine
 from saanphaen.engine import EngineTables
 from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.organization.assignees import first_steps, is_standalone
-from saanphaen.workflows.organization.custom_cases import is_custom_case
 from saanphaen.workflows.organization.positions.capacities import capacities_of, names_of_people, split_capacity
 from saanphaen.workflows.organization.requests.models import RequestReader, RequestRow, RequestTask
 from saanphaen.workflows.organization.requests.readers import Request, belongs_to_position, find_request
 
 if TYPE_CHECKING:
     from saanphaen.engine import Process, Task
+
+SUBJECT_SEPARATOR: Final = " · "
+"""Stands between the subject and the unit's name in the business key of a case."""
 
 _TASK: Final = EngineTables.tasks.c
 _HISTORY: Final = EngineTables.history.c
@@ -67,7 +69,7 @@ def _record_task_event(session: Session, request: Request, event: engine.events.
 
 def record_start(session: Session, process: Process, start: Start) -> None:
     """Record a case as a request, if a person started it with a subject in an office's own process."""
-    is_case = is_custom_case(process.id, start.business_key) and is_standalone(process)
+    is_case = SUBJECT_SEPARATOR in (start.business_key or "") and is_standalone(process)
     if not is_case or not names_of_people(session, [start.actor]):
         return
     position = split_capacity(start.capacity)[0] or next(
