@@ -19,8 +19,9 @@ _PROCESS: Final = "purchase-request"
 _FILE: Final = f"{_PROCESS}.bpmn"
 _UNIT: Final = "TH-58"
 _DIAGRAM: Final = f"""<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" id="purchases"
-xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" targetNamespace="https://saanphaen.org/demo">
-<process id="{_PROCESS}" name="คำขอจัดซื้อ" isExecutable="true"><startEvent id="start"/>
+xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" xmlns:saanphaen="https://saanphaen.org/schema/1.0"
+targetNamespace="https://saanphaen.org/demo">
+<process id="{_PROCESS}" name="คำขอจัดซื้อ" isExecutable="true" saanphaen:belongsTo="position"><startEvent id="start"/>
 <userTask id="request" name="กรอกคำขอจัดซื้อ"><extensionElements><zeebe:userTask/>
 <zeebe:formDefinition formId="{_PROCESS}"/><zeebe:assignmentDefinition candidateGroups='="province_strategy@" + unit'/>
 <zeebe:taskSchedule dueDate='="working-days:3"'/></extensionElements></userTask><endEvent id="end"/>
