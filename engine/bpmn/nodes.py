@@ -14,6 +14,7 @@ from lxml import etree
 
 from saanphaen.engine.bpmn import rules, vocabulary
 from saanphaen.engine.bpmn.data import read_data
+from saanphaen.engine.bpmn.due_timers import with_placeholder_time
 from saanphaen.engine.bpmn.juel import is_juel
 from saanphaen.engine.bpmn.loop_characteristics import read_loop, read_multi_instance
 from saanphaen.engine.bpmn.model import (
@@ -158,6 +159,7 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
     )
     is_foreign = any(namespace(name) not in ("", vocabulary.SAANPHAEN) for name in attributes)
     attributes.close()
+    element = with_placeholder_time(element)
     return ParsedNode(element, children.incoming, children.outgoing, children.nested_xml, operation, is_foreign)
 
 

@@ -11,6 +11,9 @@ import datetime as dt
 from collections.abc import Iterable, Mapping
 from typing import Any, Final
 
+from sqlalchemy import bindparam, update
+
+from saanphaen.engine.bpmn.due_timers import fires_at_task_due_date
 from saanphaen.engine.bpmn.model import Element
 from saanphaen.engine.events import TaskCreated
 from saanphaen.engine.execution import correlation
@@ -23,11 +26,20 @@ from saanphaen.engine.execution.transaction import LockedInstance, Transaction
 from saanphaen.engine.interpreter.contract import Wait, WaitKind
 from saanphaen.engine.search_text import task_search_text
 from saanphaen.engine.states import JobKind, TaskState
+from saanphaen.engine.store import JobRow
+from saanphaen.engine.store.job import OPEN as OPEN_JOB
+from saanphaen.engine.store.prepared import Prepared
+from saanphaen.engine.store.task import NEVER
 
 DEFAULT_PRIORITY: Final = 50
 
-_TIMER_AT_PROPERTY: Final = "saanphaen:at"
-_DUE: Final = "due"
+_JOB: Final = JobRow.__table__.c
+_MOVE_DUE_TIMER: Final = Prepared(
+    update(JobRow)
+    .where(OPEN_JOB, _JOB.instance_id == bindparam("run"), _JOB.element_id == bindparam("event"))
+    .where(_JOB.part == bindparam("of"), _JOB.kind == str(JobKind.TIMER))
+    .values(due_at=bindparam("at"))
+)
 
 DueMoments = Mapping[str, tuple[dt.datetime | None, dt.datetime | None]]
 
@@ -47,7 +59,10 @@ def open_waits(tx: Transaction, instance: LockedInstance, waits: Iterable[Wait],
     subscriptions: list[dict[str, Any]] = []
     for wait in waits:
         if wait.kind is WaitKind.USER_TASK:
-            _record_task_created(tx, instance, wait, next(task_rows))
+            row = next(task_rows)
+            _record_task_created(tx, instance, wait, row)
+            # A timer opens before its task if the task has had an incident, or is a later one of a sequence.
+            move_due_timers(tx, instance, row, row["due_at"])
         elif wait.kind is WaitKind.JOB:
             jobs.append(_external_job(tx, instance, wait))
         elif wait.kind is WaitKind.TIMER:
@@ -115,13 +130,27 @@ def _record_task_created(tx: Transaction, instance: LockedInstance, wait: Wait, 
 def _attached_task_due_at(
     instance: LockedInstance, timer: Wait, waits: list[Wait], due: DueMoments
 ) -> dt.datetime | None:
-    """Return the task's due time for a boundary timer that follows it, or None for any other timer."""
+    """Return the task's due time, or `NEVER`, for a boundary timer that follows it. Any other timer gives None."""
     element = instance.deployed.process.elements[timer.element_id]
     if element.attached_to is None or not fires_at_task_due_date(element):
         return None
     host = instance.deployed.process.elements[element.attached_to]
-    tasks = (wait for wait in waits if wait.element_id == host.id and wait.id in due)
-    return next((due[task.id][0] for task in tasks if timer.part in boundary_parts(host, task.part)), None)
+    tasks = [wait for wait in waits if wait.element_id == host.id and timer.part in boundary_parts(host, wait.part)]
+    if not tasks:  # The task is open already, or opens later. `postponed_time` checks this time before it fires.
+        return None
+    return min(due.get(task.id, (None, None))[0] or NEVER for task in tasks)
+
+
+def move_due_timers(
+    tx: Transaction, instance: LockedInstance, task_row: Mapping[str, Any], due_at: dt.datetime | None
+) -> None:
+    """Move the timers that wait until a task is due. Without a due date, they never fire."""
+    elements = instance.deployed.process.elements
+    task = elements[task_row["element_id"]]
+    for event in (event for event in task.boundary if fires_at_task_due_date(elements[event])):
+        for part in boundary_parts(task, task_row["part"]):
+            _MOVE_DUE_TIMER.put(tx.connection, {"run": instance.id, "event": event, "of": part, "at": due_at or NEVER})
+        tx.note_due_time(due_at or NEVER)
 
 
 def boundary_parts(task: Element, part: str) -> list[str]:
@@ -133,11 +162,6 @@ def boundary_parts(task: Element, part: str) -> list[str]:
         return [part]
     segments = part.split(".")
     return [".".join(segments[:length]) for length in range(len(segments))]
-
-
-def fires_at_task_due_date(element: Element) -> bool:
-    """Return whether a boundary timer fires at its task's due time, even if that time is changed later."""
-    return element.properties.get(_TIMER_AT_PROPERTY) == _DUE
 
 
 def _external_job(tx: Transaction, instance: LockedInstance, wait: Wait) -> dict[str, Any]:

@@ -8,15 +8,16 @@ one. The `Route` holds both versions, their element mapping and the instance's t
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
-from saanphaen.engine.bpmn.model import Element, Process, UserTaskSettings
+from saanphaen.engine.bpmn.due_timers import fires_at_task_due_date
+from saanphaen.engine.bpmn.model import Element, UserTaskSettings
 from saanphaen.engine.execution.due_dates import describe_due_date, resolve_due_and_follow_up
 from saanphaen.engine.execution.handlers import HandlerCalls
 from saanphaen.engine.execution.open_rows import OpenRows
-from saanphaen.engine.execution.open_waits import DEFAULT_PRIORITY, boundary_parts, fires_at_task_due_date
+from saanphaen.engine.execution.open_waits import DEFAULT_PRIORITY, boundary_parts
 from saanphaen.engine.execution.rows import Columns, write_names
 from saanphaen.engine.execution.stepper import load_state, make_step_context, track_loaded_parts
 from saanphaen.engine.execution.transaction import Transaction
@@ -101,7 +102,6 @@ def preview_migration(
 
 def _build_route(tx: Transaction, instance_row: Columns, plan: MigrationPlan, open_rows: OpenRows) -> Route:
     source, target = (tx.models.get(tx.connection, version) for version in (plan.source, plan.target))
-    dated_task_ids = {task["element_id"] for task in open_rows.tasks if task["due_at"] is not None}
     element_map, redirects = split_redirects(source.process, target.process, plan.elements)
     entered = load_entry_times(tx, instance_row["id"])
     visited_steps = {step: element_map.get(step, "") for step in entered}
@@ -113,9 +113,7 @@ def _build_route(tx: Transaction, instance_row: Columns, plan: MigrationPlan, op
         began={**open_rows.wait_start_times(), "": instance_row["started_at"]},
         entered=entered,
         due={task["wait_id"]: task["due_at"] or task["follow_up_at"] for task in open_rows.tasks},
-        follows=frozenset(
-            _due_date_timers(target.process, {element_map.get(element_id, "") for element_id in dated_task_ids})
-        ),
+        follows=frozenset(key for key, element in target.process.elements.items() if fires_at_task_due_date(element)),
         redirects=redirects,
         renamed=renamed_variables(_version_forms(tx, plan.source), _version_forms(tx, plan.target), visited_steps),
         unstarted_calls=frozenset(job["wait_id"] for job in open_rows.jobs if job["kind"] == JobKind.START_CHILD),
@@ -132,16 +130,6 @@ def _version_forms(tx: Transaction, definition_id: int) -> VersionForms:
         return deployed.forms.get(form_id, b"")
 
     return deployed.process, load_form
-
-
-def _due_date_timers(process: Process, dated_task_ids: set[str]) -> Iterator[str]:
-    """Yield the boundary timers that fire at their task's due date, if the task has a due date."""
-    for element in process.elements.values():
-        host = process.elements.get(element.attached_to or "")
-        if host is not None and fires_at_task_due_date(element):
-            settings = host.user_task or _NO_SETTINGS
-            if host.id in dated_task_ids or settings.due_date is not None:
-                yield element.id
 
 
 def _blocked_preview(

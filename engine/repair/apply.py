@@ -13,13 +13,13 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, func, select
 
+from saanphaen.engine.bpmn.due_timers import fires_at_task_due_date
 from saanphaen.engine.bpmn.model import Element, Process
 from saanphaen.engine.events import InstanceRepaired
 from saanphaen.engine.execution import stepper
 from saanphaen.engine.execution.event_fields import instance_event_fields
 from saanphaen.engine.execution.jobs import POSTPONED_TEXT
 from saanphaen.engine.execution.open_rows import OpenRows
-from saanphaen.engine.execution.open_waits import fires_at_task_due_date
 from saanphaen.engine.execution.rows import Columns, task_view
 from saanphaen.engine.execution.stepper import LoadedProcess, StepFailed
 from saanphaen.engine.execution.transaction import LockedInstance

@@ -13,11 +13,13 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, select, update
 
+from saanphaen.engine.bpmn.due_timers import fires_at_task_due_date
 from saanphaen.engine.errors import ConcurrentUpdate
 from saanphaen.engine.events import TaskDueChanged
 from saanphaen.engine.execution.candidates import move_candidates
 from saanphaen.engine.execution.event_fields import instance_event_fields, task_event_fields
-from saanphaen.engine.execution.open_waits import boundary_parts, fires_at_task_due_date
+from saanphaen.engine.execution.open_waits import boundary_parts, move_due_timers
+from saanphaen.engine.execution.rows import Columns
 from saanphaen.engine.execution.run_locks import lock_instances
 from saanphaen.engine.execution.transaction import LockedInstance, Transaction, save_instances
 from saanphaen.engine.states import JobKind, JobState
@@ -31,6 +33,9 @@ _TASK: Final = TaskRow.__table__.c
 _JOB: Final = JobRow.__table__.c
 _TASKS: Final = (
     select(TaskRow.__table__).where(_TASK.id.in_(bindparam("keys", expanding=True)), OPEN_TASK).order_by(_TASK.id)
+)
+_DUE_TIMES_AT_STEP: Final = select(_TASK.part, _TASK.due_at).where(
+    _TASK.instance_id == bindparam("run"), _TASK.element_id == bindparam("step"), OPEN_TASK
 )
 _INSTANCES_OF_TASKS: Final = select(_TASK.instance_id).where(_TASK.id.in_(bindparam("keys", expanding=True)), OPEN_TASK)
 # The update checks the state and the assignee again, because on PostgreSQL the row may have been read before its
@@ -46,12 +51,6 @@ _MOVE_TIMER_AT_OLD_DUE_DATE: Final = Prepared(
     .where(_JOB.part == bindparam("of"), _JOB.kind == str(JobKind.TIMER), _JOB.state == str(JobState.WAITING))
     .where(_JOB.due_at == bindparam("seen_due"))
     .values(due_at=bindparam("new_due"))
-)
-_MOVE_TIMER_BOUND_TO_DUE_DATE: Final = Prepared(
-    update(JobRow)
-    .where(OPEN_JOB, _JOB.instance_id == bindparam("run"), _JOB.element_id == bindparam("event"))
-    .where(_JOB.part == bindparam("of"), _JOB.kind == str(JobKind.TIMER))
-    .values(due_at=bindparam("at"))
 )
 
 
@@ -97,17 +96,33 @@ def change_due_dates(
     return changed
 
 
+def postponed_time(tx: Transaction, instance: LockedInstance, job: Columns) -> dt.datetime | None:
+    """Return the later time of a timer that waits for a task which is not due, or None if the job may run.
+
+    A stored time can be too early, because tasks share a timer or an earlier release has scheduled it.
+    """
+    elements = instance.deployed.process.elements
+    timer = elements.get(job["element_id"]) if job["kind"] == JobKind.TIMER else None
+    if timer is None or not fires_at_task_due_date(timer):
+        return None
+    host = elements[timer.attached_to or ""]
+    tasks = tx.connection.execute(_DUE_TIMES_AT_STEP, {"run": instance.id, "step": host.id})
+    due_times = (task.due_at or NEVER for task in tasks if job["part"] in boundary_parts(host, task.part))
+    due_at: dt.datetime = min(due_times, default=NEVER)
+    is_run_early = job["due_at"] > tx.now
+    return due_at if due_at == NEVER or (due_at > tx.now and not is_run_early) else None
+
+
 def _move_timers(tx: Transaction, move: DueDateChange) -> None:
     """Move the task's boundary timers that are bound to its due date or that fire exactly at the old one."""
+    move_due_timers(tx, move.instance, move.row, move.due_at)
     elements = move.instance.deployed.process.elements
     previous = move.row["due_at"]
-    task = elements[move.row["element_id"]]
-    for event in task.boundary:
-        timer = {"run": move.instance.id, "event": event}
-        if fires_at_task_due_date(elements[event]):  # without a due date, the timer never fires
-            for part in boundary_parts(task, move.row["part"]):
-                _MOVE_TIMER_BOUND_TO_DUE_DATE.put(tx.connection, {**timer, "of": part, "at": move.due_at or NEVER})
-        elif move.due_at is not None and previous is not None:
-            task_parameters = {"of": move.row["part"], "seen_due": previous, "new_due": move.due_at}
-            _MOVE_TIMER_AT_OLD_DUE_DATE.put(tx.connection, {**timer, **task_parameters})
-        tx.note_due_time(move.due_at or NEVER)
+    if move.due_at is None or previous is None:
+        return
+    for event in elements[move.row["element_id"]].boundary:
+        if not fires_at_task_due_date(elements[event]):
+            times = {"seen_due": previous, "new_due": move.due_at}
+            timer = {"run": move.instance.id, "event": event, "of": move.row["part"]}
+            _MOVE_TIMER_AT_OLD_DUE_DATE.put(tx.connection, {**timer, **times})
+            tx.note_due_time(move.due_at)

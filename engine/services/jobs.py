@@ -20,6 +20,7 @@ from saanphaen.engine.execution.jobs import POSTPONED_TEXT, read_payload, take_j
 from saanphaen.engine.execution.rows import Columns, job_view
 from saanphaen.engine.execution.run_locks import lock_instance, lock_instance_or_skip
 from saanphaen.engine.services.authority import check_permission
+from saanphaen.engine.services.due_dates import postponed_time
 from saanphaen.engine.services.ids import parse_id
 from saanphaen.engine.services.job_failures import JobFailure, fail_job
 from saanphaen.engine.services.job_kinds import run_in_instance, run_start_job
@@ -39,6 +40,7 @@ _EARLIEST: Final = Prepared(select(_JOB.due_at).where(DUE).order_by(_JOB.due_at,
 # The job was read before its instance was locked: another transaction may have done it meanwhile.
 _STILL_WAITING: Final = and_(_JOB.id == bindparam("key"), _JOB.state == str(JobState.WAITING))
 _HOLD: Final = update(JobRow).where(_STILL_WAITING).values(held=True)
+_POSTPONE: Final = update(JobRow).where(_STILL_WAITING).values(due_at=bindparam("at"))
 _CANCEL: Final = update(JobRow).where(_STILL_WAITING).values(state=str(JobState.CANCELLED))
 
 
@@ -175,6 +177,9 @@ class Jobs(JobLeases):
             tx.connection.execute(_HOLD, {"key": job["id"]})
         elif instance.state in (InstanceState.COMPLETED, InstanceState.CANCELLED):
             tx.connection.execute(_CANCEL, {"key": job["id"]})
+        elif later := postponed_time(tx, instance, job):
+            tx.connection.execute(_POSTPONE, {"key": job["id"], "at": later})
+            tx.note_due_time(later)
         elif take_job(tx, job["id"]):
             run_in_instance(tx, instance, job, read_payload(job["payload"]))
             return Outcome.DONE

@@ -7,6 +7,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Final
 
+from saanphaen.engine.bpmn.due_timers import fires_at_task_due_date
 from saanphaen.engine.bpmn.model import Element, EventKind, Expression, Process, TimerKind
 from saanphaen.engine.interpreter.cron import UnreadableCron, looks_like_cron, read_cron
 from saanphaen.engine.interpreter.intervals import UnknownZone, has_zone, read_moment, split_interval, zone_of
@@ -135,7 +136,7 @@ def check_timer_before_due(element: Element, process: Process, report: ProblemCo
     host = process.elements.get(element.attached_to or "")
     due = None if host is None or host.user_task is None else host.user_task.due_date
     # A timer with `saanphaen:at="due"` follows the task's due time, so it cannot fire too early.
-    if host is None or due is None or element.properties.get("saanphaen:at") == "due":
+    if host is None or due is None or fires_at_task_due_date(element):
         return
     for timer in (definition.timer for definition in element.events):
         if timer is not None and timer.kind is TimerKind.DATE and _is_same_day(timer.value, due):

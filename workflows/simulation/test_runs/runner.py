@@ -286,7 +286,8 @@ class Trial:
         That time is a timer, noon on a task's last day, or a task's deadline.
         """
         candidates: list[tuple[dt.datetime, AdvanceClock | AdvanceToLastDay]] = []
-        if (timer_due := self._rehearsal.engine.earliest_due()) is not None:
+        timer_due = self._rehearsal.engine.earliest_due()
+        if timer_due is not None and timer_due.year < dt.MAXYEAR:  # A timer that never fires is set to the last year.
             candidates.append((timer_due, AdvanceClock(until=timer_due)))
         for answer, task in self.tasks:
             if task.due_at is not None:
@@ -301,9 +302,8 @@ class Trial:
         """Return when the timer of an element fires next, or None if it is not running."""
         with self.reading() as read:
             timers = read.jobs.find(kind=JobKind.TIMER, limit=MAX_SHOWN)
-        return min(
-            (job.due_at for job in timers if job.element_id == element_id and job.due_at > self.now), default=None
-        )
+        due_times = (job.due_at for job in timers if job.element_id == element_id)
+        return min((due_at for due_at in due_times if due_at > self.now and due_at.year < dt.MAXYEAR), default=None)
 
     def instances_called_at(self, element_id: str) -> set[str]:
         """Return the IDs of the running instances that a call activity has started, directly or through others."""

@@ -354,7 +354,7 @@ def test_parts_messages_and_deadlines_at_a_step_are_added_without_drawing(
     nowhere = _send(admin, office, f"{draft}/steps/attach", step="end", event="timer", then="stops")
 
     found = _steps(office)
-    assert found[event].settings == {"time": "P3D", "at": "due"}
+    assert found[event].settings == {"at": "due"}
     assert (found[event].attached_to, found[found[event].ways[0].target].kind) == ("draft", "endEvent")
     assert [step.settings["message"] for step in found.values() if step.name == "รอผล"] == ["review-outcome"]
     listed = admin.get(f"{draft}/steps").text

@@ -34,7 +34,7 @@ export function waitFields(element, translate) {
   const timer = definitionOf(element, "bpmn:TimerEventDefinition");
   const setTimer = ({ modeling, bpmnFactory }, target, property, body) => {
     const clearedTimes = Object.fromEntries(TIMES.map((name) => [name, undefined]));
-    modeling.updateModdleProperties(target, timer, { ...clearedTimes, [property]: bpmnFactory.create("bpmn:FormalExpression", { body }) });
+    modeling.updateModdleProperties(target, timer, { ...clearedTimes, [property]: body ? bpmnFactory.create("bpmn:FormalExpression", { body }) : undefined });
   };
   if (startsProcess(element)) return startFields(timer, waitKind(element), setTimer, translate);
   const write = (services, target, text) => setTimer(services, target, text.startsWith("=add working days") ? "timeDate" : "timeDuration", text);
@@ -50,7 +50,7 @@ export function waitFields(element, translate) {
       get: () => kind,
       set: (services, target, value) => {
         services.modeling.updateProperties(target, { "saanphaen:at": value === "due" ? "due" : undefined });
-        write(services, target, value === "other" ? `="P${days()}D"` : writeWait({ days: days(), whole: value === "period" }));
+        write(services, target, value === "due" ? "" : value === "other" ? `="P${days()}D"` : writeWait({ days: days(), whole: value === "period" }));
       },
       options: () => [...(kind ? [] : [NOTHING]), ...inWords(atTask ? { ...others, due } : others, translate)],
     },

@@ -163,7 +163,7 @@ def step_settings_from_form(
         # `whole` marks a statutory period, which does not end on a holiday.
         settings["time"] = write_wait(int(str(values["time"])), statutory=values.get("whole") is True)
     if step.event is EventKind.TIMER and step.attached_to:
-        settings["at"] = AT_DUE if values.get("at_due") is True else ""
+        settings |= {"at": AT_DUE, "time": ""} if values.get("at_due") is True else {"at": ""}
     if step.kind in ACTIVITY_KINDS:
         settings["documentation"] = str(values.get("documentation") or "")
         law = str(values.get("law") or NO_LAW)
@@ -268,14 +268,15 @@ def _wait_fields(step: Step, form_values: dict[str, object]) -> Fields:
     wait = read_wait(step.settings.get("time", "P0D"))
     if wait is None:
         return {}
-    form_values |= {"time": wait[0], "whole": wait[1]}
+    is_at_due = step.settings.get("at") == AT_DUE
+    form_values |= {"time": None if is_at_due else wait[0], "whole": wait[1], "at_due": is_at_due}
     statutory_label = _("A statutory period: where its last day is a holiday, it ends on the next working day")
-    fields: Fields = {"time": days_field(_("Days to wait"), required=True), "whole": Checkbox(statutory_label)}
-    if step.attached_to:
-        form_values["at_due"] = step.settings.get("at") == AT_DUE
-        at_due = _("On the step's due date (the number of days is used only if it has none)")
-        fields["at_due"] = Checkbox(at_due)
-    return fields
+    fields: Fields = {"at_due": Checkbox(_("Until the task is due"))} if step.attached_to else {}
+    hide = "=at_due = true" if step.attached_to else ""
+    return fields | {
+        "time": days_field(_("Days to wait"), required=True, hide=hide),
+        "whole": Checkbox(statutory_label, hide=hide),
+    }
 
 
 def _role_and_unit(step: Step) -> tuple[str, str] | None:
