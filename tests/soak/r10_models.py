@@ -19,6 +19,7 @@ _TESTS = (
     "tests/unit/engine/interpreter/random_models/test_random_joins.py",
     "tests/unit/engine/interpreter/random_models/test_random_events.py",
 )
+_DIALOG_TESTS = ("tests/unit/processes/test_random_requests.py", "tests/unit/processes/test_step_settings.py")
 _AT_THE_DATABASE = "tests/integration/engine/storage/test_state_machine.py"
 
 
@@ -41,5 +42,8 @@ def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = si
         passed += run_tests(*_TESTS, seed=seed + number, outcome=outcome).get("passed", 0)
         tell(number + 1, size.rounds + 1)
     passed += run_tests(_AT_THE_DATABASE, seed=seed, outcome=outcome).get("passed", 0)
+    if size == FULL:  # The ordinary suites run a few of these drafts.
+        in_full = {"TESTS_IN_FULL": "1", "TEST_SEED": str(seed)}
+        passed += run_tests(*_DIALOG_TESTS, seed=seed, outcome=outcome, **in_full).get("passed", 0)
     outcome.figure = f"{passed} properties held; every step agreed with the reference, stored and read back or not"
     return outcome

@@ -158,3 +158,8 @@ def lead_province_of(cluster: str) -> str:
         if province.cluster == cluster and province.leads:
             return province.code
     raise UnknownUnit(f"Expected the code of a cluster, but got {cluster!r}.", unit=cluster)
+
+
+def home_of(unit: str) -> str | None:
+    """Return the province in which a unit lies, or else its cluster."""
+    return province_of(unit) or cluster_of(unit)

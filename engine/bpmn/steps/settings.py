@@ -44,6 +44,7 @@ _SAANPHAEN_ATTRIBUTES: Final = {
     "ladder": saanphaen("ladder"),
     "at": saanphaen("at"),
     "not_by": saanphaen("notBy"),
+    "if_late": saanphaen("ifLate"),
 }
 _AD_HOC: Final = bpmn("adHocSubProcess")
 _CONDITIONS: Final[Mapping[str, Mapping[str, str]]] = {

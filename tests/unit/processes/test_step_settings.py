@@ -1,7 +1,6 @@
 """The settings of the step dialog are written as BPMN, read back unchanged, and obeyed by cases."""
 
 import datetime as dt
-import json
 from collections import Counter
 from contextlib import closing, nullcontext
 from dataclasses import replace
@@ -42,46 +41,10 @@ from saanphaen.workflows.processes.step_edits import (
 from saanphaen.workflows.processes.step_edits.conditions import write_conditions
 from saanphaen.workflows.processes.step_edits.edit import ApproverMayNotRead, ConditionNeverHolds, StepReturnRefused
 from saanphaen.workflows.processes.step_edits.reading import objection_flows, return_flow_of
+from tests.support.processes.dialog_drafts import ANSWERS, FILE, HOLDS, IN_LAMPANG, ROLES, TRIP, random_draft
 from tests.support.speedups.sampling import SEED, rounds
 
 RELEASED_PURCHASE = Path(__file__).parents[2] / "fixtures" / "releases" / "2fb75b350" / "files" / "purchase-1"
-FILE = "trip.bpmn"
-OPTIONS = [{"label": value, "value": value} for value in ("bus", "train", "air")]
-FIELDS = [
-    {"type": "number", "key": "amount", "validate": {"min": -1}},
-    {"type": "checkbox", "key": "abroad"},
-    {"type": "textfield", "key": "สถานที่"},
-    {"type": "datetime", "subtype": "date", "key": "leaves"},
-    {"type": "select", "key": "vehicle", "values": OPTIONS},
-    {"type": "checklist", "key": "tickets", "values": OPTIONS},
-]
-TRIP = {
-    FILE: b"""<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" id="d" targetNamespace="urn:trip"
-    xmlns:zeebe="http://camunda.org/schema/zeebe/1.0"><process id="trip" name="Trip" isExecutable="true">
-    <startEvent id="start"/><userTask id="ask" name="Ask"><extensionElements><zeebe:userTask/>
-    <zeebe:formDefinition formId="ask"/><zeebe:assignmentDefinition candidateGroups='="province_strategy@" + unit'/>
-    </extensionElements></userTask><endEvent id="end"/><sequenceFlow id="a" sourceRef="start" targetRef="ask"/>
-    <sequenceFlow id="b" sourceRef="ask" targetRef="end"/></process></definitions>""",
-    "ask.form": json.dumps({"id": "ask", "type": "default", "components": FIELDS}).encode(),
-}
-PLACE = 'a" and b, <c> \\'
-ANSWERS = {"amount": 500, "สถานที่": PLACE, "leaves": dt.date(2027, 3, 1), "vehicle": "bus", "tickets": ["air"]}
-IN_LAMPANG = Condition(UNIT, "in", ("TH-52",))
-HOLDS = {
-    IN_LAMPANG: True,
-    Condition(UNIT, "not in", ("TH-52", "TH-55")): False,
-    Condition("amount", ">", ("499.5",)): True,
-    Condition("amount", "<", ("500",)): False,
-    Condition("amount", "in", ("-1", "500")): True,
-    Condition("abroad", "in", ("true",)): False,
-    Condition("abroad", "in", ("false",)): True,
-    Condition("สถานที่", "in", (PLACE,)): True,
-    Condition("leaves", ">=", ("2027-03-01",)): True,
-    Condition("vehicle", "not in", ("air",)): True,
-    Condition("vehicle", "in", ("train", "bus")): True,
-    Condition("tickets", "in", ("train", "air")): True,
-}
-ROLES = ("governor", "deputy_governor", "province_office_head", "nesdc")
 BOTH = NewStep("Review", "governor", approval=True, return_to="ask", other_roles=("nesdc",), everyone=True)
 ALONE = replace(BOTH, other_roles=(), everyone=False)
 
@@ -116,57 +79,6 @@ def engine():
     ports = Ports(calendar=EveryDayCounts(), handlers={NOTIFY: lambda _job: None})
     with closing(ProcessEngine.open(ports=ports)) as engine:
         yield engine
-
-
-def random_step(random, kind, conditions, return_targets):
-    role, *others = random.sample(ROLES, random.randint(1, 3))
-    only_if = tuple(
-        {condition.subject: condition for condition in random.sample(conditions, random.randint(0, 2))}.values()
-    )
-    step = NewStep(f"Step {random.random()}", role, other_roles=tuple(others), only_if=only_if)
-    if kind == "notice":
-        return replace(step, notice=f'<A> "notice"\n{random.random()}')
-    dues = ("", "working-days:3", "calendar-days:10")
-    return replace(
-        step,
-        due=random.choice(dues),
-        unit_dues=(UnitDue(("TH-52", "TH-55"), random.choice(dues)),) * random.randint(0, 1),
-        everyone=bool(others) and random.random() < 0.6,
-        approval=kind == "approval",
-        allow_requester=kind == "approval" and random.random() < 0.3,
-        return_to=random.choice(list(return_targets)) if kind == "approval" else "",
-    )
-
-
-def random_draft(random, files, file, places, conditions):
-    """Insert, change and remove steps. Check that they read back, and return the files and the steps by ID."""
-    steps = {}
-    for _ in range(5 if file == FILE else rounds(2, 5)):
-        action = random.choice(("insert", "insert", "insert", "change", "change", "remove")) if steps else "insert"
-        if action == "remove":
-            key = random.choice(list(steps))
-            if key not in {step.return_to for step in steps.values()}:
-                files = remove_step(files, file, key).files
-                del steps[key]
-            continue
-        if action == "change":
-            key = random.choice(list(steps))
-            kind = "notice" if steps[key].notice else "approval" if steps[key].approval else "task"
-            new = random_step(random, kind, conditions, returns_for_existing_approval(SelectedStep(files, file, key)))
-            edit = change_step(files, file, key, new)
-        else:
-            side, key = random.choice([*places, *((side, key) for key in steps for side in ("before", "after"))])
-            targets = returns_for_new_approval(SelectedStep(files, file, key), before=side == "before")
-            new = random_step(random, random.choice(("approval", "approval", "task", "notice")), conditions, targets)
-            edit = insert_step(files, file, new, **{side: key})
-        files = edit.files
-        stored = read_step(files, file, edit.step).step
-        assert stored == (replace(new, return_to=stored.return_to) if new.return_to == CORRECTION else new)
-        steps[edit.step] = stored
-    for key, step in steps.items():
-        assert read_step(files, file, key).step == step
-        assert change_step(files, file, key, step).files == files
-    return files, steps
 
 
 def play_with_changes_of_mind(random, engine, process_id, steps):
@@ -476,7 +388,7 @@ def test_a_shipped_step_keeps_its_calculated_due_date_for_other_units(errors):
     changed = change_step(files, file, "correct", new).files
     restored = change_step(changed, file, "correct", shipped.step).files
 
-    assert (shipped.step.due, shipped.editable) == (KEEP_DUE, {"name", "role", "due"})
+    assert (shipped.step.due, shipped.editable) == (KEEP_DUE, {"name", "role", "due", "if_late"})
     assert (read_step(changed, file, "correct").step, errors(changed)) == (new, set())
     assert DiagramSteps(restored[file]).steps() == DiagramSteps(files[file]).steps()
 

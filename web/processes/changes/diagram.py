@@ -15,7 +15,13 @@ from flask_babel import lazy_gettext as _l
 
 from saanphaen.engine import Change, ChangeKind
 from saanphaen.web.processes.text.expressions.diagram_values import read_due, read_wait
-from saanphaen.web.processes.text.versions import ROLES_SETTING, VersionDescriber, describe_setting_value, setting_label
+from saanphaen.web.processes.text.versions import (
+    LATE_SETTING,
+    ROLES_SETTING,
+    VersionDescriber,
+    describe_setting_value,
+    setting_label,
+)
 
 # Keyed by the kind of change and by whether it concerns a sequence flow.
 _CHANGE_MESSAGES: Final = {
@@ -68,7 +74,9 @@ def describe_diagram_changes(
     }
     real_changes = (
         change
-        for change in (*_without_loop_details(changes, before, after), *after.paths_of_new_steps(before))
+        for change in _with_late_choices(
+            [*_without_loop_details(changes, before, after), *after.paths_of_new_steps(before)], before, after
+        )
         if not _is_same_default_flow(change, before, after)
         if change.kind is not ChangeKind.ADDED or change.element_id not in guard_parts
     )
@@ -77,6 +85,20 @@ def describe_diagram_changes(
         for change in real_changes
         if not _is_described_elsewhere(change, before, after)
     ]
+
+
+def _with_late_choices(
+    changes: Sequence[Change], before: VersionDescriber, after: VersionDescriber
+) -> Iterator[Change]:
+    """Report what happens to a late task as one setting of that task, also if a timer and an end are drawn for it."""
+    drawn = {ChangeKind.REMOVED: before.lapse_parts(), ChangeKind.ADDED: after.lapse_parts()}
+    for change in changes:
+        if change.fact != LATE_SETTING and change.element_id not in drawn.get(change.kind, ()):
+            yield change
+    old_choices = before.late_choices()
+    for step, choice in after.late_choices().items():
+        if old_choices.get(step, choice) != choice:
+            yield Change(ChangeKind.CHANGED, step, "userTask", LATE_SETTING, old_choices[step], choice)
 
 
 def _without_loop_details(

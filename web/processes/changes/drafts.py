@@ -43,18 +43,18 @@ def describe_draft_changes(read: Reading, draft_id: int, before: Files, after: F
         for files in (before, after)
     )
     changes: list[ChangeDescription] = []
+    lapse_parts = set[str]()  # They are described as a setting of their task.
     for process_id, new_bundle in new_bundles.items():
         if process_id in old_bundles and (
             process_changes := differences(old_bundles[process_id].process, new_bundle.process)
         ):
-            changes += describe_diagram_changes(
-                process_changes, VersionDescriber(read, old_bundles[process_id]), VersionDescriber(read, new_bundle)
-            )
+            old, new = VersionDescriber(read, old_bundles[process_id]), VersionDescriber(read, new_bundle)
+            changes += describe_diagram_changes(process_changes, old, new)
+            lapse_parts |= old.lapse_parts() ^ new.lapse_parts()
     for name in diagrams:
         with suppress(DeploymentRejected):
-            changes += _describe_drawing_changes(
-                touched_parts(before[name], after[name], name), changes, {name: after[name]}
-            )
+            touched = [part for part in touched_parts(before[name], after[name], name) if part.id not in lapse_parts]
+            changes += _describe_drawing_changes(touched, changes, {name: after[name]})
     known_values = KnownValues([bundle.process for bundle in new_bundles.values()], after)
     for name in (name for name in changed if name not in diagrams):
         texts = describe_file_changes(

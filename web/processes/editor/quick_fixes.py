@@ -322,9 +322,14 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "similar_job_type": _field("work-type"),
     "notice_incomplete": _REMOVE,
     "total_without_plan": _field("work-type"),
-    "own_request": Remedy(FixAction.NONE),  # These four are fixed in the step's dialog.
+    "own_request": Remedy(FixAction.NONE),  # These are fixed in the step's dialog.
     "condition_never_holds": Remedy(FixAction.NONE),
     "correction_without_fields": Remedy(FixAction.NONE),
+    "condition_misfits_field": Remedy(FixAction.NONE),
+    "condition_without_field": Remedy(FixAction.NONE),
+    "reserved_step_passed_on": Remedy(FixAction.NONE),
+    "late_role_out_of_reach": Remedy(FixAction.NONE),
+    "late_without_due_date": Remedy(FixAction.NONE),
     "not_by_unknown_step": Remedy(FixAction.NONE),
     "result_unknown": _field("end-result"),
     "unknown_due_step": _field("due-step", "due-kind"),

@@ -16,6 +16,8 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.display.whole_process import ProcessMap, StageColumn
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.changes.whole_process import map_of_draft
+from saanphaen.workflows.processes.parallel_blocks import ParallelBlock, parallel_blocks
+from saanphaen.workflows.processes.stages.reading_order import reading_order
 
 
 class Rank(IntEnum):
@@ -59,6 +61,8 @@ def _places(process: Process, column: StageColumn) -> Iterator[Place]:
     steps = [card.step for card in column.cards if card.state != "removed"]
     usual = {step.own_id for step in steps if not (step.is_conditional or column.is_alongside)}
     decisions = {step.own_id for step in steps if step.is_decided_by_leader and not step.calls} & usual
+    blocks = parallel_blocks(process).values()
+    last_steps = {block.join.id: _last_step_of(block, process) for block in blocks if len(block.join.outgoing) <= 1}
     for element_id in dict.fromkeys(step.own_id for step in steps):
         element = process.elements[element_id]
         name = translated(element.name) or _("an unnamed step")
@@ -68,3 +72,12 @@ def _places(process: Process, column: StageColumn) -> Iterator[Place]:
         if element.kind is not ElementKind.END_EVENT and len(element.outgoing) <= 1:
             rank = Rank.AFTER_USUAL_STEP if element_id in usual else Rank.POSSIBLE
             yield Place("after", element_id, _("after “%(step)s”", step=name), rank)
+        for join in (join for join, last_step in last_steps.items() if last_step == element_id):
+            label = _("after “%(step)s” and the steps that run beside it", step=name)
+            yield Place("after", join, label, Rank.AFTER_USUAL_STEP)
+
+
+def _last_step_of(block: ParallelBlock, process: Process) -> str:
+    """Return the step behind which the list offers the place after a block's join."""
+    steps = (process.elements[key] for key in reading_order(process) if key in block.inside)
+    return next((step.id for step in reversed(list(steps)) if step.user_task or step.call), "")

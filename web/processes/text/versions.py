@@ -41,6 +41,8 @@ from saanphaen.web.processes.text.named_offices import load_office_names, office
 from saanphaen.web.processes.text.step_names import element_kind_label
 from saanphaen.web.processes.text.step_order import steps_before
 from saanphaen.web.processes.text.word_lists import all_of, any_of, every_role
+from saanphaen.workflows.core.calendar.durations import MONTHS
+from saanphaen.workflows.core.calendar.late_choice import IF_LATE, LAPSE, LateAction, read_late_choice
 from saanphaen.workflows.core.job_types import NOTIFY
 from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from saanphaen.workflows.install import CONTRACTS
@@ -57,6 +59,7 @@ from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 from saanphaen.workflows.processes.conditional_steps import Guard, guards_of
 from saanphaen.workflows.processes.contracts import ACTION
 from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
+from saanphaen.workflows.processes.lateness import lapse_of, late_choice_of
 from saanphaen.workflows.processes.requests.results import RESULT_ATTRIBUTE
 
 if TYPE_CHECKING:
@@ -71,6 +74,8 @@ _SETTING_LABELS: Final[tuple[tuple[str, LazyString], ...]] = (
     (r"properties\.saanphaen:stageName", _l("the stage that it begins")),
     (r"properties\.saanphaen:stage", _l("the stage of the plan")),
     (r"properties\.saanphaen:ladder", _l("the escalation policy")),
+    (r"properties\.saanphaen:ifLate", _l("what happens if it is late")),
+    (r"properties\.saanphaen:at", _l("the time")),
     (r"properties\.saanphaen:notBy", _l("who may not do it")),
     (r"properties\.saanphaen:result", _l("the result of the request")),
     (r"properties\.saanphaen:belongsTo", _l("to whom its requests belong")),
@@ -106,6 +111,7 @@ _CONDITIONS: Final = re.compile(
 _ELEMENT_REFERENCES: Final = frozenset({"default_flow", "attached_to", "scope"})
 _GROUP: Final = re.compile(r'=?"?(\w+)@[^"]*"?(?: \+ \w+)?')
 ROLES_SETTING: Final = "user_task.candidate_groups"
+LATE_SETTING: Final = f"properties.{IF_LATE}"
 _MAX_TEXT_LENGTH: Final = 200
 
 
@@ -163,9 +169,23 @@ class VersionDescriber:
             if expression is not None:
                 text = f"={expression.text}" if expression.is_feel else expression.text
                 descriptions.append(f"{setting_label(setting)}: {self.value(setting, text, element_id)}")
+        if late_choice := self.late_choices().get(element_id):
+            descriptions.append(f"{setting_label(LATE_SETTING)}: {_describe_late_choice(late_choice)}")
         if excluded := element.properties.get(NOT_BY):
             descriptions.append(f"{_('who may not do it')}: {self._describe_excluded(excluded)}")
         return " · ".join(descriptions)
+
+    def late_choices(self) -> dict[str, str]:
+        """Return what happens at each task if it is late. The text is empty if the escalation policy decides."""
+        tasks = (step for step in self._process.elements.values() if step.user_task is not None)
+        return {task.id: str(late_choice_of(self._process, task)) for task in tasks}
+
+    def lapse_parts(self) -> set[str]:
+        """Return the IDs of the timers, paths and ends that serve only to let a request lapse."""
+        elements = self._process.elements
+        lapses = filter(None, (lapse_of(self._process, step) for step in elements.values()))
+        own = (lapse for lapse in lapses if len(elements[lapse.end].incoming) == 1)
+        return {part for lapse in own for part in (lapse.timer, lapse.flow, lapse.end)}
 
     def everyone(self, element_id: str) -> str:
         """Describe the roles of a step that all of them must answer. The result is empty for any other step."""
@@ -253,17 +273,18 @@ class VersionDescriber:
 
     def value(self, setting: str, text: str | None, element_id: str) -> str:
         """Describe the value of a setting of a step, or of a path that leaves the step."""
+        if setting == LATE_SETTING:
+            return _describe_late_choice(text or "")
         if not text:
             return str(_UNSET_VALUES.get(setting) or _("nothing"))
         if _CONDITIONS.fullmatch(setting):
             return describe_condition(text, self._known_values.at(element_id))
-        if setting == "properties.saanphaen:notBy":
-            return self._describe_excluded(text)
         if setting == ROLES_SETTING and (everyone := self.everyone(element_id)):
             return everyone
         if (assignment := read_by_result(text)) is not None:
             return describe_assignment_by_result(assignment, self._known_values.of_all_steps())
-        named = self._action_title(text) if setting == f"properties.{ACTION}" else self._referenced_name(setting, text)
+        describers = {f"properties.{ACTION}": self._action_title, f"properties.{NOT_BY}": self._describe_excluded}
+        named = describers[setting](text) if setting in describers else self._referenced_name(setting, text)
         return named or describe_setting_value(text)
 
     def _referenced_name(self, setting: str, text: str) -> str:
@@ -291,13 +312,15 @@ class VersionDescriber:
             return {name: policy.title for name, policy in policies.items()}
         if setting == f"properties.{RESULT_ATTRIBUTE}":
             return {result: str(title) for result, title in RESULT_LABELS.items()}
+        if setting == "properties.saanphaen:at":
+            return {"due": _("Until the task is due")}
         return CALENDAR_NAMES if setting == "properties.saanphaen:stage" else {}
 
-    def _describe_excluded(self, step_ids: str) -> str:
+    def _describe_excluded(self, step_ids: str, /) -> str:
         steps = [f"“{self.name(step.strip())}”" for step in step_ids.split(",")]
         return str(_("whoever did %(steps)s", steps=any_of(steps)))
 
-    def _action_title(self, name: str) -> str:
+    def _action_title(self, name: str, /) -> str:
         """Return the quoted title of a built-in action of a shipped process, or "" if there is no such action."""
         contract = CONTRACTS.get(self._process.id)
         action = contract.named(name) if contract else None
@@ -329,19 +352,23 @@ def describe_setting_value(text: str) -> str:
 
 
 def describe_dialog_setting(text: str) -> str:
-    """Describe a list of roles or due dates by unit, which only the step dialog edits. Other texts give ""."""
+    """Describe a list of roles, months or due dates by unit, which only the step dialog edits. Other texts give ""."""
     from saanphaen.workflows.processes import step_edits
 
     if roles := listed_roles(text):
         return any_of(roles)
     due, unit_dues = step_edits.read_due(text)
-    return describe_due_dates(due, unit_dues) if unit_dues else ""
+    return describe_due_dates(due, unit_dues) if unit_dues or due.startswith(MONTHS) else ""
 
 
 def describe_due_dates(due: str, unit_dues: Sequence[step_edits.UnitDue] = ()) -> str:
     """Describe a due date of the step dialog, followed by those of the units that have their own."""
-    usual = _describe_due_date(read_due(due)) or (
-        _("The date that the diagram calculates") if due else _("No due date")
+    unit, _colon, number = due.partition(":")
+    period = ngettext("%(num)d month", "%(num)d months", int(number)) if unit == MONTHS else ""
+    usual = (
+        period
+        or _describe_due_date(read_due(due))
+        or (_("The date that the diagram calculates") if due else _("No due date"))
     )
     exceptions = [f"{all_of([*map(area_name, row.units)])}: {describe_due_dates(row.due)}" for row in unit_dues]
     return f"{usual} ({'; '.join(exceptions)})" if exceptions else str(usual)
@@ -412,6 +439,18 @@ def describe_assignment_by_result(assignment: AssignmentByResult, known_values: 
         cases.insert(0, _("whom it names: %(roles)s", roles=", ".join(role_answers)))
     cases.append(f"{_('For any other answer, or none')} → {_describe_assignee(assignment.otherwise) or nobody}")
     return f"{_('From a result: %(value)s', value=value.label)} ({'; '.join(cases)})"
+
+
+def _describe_late_choice(text: str) -> str:
+    choice = LAPSE if text == str(LAPSE) else read_late_choice(text)
+    role = role_display_name(choice.role)
+    descriptions = {
+        LateAction.POLICY: _("follow the escalation policy"),
+        LateAction.TELL: _("tell %(role)s", role=role),
+        LateAction.PASS: _("pass it to %(role)s", role=role),
+        LateAction.LAPSE: _("end the request as lapsed"),
+    }
+    return str(descriptions[choice.action])
 
 
 def _describe_timer(text: str) -> str:

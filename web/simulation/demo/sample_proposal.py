@@ -7,13 +7,20 @@ from typing import Final
 
 from saanphaen.engine import Actor, DiagramSteps, Draft, ProcessEngine, form_ids
 from saanphaen.web.simulation.demo.people import ADMINISTRATOR
+from saanphaen.workflows.core.calendar.late_choice import LateAction, LateChoice
 from saanphaen.workflows.deadlines.analytics import refresh
 from saanphaen.workflows.organization.roles import ADMIN
 from saanphaen.workflows.organization.translations.custom import save_translations
 from saanphaen.workflows.processes.step_edits import Edit, NewStep, insert_step
 
 _DIAGRAM: Final = "provincial-plan.bpmn"
-_REVIEW: Final = NewStep(name="ตรวจสอบทางกฎหมาย", role="province_office_head", due="working-days:60", approval=True)
+_REVIEW: Final = NewStep(
+    name="ตรวจสอบทางกฎหมาย",
+    role="province_office_head",
+    due="working-days:60",
+    approval=True,
+    if_late=LateChoice(LateAction.PASS, "deputy_governor"),
+)
 # Saanphaen does not translate what users write, so the title and the note are in both languages.
 _TITLE: Final = "เพิ่มการตรวจสอบทางกฎหมาย · Add a legal review"
 _NOTE: Final = (

@@ -11,6 +11,7 @@ from typing import Final
 
 WORKING: Final = "working-days"
 CALENDAR: Final = "calendar-days"
+MONTHS: Final = "months"
 
 UNITS: Final[dict[str, tuple[int, str]]] = {
     word: (days, kind)
@@ -26,6 +27,7 @@ UNITS: Final[dict[str, tuple[int, str]]] = {
 }
 """The number and kind of days in each unit. The keys are singular and have no spaces or hyphens."""
 
+_MONTHS_IN_UNIT: Final = {UNITS["month"]: 1, UNITS["year"]: 12}
 _NORMALIZED_CHARACTERS: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙−", "0123456789-", "\u200b\u200c\u200d\ufeff")
 _ISO: Final = re.compile(r"p(?:(\d+)y)?(?:(\d+)m)?(?:(\d+)w)?(?:(\d+)d)?", re.ASCII)
 _ISO_UNITS: Final = ("year", "month", "week", "calendarday")
@@ -47,8 +49,7 @@ def read_duration(typed: str, *, exact: bool = False) -> Duration | None:
     Return None if the text is not a whole number of days, or if it mixes working days with other units.
     With `exact`, also return None for months and years, whose lengths vary.
     """
-    # Some keyboards and PDF files write the vowel of ทำ as two characters.
-    text = " ".join(typed.translate(_NORMALIZED_CHARACTERS).replace("\u0e4d\u0e32", "\u0e33").lower().split())
+    text = _normalize(typed)
     sign = -1 if text.startswith("-") else 1
     terms = _split_terms(re.sub(r"^[-+] ?", "", text)) if len(text) <= _MAX_TEXT_LENGTH else []
     if len(terms) == 1 and not terms[0][1]:
@@ -64,6 +65,20 @@ def read_duration(typed: str, *, exact: bool = False) -> Duration | None:
     days = sum(count * UNITS[unit][0] for count, unit in terms)
     kind = next(filter(None, kinds), "")
     return Duration(sign * days, kind)
+
+
+def read_months(typed: str) -> int | None:
+    """Read a text such as "6 months", "๑ ปี ๖ เดือน" or "3". Return None if it has any unit but months and years."""
+    text = _normalize(typed)
+    terms = _split_terms(text) if len(text) <= _MAX_TEXT_LENGTH and read_duration(text) else []
+    if not terms or any(UNITS[unit or "month"] not in _MONTHS_IN_UNIT for _count, unit in terms):
+        return None
+    return sum(count * _MONTHS_IN_UNIT[UNITS[unit or "month"]] for count, unit in terms)
+
+
+def _normalize(typed: str) -> str:
+    # Some keyboards and PDF files write the vowel of ทำ as two characters.
+    return " ".join(typed.translate(_NORMALIZED_CHARACTERS).replace("\u0e4d\u0e32", "\u0e33").lower().split())
 
 
 def _split_terms(text: str) -> list[tuple[int, str]]:

@@ -165,7 +165,9 @@ def pass_on_return_requests(uow: UnitOfWork, completed: Task, outcome: str | Non
     """Settle a case's unanswered requests after a return or a refusal, or else repeat them to the next approvals."""
     for request in unanswered_return_requests(uow.session, completed.instance_id):
         asked = uow.tasks.get(str(request.task_id))
-        if outcome in {DecisionOutcome.RETURN, DecisionOutcome.REJECT}:
+        # A return from a parallel branch waits for the other branches, so their approvers are still asked.
+        is_still_asked = asked.ended_at is None and takes_return_path(uow, asked, request.author)
+        if outcome in {DecisionOutcome.RETURN, DecisionOutcome.REJECT} and not is_still_asked:
             settle_note(uow, asked, request)
         elif asked.ended_at is not None and takes_return_path(uow, asked, request.author):
             _pass_on(uow, request, asked, completed)

@@ -18,9 +18,10 @@ from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM, ConcurrentUpdate, InstanceNotActive, Prepared, StateConflict, TaskNotFound
+from saanphaen.workflows.core.calendar.late_choice import LateAction, LateChoice
 from saanphaen.workflows.core.jobs.scheduled import TimedDuty
-from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationActionKind
-from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import ROLE, EscalationActionKind
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import late_choice_in, read_escalation_policies
 from saanphaen.workflows.deadlines.due_dates.escalation_recipients import Ownership, positions_of_audience
 from saanphaen.workflows.deadlines.due_dates.listener import deadline_event_row
 from saanphaen.workflows.deadlines.due_dates.models import HAS_NEXT_ATTEMPT, DeadlineAction, DeadlineEvent, TaskDeadline
@@ -113,8 +114,14 @@ class EscalationActionJob(TimedDuty):
                 uow.tasks.release(task_id)
             case EscalationActionKind.OFFER:
                 groups = [group for group in deadline.groups.split(",") if group]
-                # The task of a signer or a deciding body, such as a committee, must never be offered to others.
-                if any(group.partition("@")[0] in _NEVER_OFFERED_ROLES for group in groups):
+                # A policy must not offer the task of a signer or a deciding body to others. A diagram may, because
+                # its check refuses that for the steps which the law gives to them.
+                is_chosen_in_diagram = late_choice_in(deadline.ladder) == LateChoice(
+                    LateAction.PASS, action.value.removeprefix(ROLE)
+                )
+                if not is_chosen_in_diagram and any(
+                    group.partition("@")[0] in _NEVER_OFFERED_ROLES for group in groups
+                ):
                     raise StateConflict(
                         "Expected a task that others may do, but this one is reserved; only notify them."
                     )

@@ -94,7 +94,7 @@ def forecast_reminders(
         total += 1
         if len(reminders) < limit:
             ownership = ownership_of(deadline, stays_local=policies.stays_local(deadline))
-            recipients = _expected_recipients(people, ownership, steps.policy_of(deadline), step)
+            recipients = _expected_recipients(people, ownership, policies.policy_of(deadline), step)
             reminders.append(
                 ExpectedReminder(
                     task_id=str(deadline.task_id),
@@ -115,9 +115,7 @@ def next_escalation(
     """Return when a deadline next escalates, and to which positions. The owners and `besides` do not count."""
     deadline = session.execute(select(TaskDeadline.__table__).where(_DEADLINE.id == deadline_id)).one()
     policies = read_escalation_policies(session)
-    policy = policies.policy_for(
-        deadline.process_id, deadline.element_id, deadline.role, deadline.ladder, deadline.unit
-    )
+    policy = policies.policy_of(deadline)
     ownership = ownership_of(deadline, stays_local=policies.stays_local(deadline))
     days_off = read_calendar(session, areas_of(session, deadline.unit)).non_working_days
     due = late_from(deadline.due, deadline.started_at)
@@ -155,13 +153,8 @@ class _StepFinder:
         self._day = day
         self._cache: dict[tuple[str, dt.datetime, str], tuple[tuple[EscalationStep, dt.datetime], ...]] = {}
 
-    def policy_of(self, deadline: Row[Any]) -> EscalationPolicy:
-        return self._policies.policy_for(
-            deadline.process_id, deadline.element_id, deadline.role, deadline.ladder, deadline.unit
-        )
-
     def step_for(self, deadline: Row[Any]) -> EscalationStep | None:
-        policy = self.policy_of(deadline)
+        policy = self._policies.policy_of(deadline)
         due = late_from(deadline.due, deadline.started_at)
         key = (deadline.unit, due, policy.name)
         if key not in self._cache:

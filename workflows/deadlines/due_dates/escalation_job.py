@@ -34,7 +34,7 @@ from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
     moment_of_level,
     next_step,
 )
-from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import is_own_case, read_escalation_policies
 from saanphaen.workflows.deadlines.due_dates.escalation_recipients import (
     EscalationRecipient,
     Ownership,
@@ -208,9 +208,8 @@ class _Batch:
         _SAVE_PROGRESS.put(connection, *self._progress_rows)
 
     def _advance(self, deadline: Row[Any]) -> None:
-        policy = self._policy_for(
-            deadline.process_id, deadline.element_id, deadline.role, deadline.ladder, deadline.unit
-        )
+        step = (deadline.process_id, deadline.element_id, deadline.role, deadline.ladder, deadline.unit)
+        policy = self._policy_for(*step, is_own=is_own_case(deadline.process_id, deadline.business_key))
         if deadline.unit not in self._days_off:
             areas = self._areas_of(self._session, deadline.unit)
             self._days_off[deadline.unit] = read_calendar(self._session, areas).non_working_days

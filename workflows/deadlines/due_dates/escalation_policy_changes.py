@@ -35,6 +35,7 @@ from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import (
     EscalationPolicies,
     PolicyTarget,
     forget_cached_policies,
+    is_own_case,
     read_escalation_policies,
 )
 from saanphaen.workflows.deadlines.due_dates.models import (
@@ -187,10 +188,16 @@ def policies_replaced_by(
         ]
     units = {"", *(use.unit for use in after.uses)}
     places = {*open_steps, *((*step, unit) for step in steps for unit in units)}
-    names = {(policies.policy_for(*place).name, after.policy_for(*place).name) for place in places}
-    return [
-        (policies.policies_by_name[old], policies.policies_by_name[new]) for old, new in sorted(names) if old != new
-    ]
+    pairs = {(old.name, new.name): (old, new) for place in places for old, new in _policy_pairs(policies, after, place)}
+    return [pairs[old, new] for old, new in sorted(pairs) if old != new]
+
+
+def _policy_pairs(
+    before: EscalationPolicies, after: EscalationPolicies, step: tuple[str, str, str, str, str]
+) -> Iterator[tuple[EscalationPolicy, EscalationPolicy]]:
+    """Yield a step's old and new policy. An office's own process can run both on its own and as part of a plan."""
+    for is_own in {False, is_own_case(step[0], None)}:
+        yield before.policy_for(*step, is_own=is_own), after.policy_for(*step, is_own=is_own)
 
 
 def _reminders(policy: EscalationPolicy) -> set[tuple[int, str, Until]]:
@@ -225,7 +232,7 @@ def _replan_affected_deadlines(session: Session, before: EscalationPolicies, now
     after = read_escalation_policies(session)
     changed: dict[tuple[str, str, str, str], list[str]] = {}
     for step in steps_with_open_deadlines(session):
-        if before.policy_for(*step).levels != after.policy_for(*step).levels:
+        if any(old.levels != new.levels for old, new in _policy_pairs(before, after, step)):
             changed.setdefault(step[:4], []).append(step[4])
     for (process, element, role, diagram_policy), units in changed.items():
         parameters = {"of_process": process, "of_element": element, "of_role": role, "named": diagram_policy}

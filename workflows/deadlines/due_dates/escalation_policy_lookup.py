@@ -3,7 +3,9 @@
 All policies are loaded together and cached. While they are unchanged, a transaction needs only one small query.
 
 The most specific policy applies: the step's own, the one that the diagram names, the role's within the process, the
-process's, the role's, the unit's, and finally the default. At each of these, the nearest unit's assignment comes first.
+process's, the role's, the unit's, and finally the default, which is `local` for an office's own process. At each of
+these, the nearest unit's assignment comes first. If the diagram names a role for a late task, that role replaces the
+policy's levels after the due date.
 """
 
 from __future__ import annotations
@@ -19,6 +21,8 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import Cache, Prepared
 from saanphaen.workflows.core import process_ids
+from saanphaen.workflows.core.calendar.late_choice import IF_LATE, LateAction, LateChoice, read_late_choice
+from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.deadlines.due_dates.escalation_defaults import (
     DEFAULT,
     FOR_ROLES,
@@ -26,15 +30,26 @@ from saanphaen.workflows.deadlines.due_dates.escalation_defaults import (
     LOCAL,
     SHIPPED_POLICIES,
 )
-from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationPolicy, parse_levels
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
+    ROLE,
+    EscalationAction,
+    EscalationActionKind,
+    EscalationLevel,
+    EscalationPolicy,
+    parse_levels,
+)
 from saanphaen.workflows.deadlines.due_dates.models import (
     EscalationPolicyAssignment,
     EscalationPolicyRevision,
     EscalationPolicyVersion,
 )
+from saanphaen.workflows.notifications.kinds import Audience
 from saanphaen.workflows.organization.custom_cases import parse_case_key
-from saanphaen.workflows.organization.geography import areas_or_nation, cluster_of, province_of
+from saanphaen.workflows.organization.geography import areas_or_nation, cluster_of, home_of, province_of
+from saanphaen.workflows.organization.roles import find_role, position_for_unit, split_group
 
+POLICY_ATTRIBUTE: Final = "saanphaen:ladder"
+"""The attribute with which a diagram names a task's escalation policy."""
 _CACHE_SIZE: Final = 16
 _CYCLE_KEY: Final = re.compile(r"FY\d{4}-")  # The start of the business key of a cycle or a plan.
 _SESSION_KEY: Final = "saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup"
@@ -58,15 +73,29 @@ class EscalationPolicies:
     uses: Mapping[PolicyTarget, str]
 
     def policy_for(
-        self, process_id: str, element_id: str, role: str, diagram_policy: str = "", unit: str = ""
+        self,
+        process_id: str,
+        element_id: str,
+        role: str,
+        diagram_policy: str = "",
+        unit: str = "",
+        *,
+        is_own: bool = False,
     ) -> EscalationPolicy:
-        """Return the policy of a step at a unit. `diagram_policy` is the name that its diagram gives, if any."""
+        """Return the policy of a step at a unit. See `diagram_policy_of` and `is_own_case` for those arguments."""
         name = (
             self._chosen_for_process(process_id, element_id, role, diagram_policy, unit)
             or self._assigned("", "", role, unit)
             or self._assigned("", "", "", unit)
         )
-        return self.policies_by_name[name or DEFAULT]
+        policy = self.policies_by_name[name or (LOCAL if is_own else DEFAULT)]
+        choice = late_choice_in(diagram_policy)
+        return _with_late_choice(policy, choice) if _position_for(choice, unit) else policy
+
+    def policy_of(self, deadline: Row[Any]) -> EscalationPolicy:
+        """Return the policy of a deadline."""
+        step = (deadline.process_id, deadline.element_id, deadline.role, deadline.ladder, deadline.unit)
+        return self.policy_for(*step, is_own=is_own_case(deadline.process_id, deadline.business_key))
 
     def stays_local(self, deadline: Row[Any]) -> bool:
         """Return whether a deadline escalates only within its province or cluster."""
@@ -77,19 +106,21 @@ class EscalationPolicies:
         """Return whether a step escalates only within its province or cluster.
 
         This holds for an office's own process, unless it runs as part of a plan, or a policy other than `local` was
-        chosen for that very process or step.
+        chosen for that very process or step, or the diagram names a role further away.
         """
-        key = business_key or ""
-        if step.process_id in process_ids.SHIPPED or (_CYCLE_KEY.match(key) and not parse_case_key(key)):
+        position = _position_for(late_choice_in(diagram_policy), step.unit)
+        is_far = position is not None and home_of(split_group(position)[1]) != home_of(step.unit)
+        if is_far or not is_own_case(step.process_id, business_key):
             return False
         chosen = self._chosen_for_process(step.process_id, step.element_id, step.role, diagram_policy, step.unit)
         return chosen in {"", LOCAL}
 
     def _chosen_for_process(self, process_id: str, element_id: str, role: str, diagram_policy: str, unit: str) -> str:
+        named = diagram_policy.partition(" ")[0]
         return (
             self._assigned(process_id, element_id, role, unit)
             or self._assigned(process_id, element_id, "", unit)
-            or (diagram_policy if diagram_policy in self.policies_by_name else "")
+            or (named if named in self.policies_by_name else "")
             or self._assigned(process_id, "", role, unit)
             or self._assigned(process_id, "", "", unit)
         )
@@ -105,6 +136,45 @@ class EscalationPolicies:
     @cached_property
     def _assigned_units(self) -> frozenset[str]:
         return frozenset(target.unit for target in self.uses)
+
+
+def is_own_case(process_id: str, business_key: str | None) -> bool:
+    """Return whether a case is one of an office's own process, and does not run as part of a plan."""
+    key = business_key or ""
+    return process_id not in process_ids.SHIPPED and not (_CYCLE_KEY.match(key) and not parse_case_key(key))
+
+
+def diagram_policy_of(properties: Mapping[str, str]) -> str:
+    """Return what a task's diagram says about its escalation, as its deadline stores it.
+
+    That is the name of a policy, and after a space the choice for a late task, as in `local tell:governor`.
+    """
+    return f"{properties.get(POLICY_ATTRIBUTE, '')} {read_late_choice(properties.get(IF_LATE, ''))}".rstrip()
+
+
+def late_choice_in(diagram_policy: str) -> LateChoice:
+    """Return the choice for a late task in a result of `diagram_policy_of`."""
+    return read_late_choice(diagram_policy.partition(" ")[2])
+
+
+def _position_for(choice: LateChoice, unit: str) -> str | None:
+    """Return the position that a choice names for a task of a unit. Without one, the policy applies unchanged."""
+    try:
+        return position_for_unit(choice.role, unit) if find_role(choice.role) else None
+    except DomainError:  # The diagram has named an unknown unit.
+        return None
+
+
+@lru_cache(256)
+def _with_late_choice(policy: EscalationPolicy, choice: LateChoice) -> EscalationPolicy:
+    """Return a policy's reminders, followed by one level for the chosen role on the first working day of delay."""
+    audience = f"{ROLE}{choice.role}"
+    passing = (EscalationAction(EscalationActionKind.OFFER, audience), EscalationAction(EscalationActionKind.RELEASE))
+    level = EscalationLevel(
+        days=1, tells=(Audience.OWNER, audience), acts=passing if choice.action is LateAction.PASS else ()
+    )
+    reminders = (reminder for reminder in policy.levels if reminder.days <= 0)
+    return EscalationPolicy(f"{policy.name} {choice}", policy.title, (*reminders, level), policy.version)
 
 
 @lru_cache(4_096)

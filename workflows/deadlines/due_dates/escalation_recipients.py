@@ -18,7 +18,7 @@ from saanphaen.workflows.deadlines.due_dates.escalation_policy import POSITION, 
 from saanphaen.workflows.notifications.kinds import Audience
 from saanphaen.workflows.notifications.new_tasks.office_requests import waiting_planner
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions
-from saanphaen.workflows.organization.geography import cluster_of, province_of
+from saanphaen.workflows.organization.geography import home_of
 from saanphaen.workflows.organization.requests.readers import find_request
 from saanphaen.workflows.organization.requests.recording import add_readers
 from saanphaen.workflows.organization.roles import office_manager_of, split_group, unit_of
@@ -60,8 +60,8 @@ class Ownership:
         """
         if not self.stays_local:
             return True
-        home = _home_of(self.unit)
-        return bool(self.groups) and home in {None, _home_of(split_group(position)[1])}
+        home = home_of(self.unit)
+        return bool(self.groups) and home in {None, home_of(split_group(position)[1])}
 
 
 def ownership_of(deadline: Row[Any], *, stays_local: bool = False) -> Ownership:
@@ -192,10 +192,6 @@ def _chain_of_superiors(positions: CachedPositions, ownership: Ownership, group:
                 yield manager
             return
         above = superior
-
-
-def _home_of(unit: str) -> str | None:
-    return province_of(unit) or cluster_of(unit)
 
 
 def _split(text: str) -> list[str]:

@@ -22,7 +22,11 @@ from saanphaen.engine import Prepared
 from saanphaen.workflows.core.calendar import AreasOf, DaysOff, day_of, is_in_time, late_from, read_calendar
 from saanphaen.workflows.deadlines.due_dates.counting_rules import calculation_columns
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import PlannedStep, next_step
-from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import (
+    diagram_policy_of,
+    is_own_case,
+    read_escalation_policies,
+)
 from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
 from saanphaen.workflows.deadlines.due_dates.notifications import HAS_NOTIFICATIONS, settle_before_commit
 from saanphaen.workflows.deadlines.due_dates.states import (
@@ -37,8 +41,6 @@ BasisOf = Callable[[str, str], str]
 """Returns the legal basis for a process key and element ID, or an empty string if there is none."""
 
 NATION: Final = "TH"
-POLICY_ATTRIBUTE: Final = "saanphaen:ladder"
-"""The attribute with which a diagram names a task's escalation policy."""
 BASIS: Final = "saanphaen:legalBasis"
 
 _DEADLINE: Final = TaskDeadline.__table__.c
@@ -187,7 +189,7 @@ class DeadlineListener:
             elif deadline is None:
                 self._open(session, event, now, started_by=DUE_DATE_ASSIGNED, rule=due.isoformat())
             else:
-                step = (event.process_id, event.element_id, event.candidate_groups)
+                step = _step_of(event)
                 first_step = plan_first_step(step, deadline.ladder, due)
                 skipped_level = None
                 is_extension = deadline.state == DeadlineState.RUNNING and due > deadline.due
@@ -218,9 +220,8 @@ class DeadlineListener:
         properties = created.properties if created is not None else {}
         counted_from = created.counted_from if created is not None else None
         since = counted_from or now
-        diagram_policy = properties.get(POLICY_ATTRIBUTE, "")
-        step = (event.process_id, event.element_id, event.candidate_groups)
-        first_step = self._plan_first_step(session, step, diagram_policy, event.due_at, now)
+        diagram_policy = diagram_policy_of(properties)
+        first_step = self._plan_first_step(session, _step_of(event), diagram_policy, event.due_at, now)
         deadline_id = _INSERT.scalar(
             session.connection(),
             {
@@ -273,7 +274,7 @@ class DeadlineListener:
     ) -> None:
         """Update a deadline with its task's current step, and with that step's escalation policy."""
         groups = event.candidate_groups
-        diagram_policy = event.properties.get(POLICY_ATTRIBUTE, "")
+        diagram_policy = diagram_policy_of(event.properties)
         before = _SELECT_OPEN_STEP.row(session.connection(), {"task": int(event.task_id)})
         if before is None:
             return
@@ -290,7 +291,8 @@ class DeadlineListener:
         }
         if event.counted_from is not None:
             values |= calculation_columns(_due_rule_text(event), event.counted_from)
-        policy_for = read_escalation_policies(session).policy_for
+        is_own = is_own_case(event.process_id, event.business_key)
+        policy_for = partial(read_escalation_policies(session).policy_for, is_own=is_own)
         old = policy_for(before["process_id"], before["element_id"], before["role"], before["ladder"], before["unit"])
         new = policy_for(event.process_id, event.element_id, role_of(groups), diagram_policy, before["unit"])
         if old.levels != new.levels and before["state"] == DeadlineState.RUNNING:
@@ -370,17 +372,17 @@ class DeadlineListener:
     def _plan_first_step(
         self,
         session: Session,
-        step: tuple[str, str, tuple[str, ...]],
+        step: tuple[str, str, tuple[str, ...], bool],
         diagram_policy: str,
         due: dt.datetime,
         now: dt.datetime,
         *,
         after_level: int | None = None,
     ) -> PlannedStep | None:
-        """Return the first escalation step for a due date. `step` is the process, element and candidate groups."""
-        process_id, element_id, groups = step
+        """Return the first escalation step for a due date. `step` comes from `_step_of`."""
+        process_id, element_id, groups, is_own = step
         policy = read_escalation_policies(session).policy_for(
-            process_id, element_id, role_of(groups), diagram_policy, unit_of(groups)
+            process_id, element_id, role_of(groups), diagram_policy, unit_of(groups), is_own=is_own
         )
         return next_step(
             policy.steps, due, self._non_working_days(session, unit_of(groups)), last_fired_days=after_level, since=now
@@ -388,6 +390,11 @@ class DeadlineListener:
 
     def _non_working_days(self, session: Session, unit: str) -> DaysOff:
         return read_calendar(session, self._areas_of(session, unit)).non_working_days
+
+
+def _step_of(event: engine.events.TaskEvent) -> tuple[str, str, tuple[str, ...], bool]:
+    """Return a task's process, element and candidate groups, and whether its case is an office's own."""
+    return event.process_id, event.element_id, event.candidate_groups, is_own_case(event.process_id, event.business_key)
 
 
 def _reopen(session: Session, event: engine.events.TaskReopened, now: dt.datetime) -> None:

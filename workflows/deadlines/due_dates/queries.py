@@ -19,7 +19,7 @@ from saanphaen.engine import PreparedOfSome, Task
 from saanphaen.workflows.core.calendar import AreasOf, late_from, read_calendar, was_overdue_on_arrival
 from saanphaen.workflows.deadlines.due_dates.counting_rules import read_period_and_start
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationStep, next_step
-from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import is_own_case, read_escalation_policies
 from saanphaen.workflows.deadlines.due_dates.explanation import Explanation, explain_with_calendar
 from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent, DeadlineOrder, TaskDeadline
 from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind, DeadlineState
@@ -215,9 +215,9 @@ def upcoming_escalations(
     """Return the remaining escalation levels of a running deadline, each with its time."""
     if deadline.state is not DeadlineState.RUNNING:
         return []
-    policy = read_escalation_policies(session).policy_for(
-        deadline.process_id, deadline.element_id, deadline.role, deadline.policy_name, deadline.unit
-    )
+    place = (deadline.process_id, deadline.element_id, deadline.role, deadline.policy_name, deadline.unit)
+    is_own = is_own_case(deadline.process_id, deadline.business_key)
+    policy = read_escalation_policies(session).policy_for(*place, is_own=is_own)
     days_off = read_calendar(session, areas_of(session, deadline.unit)).non_working_days
     planned = []
     last_level = deadline.climbed

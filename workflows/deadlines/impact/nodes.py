@@ -13,6 +13,7 @@ from saanphaen.workflows.deadlines.impact.context import ScheduleContext
 from saanphaen.workflows.deadlines.impact.results import DurationSource
 from saanphaen.workflows.deadlines.impact.statutory import AWAITS_RESULT, READS_CUT_OFF, service_task_type
 from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
+from saanphaen.workflows.processes.lateness import waits_until_due
 
 _MUCH_LATER: Final = dt.timedelta(days=400)
 _THROWING: Final = frozenset({ElementKind.SEND_TASK, ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
@@ -77,7 +78,7 @@ def set_duration(node: ScheduleNode, element: Element, variables: Variables, con
     """
     if element.properties.get("saanphaen:stage") in context.done_earlier or element.kind is ElementKind.START_EVENT:
         return
-    rule = next((event.timer.value for event in element.events if event.timer), None)
+    rule = next((event.timer.value for event in element.events if event.timer and not waits_until_due(element)), None)
     if element.kind is ElementKind.USER_TASK:
         node.source = DurationSource.UNKNOWN
         rule = element.user_task.due_date if element.user_task else None

@@ -9,6 +9,8 @@ application's main codes, with their messages:
 - `validation` checks roles: `role_not_there`, `role_without_tasks`, `role_without_authority` and `roles_alike`.
 - `outcomes` reports `outcome_without_way` and `outcome_not_recordable`, and `lost_results` reports `result_gone`.
 - `end_marks` reports `result_unknown`.
+- `step_settings` reports `condition_misfits_field`, `condition_without_field`, `reserved_step_passed_on`,
+  `late_role_out_of_reach` and `late_without_due_date`.
 - `playable` reports `task_doubled`, `unit_unknown`, `name_never_set` and `field_unfillable`.
 - `shared_results` warns with `result_shared` and `answers_not_collected`, `blank_answers` with `answer_may_be_blank`,
   `dialog_steps` with `condition_never_holds` and `correction_without_fields`, and `job_types` with `similar_job_type`.

@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
 from saanphaen.engine import Problem, Rule, Severity, walk_from
+from saanphaen.workflows.core.calendar.late_choice import IF_LATE, LateAction, read_late_choice
 from saanphaen.workflows.core.form_values import rows
 from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.organization.safeguards.excluded_people import excluded_steps
@@ -84,4 +85,6 @@ def _roles(step: Element) -> set[str]:
         step.multi_instance.input_collection if step.multi_instance else None,
     )
     names = (name for expression in expressions if expression for name in _ROLE.findall(expression.text))
-    return {role for name in names for role in _ROLES_OF_VARIABLE.get(name, (name,))}
+    choice = read_late_choice(step.properties.get(IF_LATE, ""))
+    passed_to = {choice.role} if choice.action is LateAction.PASS else set()
+    return passed_to | {role for name in names for role in _ROLES_OF_VARIABLE.get(name, (name,))}

@@ -76,6 +76,12 @@ from saanphaen.workflows.processes.deploy_rules.shared_results import (
     find_uncollected_answers,
     shared_results,
 )
+from saanphaen.workflows.processes.deploy_rules.step_settings.late_steps import LATE_STEP_RULES, check_late_steps
+from saanphaen.workflows.processes.deploy_rules.step_settings.misfit_conditions import (
+    CONDITION_MISFITS_FIELD,
+    CONDITION_WITHOUT_FIELD,
+    check_conditions_fit,
+)
 from saanphaen.workflows.processes.deploy_rules.table_contracts import DECISION_MISTAKES, TABLE_RULES, table_contracts
 
 if TYPE_CHECKING:
@@ -202,6 +208,9 @@ DOMAIN_RULES: Final = {
         ANSWER_MAY_BE_BLANK,
         CONDITION_NEVER_HOLDS,
         CORRECTION_WITHOUT_FIELDS,
+        CONDITION_MISFITS_FIELD,
+        CONDITION_WITHOUT_FIELD,
+        *LATE_STEP_RULES,
     )
 }
 """The rules by code, for pages that show their messages in Thai."""
@@ -227,6 +236,8 @@ NOT_APPROVED: Final = (
             RESULT_GONE,
             ROLE_WITHOUT_AUTHORITY,
             UNKNOWN_DUE_STEP,
+            CONDITION_MISFITS_FIELD,
+            CONDITION_WITHOUT_FIELD,
             *_ASSIGNMENT_RULES,
         )
     )
@@ -265,6 +276,8 @@ def definition_rules(
         check_shared_results,
         check_blank_answers,
         check_dialog_steps,
+        check_conditions_fit,
+        check_late_steps,
         check_untyped_tasks,
         known_due_steps,
         check_buddhist_years,

@@ -10,6 +10,7 @@ from saanphaen.workflows.processes.step_edits.assignees import (
 from saanphaen.workflows.processes.step_edits.change import change_step
 from saanphaen.workflows.processes.step_edits.due_dates import read_due
 from saanphaen.workflows.processes.step_edits.edit import Edit, StepConditionRefused, StepEditRefused, unused_forms
+from saanphaen.workflows.processes.step_edits.field_changes import follow_field_changes
 from saanphaen.workflows.processes.step_edits.insertion import insert_step
 from saanphaen.workflows.processes.step_edits.offered_returns import (
     returns_for_existing_approval,
@@ -57,6 +58,7 @@ __all__ = [
     "change_step",
     "condition_subjects",
     "first_role_in",
+    "follow_field_changes",
     "group_templates_by_level",
     "has_refusal",
     "insert_step",

@@ -6,12 +6,16 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from saanphaen.engine import ChangeRefused
+from saanphaen.workflows.core.calendar.late_choice import FOLLOW_POLICY
 from saanphaen.workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames
+from saanphaen.workflows.processes.lateness import lapse_of
 from saanphaen.workflows.processes.step_edits import templates
 from saanphaen.workflows.processes.step_edits.assignees import candidate_groups_for, require_readers
+from saanphaen.workflows.processes.step_edits.branch_returns import undo_branch_return
 from saanphaen.workflows.processes.step_edits.conditions import write_conditions
 from saanphaen.workflows.processes.step_edits.due_dates import write_due
 from saanphaen.workflows.processes.step_edits.edit import Edit, StepReturnRefused, StepRoleRefused
+from saanphaen.workflows.processes.step_edits.late_steps import remove_late_choice, write_late_choice
 from saanphaen.workflows.processes.step_edits.offered_returns import returns_for_existing_approval
 from saanphaen.workflows.processes.step_edits.outline import CORRECTION, SelectedStep, is_refusal, setting_text
 from saanphaen.workflows.processes.step_edits.reading import StepSettings, read_selected, return_flow_of
@@ -38,7 +42,7 @@ def change_step(
     if current is None:
         raise ChangeRefused(why="unknown")
     changed = _changed_settings(current, new)
-    if "only_if" in current.editable and _has_older_conditions(selected, current.step):
+    if "only_if" in current.editable - changed and _has_older_conditions(selected, current.step):
         changed.add("only_if")
     if not changed:
         return Edit(files, {file: files[file]}, step)
@@ -51,11 +55,12 @@ def change_step(
     if "only_if" in changed:
         writer.set_conditions(step, new.only_if)
     if "return_to" in changed:
-        if new.return_to not in returns_for_existing_approval(selected):
-            raise StepReturnRefused(field="return_to")
-        _change_return(writer, step, new.return_to)
+        _change_return(writer, step, _checked_return(selected, new.return_to))
         remove_unreachable(diagram, original)
         update_exclusions(diagram, files, file, [new.return_to, *writer.plain_tasks])
+    if changed & {"due", "if_late", "role", "everyone"} and selected.step.user_task is not None:
+        _change_lateness(writer, current, new, changed, step)
+        update_exclusions(diagram, files, file)
     if "allow_requester" in changed:
         if new.allow_requester:
             diagram.assign(step, "not_by", "")
@@ -74,6 +79,7 @@ def _changed_settings(current: StepSettings, new: NewStep) -> set[str]:
         "allow_requester": new.allow_requester != old.allow_requester,
         "only_if": new.only_if != old.only_if,
         "due": (new.due, new.unit_dues) != (old.due, old.unit_dues),
+        "if_late": new.if_late != old.if_late,
         "return_to": new.return_to not in ("", old.return_to),
         "notice": new.notice != old.notice,
     }
@@ -112,16 +118,36 @@ def _change_roles(writer: StepWriter, selected: SelectedStep, new: NewStep) -> N
         decision = selected.outcome_branching(task)
         gateways = [decision.gateway.id] if decision else []
         ends = [flow.target for flow in decision.other_flows if is_refusal(flow)] if decision else []
+        lapse = lapse_of(selected.process, task)
+        ends += [lapse.end] if lapse else []
         guard = selected.guard.element_ids if selected.guard else []
         writer.diagram.put_into_lanes(dict.fromkeys((task.id, *gateways, *ends, *guard), lane))
 
 
+def _change_lateness(writer: StepWriter, current: StepSettings, new: NewStep, changed: set[str], step: str) -> None:
+    """Write the choice for a late task again, because it must suit the step's present roles and due date."""
+    if not new.can_be_late:
+        if changed & {"due", "if_late"}:
+            remove_late_choice(writer.diagram, writer.select(step))
+    elif "if_late" in current.editable and (new.if_late, current.step.if_late) != (FOLLOW_POLICY, FOLLOW_POLICY):
+        write_late_choice(writer.diagram, writer.select(step), new.if_late)
+
+
+def _checked_return(selected: SelectedStep, target: str) -> str:
+    if target not in returns_for_existing_approval(selected):
+        raise StepReturnRefused(field="return_to")
+    return target
+
+
 def _change_return(writer: StepWriter, step: str, target: str) -> None:
     selected = writer.select(step)
-    flow = return_flow_of(selected)
+    undo_branch_return(writer.diagram, selected.process, return_flow_of(selected))
+    flow = return_flow_of(writer.select(step))
     assert flow is not None  # `return_to` is editable only then
     destination = selected.entry.id if target == CORRECTION else target
     if destination != flow.target:
         writer.diagram.redirect([flow.id], destination)
     if target == CORRECTION:
         writer.add_correction(step, flow.id)
+    elif selected.blocks:
+        writer.defer_return_until_join(step)

@@ -14,7 +14,7 @@ from saanphaen.workflows.processes.step_edits.edit import StepEditRefused, UnitD
 from saanphaen.workflows.processes.step_edits.settings import DEFAULT_DUE, KEEP_DUE, MAX_UNIT_DUES, NewStep, UnitDue
 from saanphaen.workflows.processes.step_edits.subjects import unit_choices
 
-_DUE: Final = r"(?:working|calendar)-days:[1-9][0-9]{0,2}|cycle:\w+"
+_DUE: Final = r"(?:working-days|calendar-days|months):[1-9][0-9]{0,2}|cycle:\w+"
 _LITERAL: Final = rf'(?:"(?P<due>{_DUE})"|null)'
 _CODE: Final = r'"[\w-]+"'
 _UNIT_BRANCH: Final = re.compile(rf"if unit (?P<units>= {_CODE}|in \[{_CODE}(?:, {_CODE})*\]) then {_LITERAL} else ")

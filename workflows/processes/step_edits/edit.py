@@ -61,6 +61,34 @@ class UnitDueRefused(StepEditRefused):
     user_message = N_("Give each unit only one due date.")
 
 
+class LateRoleRefused(StepEditRefused):
+    """Expected a role of the task's own unit, or of an area in which that unit lies."""
+
+    code = "step_late_role_refused"
+    user_message = N_("Choose a role of this step's own unit, or of an area in which that unit lies.")
+
+
+class StepReserved(StepEditRefused):
+    """Expected a step that another role may do, but the law or a feature gives it to its own role."""
+
+    code = "step_reserved"
+    user_message = N_("Only its own role may do this step, so it cannot be passed on. Choose “Tell” instead.")
+
+
+class PassedToOwnRole(StepEditRefused):
+    """Expected another role than those that have the task already."""
+
+    code = "step_passed_to_own_role"
+    user_message = N_("This role has the task already. Choose another role.")
+
+
+class LapseRefused(StepEditRefused):
+    """Expected a step at the top level of an office's own process."""
+
+    code = "step_lapse_refused"
+    user_message = N_("A late step cannot end this process. Choose whom to tell instead.")
+
+
 @dataclass(frozen=True, slots=True)
 class Edit:
     """An edit that is not saved yet. Pass `changes` to `drafts.save`."""

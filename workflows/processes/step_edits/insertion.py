@@ -9,8 +9,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from saanphaen.engine import ChangeRefused
+from saanphaen.workflows.core.calendar.late_choice import FOLLOW_POLICY
 from saanphaen.workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames
 from saanphaen.workflows.processes.deploy_rules.lost_results import names_read
+from saanphaen.workflows.processes.requests.results import RequestResult
 from saanphaen.workflows.processes.stages.marks import NEXT_STAGE_PREFIX
 from saanphaen.workflows.processes.step_edits import templates
 from saanphaen.workflows.processes.step_edits.assignees import (
@@ -20,6 +22,8 @@ from saanphaen.workflows.processes.step_edits.assignees import (
 )
 from saanphaen.workflows.processes.step_edits.due_dates import write_due
 from saanphaen.workflows.processes.step_edits.edit import Edit
+from saanphaen.workflows.processes.step_edits.ends import add_end, mark_approved_ends
+from saanphaen.workflows.processes.step_edits.late_steps import write_late_choice
 from saanphaen.workflows.processes.step_edits.offered_returns import return_of_new_approval
 from saanphaen.workflows.processes.step_edits.outline import CORRECTION, SelectedStep
 from saanphaen.workflows.processes.step_edits.requesters import exclude_requester, update_exclusions
@@ -70,6 +74,8 @@ def insert_step(
             _add_refusal(writer, step, key)
         if new.everyone:
             writer.set_roles(step, group, everyone=True)
+        if new.can_be_late and new.if_late != FOLLOW_POLICY:
+            write_late_choice(diagram, writer.select(step), new.if_late)
     else:
         lane = writer.find(selected.step.id).lane
         notice = templates.NOTIFY_FRAGMENT
@@ -80,9 +86,17 @@ def insert_step(
     if new.only_if:
         writer.set_conditions(step, new.only_if)
     update_exclusions(diagram, files, file, writer.plain_tasks)
-    if is_approval and not new.allow_requester:
-        exclude_requester(diagram, writer.select(step))
+    if is_approval:
+        _finish_approval(writer, step, allow_requester=new.allow_requester)
     return Edit(files, writer.changes(), step)
+
+
+def _finish_approval(writer: StepWriter, step: str, *, allow_requester: bool) -> None:
+    """Mark the end to which a new approval leads, and keep the requester from giving it."""
+    approval = writer.select(step)
+    mark_approved_ends(writer.diagram, approval)
+    if not allow_requester:
+        exclude_requester(writer.diagram, approval)
 
 
 def _add_return(writer: StepWriter, selected: SelectedStep, approval: str, key: str, target: str) -> None:
@@ -95,6 +109,8 @@ def _add_return(writer: StepWriter, selected: SelectedStep, approval: str, key: 
     if target == CORRECTION:
         is_beside_approval = templates.result_key(selected.step).startswith("approval")
         writer.add_correction(approval, flow, "" if is_beside_approval else candidate_group_of_task(selected.step))
+    elif selected.blocks:
+        writer.defer_return_until_join(approval)
 
 
 def _add_refusal(writer: StepWriter, approval: str, key: str) -> None:
@@ -104,8 +120,7 @@ def _add_refusal(writer: StepWriter, approval: str, key: str) -> None:
     is notified.
     """
     gateway = writer.find(approval).ways[0].target
-    end = writer.diagram.insert(templates.REFUSAL_END_FRAGMENT, gateway)
-    flow = next(way.id for way in writer.find(gateway).ways if way.target == end)
+    flow = add_end(writer.diagram, gateway, templates.REFUSED, RequestResult.REFUSED)
     writer.diagram.decide(flow, templates.objection_condition(key, templates.REFUSAL_OUTCOME, everyone=False))
 
 

@@ -19,14 +19,14 @@ from saanphaen.workflows.processes.conditional_steps import SPLIT_PREFIX, guards
 from saanphaen.workflows.processes.deploy_rules.added_steps import repeating_flows
 from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, names_read
 from saanphaen.workflows.processes.deploy_rules.paths import ProcessGraph
-from saanphaen.workflows.processes.tasks.return_paths import is_return
+from saanphaen.workflows.processes.parallel_blocks import ParallelBlock, is_join, parallel_blocks
+from saanphaen.workflows.processes.step_edits.templates import NEW_ROUND_PREFIX
+from saanphaen.workflows.processes.tasks.return_paths import RETURN_GATEWAY_PREFIX, is_return
 
 CORRECTION: Final = "+"
 """As `return_to`, this adds a correction step that leads back to the approval."""
 _JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY})
-_EVENT_STEPS: Final = frozenset(
-    {ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK, ElementKind.EVENT_BASED_GATEWAY, ElementKind.BOUNDARY_EVENT}
-)
+_MESSAGE_STEPS: Final = frozenset({ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK, ElementKind.EVENT_BASED_GATEWAY})
 _OUTCOME: Final = re.compile(r"outcome\b")
 
 
@@ -58,8 +58,13 @@ class SelectedStep:
         # The variables that each step passes on, by step ID.
         self._results = StepResults(process, files).exported_variables
         self._graph = ProcessGraph(process)
+        # The blocks of parallel steps, by the ID of their join.
+        self.blocks = parallel_blocks(process)
+        # A join waits for the selected step if that is on one of its branches.
+        joins = (join for join, block in self.blocks.items() if self.entry.id in block.inside)
+        self._onward_edges = {edge for key in (self.entry.id, *joins) for edge in self._graph.edges_leaving(key)}
         # The elements that an instance can reach without passing through the selected step.
-        self._earlier = self._graph.reachable(self._graph.edges_leaving(self.entry.id))
+        self._earlier = self._graph.reachable(self._onward_edges)
 
     @property
     def allows_refusal(self) -> bool:
@@ -72,7 +77,7 @@ class SelectedStep:
 
     def earlier_tasks(self, *, before: bool) -> list[Element]:
         """Return the user tasks that can be done when a case first arrives before or after the selected step."""
-        leading = self._graph.leading_to([self.entry.id], self._graph.edges_leaving(self.entry.id)) & self._earlier
+        leading = self._graph.leading_to([self.entry.id], self._onward_edges) & self._earlier
         done = leading - {self.step.id} if before else leading | {self.step.id}
         return [task for task in self.process.elements.values() if task.id in done and task.user_task is not None]
 
@@ -121,17 +126,24 @@ class SelectedStep:
         A target that would repeat a decision or an automatic step is recommended only if the adjacent decision already
         returns work there.
 
-        Work cannot be returned across a parallel split, or across a message such as the submission of a plan.
+        Parallel steps are repeated as a whole, so none of them is a target from behind their join. Work cannot be
+        returned across a message, such as the submission of a plan.
         """
         elements = self.process.elements
 
-        def preceding(step: str) -> list[str]:
-            return list(
-                filter(self._can_repeat, (self.process.flows[flow_id].source for flow_id in elements[step].incoming))
-            )
-
         flows = self.insertion_flows(before=before, approval=True)
-        sources = list(filter(self._can_repeat, [flow.source for flow in flows] or [self.step.id]))
+        block = self.block_to_repeat(flows[0]) if flows else None
+
+        def can_repeat(step: str) -> bool:
+            return (block is not None and step == block.split.id) or self._can_repeat(step)
+
+        def preceding(step: str) -> list[str]:
+            first = self.blocks[step].split if step in self.blocks else elements[step]
+            if first.id != step and is_join(first):  # One gateway both joins a block and starts the next one.
+                return list(filter(self._can_repeat, [first.id]))
+            return list(filter(can_repeat, (self.process.flows[flow_id].source for flow_id in first.incoming)))
+
+        sources = list(filter(can_repeat, [flow.source for flow in flows] or [self.step.id]))
         # Walk backwards to collect the user tasks from which the work can safely be repeated.
         tasks = [step_id for step_id in walk_from(sources, preceding) if elements[step_id].user_task is not None]
         tasks = [step_id for step_id in tasks if step_id not in {flow.target for flow in flows}]
@@ -140,6 +152,7 @@ class SelectedStep:
         # Guards and notify steps do not separate the approval from the step before them.
         passed = {key for guard in self.guards.values() for key in guard.element_ids}
         passed |= {key for key, step in elements.items() if step.work and step.work.type.text in {NOTIFY, PLAN_FACTS}}
+        passed |= {key for key in elements if key.startswith(NEW_ROUND_PREFIX)}
         sources = list(walk_from(sources, lambda step_id: preceding(step_id) if step_id in passed else ()))
         # First choice: the tasks to which the selected step or an adjacent decision already returns work.
         previous = filter(None, (self.outcome_branching(elements[step_id]) for step_id in earlier))
@@ -161,6 +174,18 @@ class SelectedStep:
         recommended = [step_id for step_id in existing_targets if step_id in tasks]
         return list(dict.fromkeys((*recommended, *direct, *self._with_correction(earlier))))
 
+    def block_to_repeat(self, flow: SequenceFlow) -> ParallelBlock | None:
+        """Return the parallel block around a flow, if an approval there can return the work to before its split.
+
+        A plan's records are corrected within the branch, so this is only for an office's own process.
+        """
+        around = (block for block in self.blocks.values() if block.holds(flow))
+        block = min(around, key=lambda block: len(block.inside), default=None)
+        if block is None or self.process.id in SHIPPED or not self._can_repeat(block.join.id):
+            return None
+        ways = (block.split.incoming, block.join.outgoing, block.last_flows(self.process, flow))
+        return block if all(len(flows) == 1 for flows in ways) else None
+
     def _with_correction(self, earlier: list[str]) -> list[str]:
         """Add a new correction step where it can be of use. It has only remarks, so it cannot change any form.
 
@@ -173,7 +198,9 @@ class SelectedStep:
     def _can_repeat(self, step: str) -> bool:
         """Return whether returned work can pass a step again without getting stuck, splitting or being sent twice."""
         element = self.process.elements[step]
-        if element.kind in _JOINS | _EVENT_STEPS or any(event.kind != "timer" for event in element.events):
+        if step in self.blocks:
+            return not any(_has_message(self.process.elements[inner]) for inner in self.blocks[step].inside)
+        if element.kind in _JOINS or element.kind is ElementKind.BOUNDARY_EVENT or _has_message(element):
             return False
         has_unconditional_flow = any(
             flow != element.default_flow and not _condition(self.process.flows[flow]) for flow in element.outgoing
@@ -200,12 +227,18 @@ class SelectedStep:
         decision = self.outcome_branching(self.step)
         if decision is not None:
             return [decision.approved_flow]
-        flows = [self.process.flows[flow] for flow in self.step.outgoing]
+        flows = [self._behind_returns(self.process.flows[flow]) for flow in self.step.outgoing]
         # A message that ends the step and leads to the same place is another way in which its work gets done.
         events = (self.process.elements[event] for event in self.step.boundary)
         ending = (event for event in events if event.interrupting and event.event_kind == "message")
         others = (self.process.flows[flow] for event in ending for flow in event.outgoing)
         return [*flows, *(other for other in others if flows and other.target == flows[0].target)]
+
+    def _behind_returns(self, flow: SequenceFlow) -> SequenceFlow:
+        """Return the flow that work takes after a join if none of its branches has returned it."""
+        target = self.process.elements[flow.target]
+        onward = target.default_flow if target.id.startswith(RETURN_GATEWAY_PREFIX) else None
+        return self._behind_returns(self.process.flows[onward]) if onward else flow
 
     def _choose_approved_flow(self, task: Element, gateway: Element, flows: Sequence[SequenceFlow]) -> SequenceFlow:
         """Choose the flow that approved work takes.
@@ -237,6 +270,11 @@ def setting_text(expression: Expression | None) -> str:
     if expression is None:
         return ""
     return f"={expression.text}" if expression.is_feel else expression.text
+
+
+def _has_message(element: Element) -> bool:
+    """Return whether an element sends or awaits something that would not happen a second time."""
+    return element.kind in _MESSAGE_STEPS or any(event.kind != "timer" for event in element.events)
 
 
 def _condition(flow: SequenceFlow) -> str:

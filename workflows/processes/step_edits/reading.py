@@ -11,9 +11,13 @@ from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.organization.assignees import candidate_groups_of, has_task_per_role
 from saanphaen.workflows.organization.safeguards.excluded_people import excluded_steps
 from saanphaen.workflows.processes.conditional_steps import SPLIT_PREFIX
+from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
+from saanphaen.workflows.processes.deploy_rules.step_settings.misfit_conditions import find_misfits
+from saanphaen.workflows.processes.lateness import due_timers_of, lapse_of, late_choice_of
 from saanphaen.workflows.processes.step_conditions import Condition, read_conditions
 from saanphaen.workflows.processes.step_edits import templates
 from saanphaen.workflows.processes.step_edits.assignees import read_roles
+from saanphaen.workflows.processes.step_edits.branch_returns import read_branch_return
 from saanphaen.workflows.processes.step_edits.conditions import write_conditions
 from saanphaen.workflows.processes.step_edits.due_dates import read_due
 from saanphaen.workflows.processes.step_edits.edit import StepEditRefused
@@ -65,6 +69,7 @@ def read_selected(selected: SelectedStep) -> StepSettings | None:
             step,
             due=due,
             unit_dues=unit_dues,
+            if_late=late_choice_of(selected.process, task),
             approval=is_approval,
             return_to=targets[0] if targets else "",
             everyone=has_task_per_role(task),
@@ -76,6 +81,7 @@ def read_selected(selected: SelectedStep) -> StepSettings | None:
         has_requester = is_approval and (excludes_requester or bool(requesting_tasks(selected)))
         editable |= {
             "due": True,
+            "if_late": not is_taken_by_drawn_timer(selected),
             "role": has_known_roles,
             "everyone": has_known_roles and _can_collect_answers(selected),
             "allow_requester": has_requester and _is_own_step(selected),
@@ -105,6 +111,13 @@ def has_refusal(selected: SelectedStep) -> bool:
     return templates.REFUSAL_OUTCOME in objection_flows(selected)
 
 
+def is_taken_by_drawn_timer(selected: SelectedStep) -> bool:
+    """Return whether a timer takes the selected task when it is due, and does not simply let the request lapse."""
+    lapse = lapse_of(selected.process, selected.step)
+    timers = due_timers_of(selected.process, selected.step)
+    return any(timer.interrupting and (lapse is None or timer.id != lapse.timer) for timer in timers)
+
+
 def _is_own_step(selected: SelectedStep) -> bool:
     """Return whether an office added the step, as opposed to a task that a shipped process relies on."""
     task = selected.step
@@ -116,6 +129,8 @@ def _return_targets(selected: SelectedStep) -> tuple[str, ...]:
     flow = return_flow_of(selected)
     if flow is None or not _is_own_step(selected) or not selected.entry.incoming:
         return ()
+    deferred = read_branch_return(selected.process, flow)
+    flow = deferred.flow if deferred else flow
     current = next((step for step, guard in selected.guards.items() if guard.entry.id == flow.target), flow.target)
     targets = selected.return_targets(before=True)
     useful = (target for target in targets if target != CORRECTION or target == targets[0])
@@ -145,7 +160,9 @@ def _read_only_if(selected: SelectedStep) -> tuple[Condition, ...] | None:
     try:
         write_conditions(conditions or (), condition_subjects(selected))
     except StepEditRefused:
-        return None
+        # The dialog is where a condition is mended after its field has changed.
+        misfits = find_misfits(selected.process, read_forms(selected.files))
+        return conditions if any(misfit.step == selected.step.id for misfit in misfits) else None
     return conditions
 
 

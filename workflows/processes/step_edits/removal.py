@@ -6,7 +6,9 @@ from collections.abc import Collection, Mapping, Sequence
 
 from saanphaen.engine import DiagramSteps, Step, walk_from
 from saanphaen.workflows.processes.conditional_steps import Guard
+from saanphaen.workflows.processes.step_edits.branch_returns import undo_branch_return
 from saanphaen.workflows.processes.step_edits.edit import Edit, unused_forms
+from saanphaen.workflows.processes.step_edits.ends import unmark_unapproved_ends
 from saanphaen.workflows.processes.step_edits.outline import SelectedStep
 from saanphaen.workflows.processes.step_edits.requesters import update_exclusions
 
@@ -25,6 +27,7 @@ def remove_step(files: Mapping[str, bytes], file: str, step: str) -> Edit:
     decision = selected.outcome_branching(selected.step)
     if decision is not None:
         for flow in decision.other_flows:
+            undo_branch_return(diagram, selected.process, flow)
             diagram.disconnect(flow.id)
         for part in (decision.gateway.id, *decision.recording_step_ids):
             diagram.remove(part)
@@ -32,6 +35,7 @@ def remove_step(files: Mapping[str, bytes], file: str, step: str) -> Edit:
     diagram.remove(step)
     if step not in _start_ids(original):
         remove_unreachable(diagram, original)
+    unmark_unapproved_ends(diagram, selected, removed=step)
     update_exclusions(diagram, files, file)
     return edit_without_leftovers(diagram, files, file, original)
 

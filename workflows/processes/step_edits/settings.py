@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
+from saanphaen.workflows.core.calendar.late_choice import FOLLOW_POLICY, LateChoice
 from saanphaen.workflows.core.files.xml_characters import INVALID_IN_XML
 from saanphaen.workflows.processes.step_conditions import Condition
 from saanphaen.workflows.processes.step_edits.edit import StepEditRefused
@@ -34,7 +35,7 @@ class NewStep:
 
     name: str
     role: str = ""  # Empty to use the selected step's role.
-    due: str = DEFAULT_DUE  # `working-days:N`, `calendar-days:N`, `cycle:STEP`, `KEEP_DUE`, or empty for none
+    due: str = DEFAULT_DUE  # a period such as `months:6`, `cycle:STEP`, `KEEP_DUE`, or empty for none
     approval: bool = False
     return_to: str = ""  # the ID of a task, `CORRECTION`, or empty for the recommended task
     other_roles: tuple[str, ...] = ()
@@ -43,6 +44,12 @@ class NewStep:
     only_if: tuple[Condition, ...] = ()  # All of them must hold.
     unit_dues: tuple[UnitDue, ...] = ()
     notice: str | None = None  # The text of a notify step, which has only a name, roles and conditions besides.
+    if_late: LateChoice = FOLLOW_POLICY  # It counts only if the step can be late.
+
+    @property
+    def can_be_late(self) -> bool:
+        """Whether the step is a task that has a due date, at least in some units."""
+        return self.notice is None and any((self.due, *(unit_due.due for unit_due in self.unit_dues)))
 
     @property
     def roles(self) -> tuple[str, ...]:

@@ -14,24 +14,19 @@ from saanphaen.workflows.organization.assignees import PROCESSES_FOR_BOTH_LEVELS
 from saanphaen.workflows.organization.geography import clusters, provinces, regions
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
-from saanphaen.workflows.processes.deploy_rules.lost_results import CONTEXT_ENTRY
 from saanphaen.workflows.processes.deploy_rules.outcomes import Form, fields_of
+from saanphaen.workflows.processes.deploy_rules.step_settings.answer_variables import (
+    kind_of,
+    label_of,
+    options_of,
+    variables_of,
+)
 from saanphaen.workflows.processes.step_conditions import ORDERINGS, VARIABLE_PATH, Condition
 from saanphaen.workflows.processes.step_edits.outline import SelectedStep
 from saanphaen.workflows.processes.step_edits.templates import result_key
 
 TOTAL: Final = PLAN_TOTAL
 UNIT: Final = UNIT_VARIABLE
-_KIND_BY_FIELD_TYPE: Final = {
-    "number": "number",
-    "radio": "choice",
-    "select": "choice",
-    "checklist": "choices",
-    "taglist": "choices",
-    "checkbox": "boolean",
-    "textfield": "text",
-    "datetime": "date",
-}
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,43 +90,24 @@ def _shares_answers(element: Element, selected: SelectedStep) -> bool:
 
 
 def _answers(task: Element, form: Form) -> Iterator[Subject]:
+    """Yield the answers of a task that a condition can compare.
+
+    The result of an inserted approval is left out. Only its own gateway may read it, because it becomes a list when
+    all of several roles must approve.
+    """
     for question in reversed(list(fields_of(form))):
-        kind = _KIND_BY_FIELD_TYPE.get(str(question.get("type")))
-        name = _variable_of(task, question["key"])
-        options = _options(question)
-        if kind is None or question.get("readonly") or not re.fullmatch(VARIABLE_PATH, name):
+        kind = kind_of(question)
+        names = (name for name in variables_of(task, question["key"]) if not name.startswith(f"{result_key(task)}."))
+        name = next(names, "")
+        options = options_of(question) if kind in {"choice", "choices"} else {}
+        if kind in {"", "long text"} or question.get("readonly") or not re.fullmatch(VARIABLE_PATH, name):
             continue
-        has_time = kind == "date" and question.get("subtype", "date") != "date"
-        if not has_time and (options or kind not in {"choice", "choices"}):
-            label = question.get("label") or question.get("dateLabel") or question["key"]
-            yield Subject(name, kind, str(label), task.id, options, _limits(name, question) if kind == "number" else ())
+        if options or kind not in {"choice", "choices"}:
+            limits = _limits(name, question) if kind == "number" else ()
+            yield Subject(name, kind, label_of(question), task.id, options, limits)
 
 
 def _limits(name: str, question: Form) -> tuple[Condition, ...]:
     rules = mapping(question.get("validate"))
     limits = ((">=", rules.get("min")), ("<=", rules.get("max")))
     return tuple(Condition(name, sign, (str(limit),)) for sign, limit in limits if isinstance(limit, int | float))
-
-
-def _options(question: Form) -> dict[str, str]:
-    values = question.get("values")
-    return {
-        option["value"]: str(option.get("label") or option["value"])
-        for option in (values if isinstance(values, list) else ())
-        if isinstance(option, Mapping) and isinstance(option.get("value"), str)
-    }
-
-
-def _variable_of(task: Element, key: str) -> str:
-    """Return the name under which later steps read an answer, or an empty string if they cannot.
-
-    The result of an inserted approval is left out. Only its own gateway may read it, because it becomes a list when
-    all of several roles must approve.
-    """
-    for output in task.outputs:
-        if output.source.text.strip() == key:
-            return output.target
-        for entry, source in CONTEXT_ENTRY.findall(output.source.text):
-            if source.strip() == key and output.target != result_key(task):
-                return f"{output.target}.{entry}"
-    return key if task.brings_all or not task.outputs else ""

@@ -11,6 +11,7 @@ from saanphaen.engine import Element, Expression, MultiInstance
 from saanphaen.workflows.core.job_types import NOTIFY, PLAN_FACTS
 from saanphaen.workflows.processes.conditional_steps import SPLIT_PREFIX
 from saanphaen.workflows.processes.stages.marks import NEXT_STAGE_PREFIX
+from saanphaen.workflows.processes.tasks.return_paths import RETURN_GATEWAY_PREFIX
 
 # Thai labels: "Approve", "Return for correction", "Correct according to the remarks" and "No".
 APPROVE: Final = "เห็นชอบ"
@@ -20,12 +21,20 @@ NO: Final = "ไม่ใช่"
 # "Refuse and end the case" and "Rejected".
 REFUSE: Final = "ไม่เห็นชอบและยุติเรื่อง"
 REFUSED: Final = "ไม่ได้รับความเห็นชอบ"
+# "The due date has passed" and "Lapsed, not approved".
+OVERDUE: Final = "พ้นกำหนดเวลา"
+LAPSED: Final = "คำขอตกไป เพราะพ้นกำหนด"
 RETURN_OUTCOME: Final = "return"
 REFUSAL_OUTCOME: Final = "reject"
 ROLE_VARIABLE: Final = "role"
 """The variable with the position of one task, where each of several roles gets its own."""
 RECIPIENTS: Final = "recipients"
 NOTICE_HEADER: Final = "text"
+# The starts of the IDs of the elements by which a parallel branch returns the work.
+RETURN_NOTE_PREFIX: Final = "note_return"
+NEW_ROUND_PREFIX: Final = "new_round"
+BRANCH_END_PREFIX: Final = "branch_end"
+_JOB: Final = '<zeebe:taskDefinition type="{}" />'
 _RESULT: Final = re.compile(r"((?:approval|step)_[0-9a-f]{6})(?:_answer)?")
 
 _FRAGMENT: Final = """<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL"
@@ -50,12 +59,14 @@ _OUTCOME_FIELD: Final = {
 _APPROVAL_OPTION: Final = {"label": APPROVE, "value": "approve", "explain": "ไปขั้นตอนถัดไป"}
 OBJECTIONS: Final = {RETURN_OUTCOME: RETURN, REFUSAL_OUTCOME: REFUSE}
 """The labels of the outcomes with which an approver does not agree. Each needs a reason and has its own flow."""
-REFUSAL_END_FRAGMENT: Final = f"""<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL">
+TERMINATE_END_FRAGMENT: Final = b"""<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL">
 <bpmn:process id="piece" isExecutable="true"><bpmn:startEvent id="start" />
-<bpmn:sequenceFlow id="begin" sourceRef="start" targetRef="refused" />
-<bpmn:endEvent id="refused" name="{REFUSED}"><bpmn:terminateEventDefinition /></bpmn:endEvent>
-</bpmn:process></bpmn:definitions>""".encode()
+<bpmn:sequenceFlow id="begin" sourceRef="start" targetRef="ended" />
+<bpmn:endEvent id="ended"><bpmn:terminateEventDefinition /></bpmn:endEvent>
+</bpmn:process></bpmn:definitions>"""
 """An end that also withdraws the tasks of parallel branches."""
+LAST_END_PREFIX: Final = "next_"
+"""The start of the ID of the end that is drawn behind a step which is inserted where a path leads nowhere yet."""
 _COMMENT_FIELD: Final = {
     "id": "comment",
     "type": "textarea",
@@ -121,21 +132,35 @@ def objection_condition(key: str, outcome: str, *, everyone: bool) -> str:
     return f'={answer}.outcome = "{outcome}"'
 
 
-def _single_element(tag: str, key: str, *, name: str = "", job_type: str = "", flow_name: str = "") -> bytes:
-    """Return a fragment with one gateway or service task, whose ID will start with `key`."""
-    work = f'<bpmn:extensionElements><zeebe:taskDefinition type="{job_type}" /></bpmn:extensionElements>'
+def _single_element(tag: str, key: str, *, name: str = "", setting: str = "", flow_name: str = "") -> bytes:
+    """Return a fragment with one gateway or automatic step, whose ID will start with `key`. `setting` is XML."""
+    extensions = f"<bpmn:extensionElements>{setting}</bpmn:extensionElements>" if setting else ""
     element_label, flow_label = (f' name="{text}"' if text else "" for text in (name, flow_name))
     return f"""<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL"
   xmlns:zeebe="http://camunda.org/schema/zeebe/1.0"><bpmn:process id="piece" isExecutable="true">
 <bpmn:startEvent id="start" /><bpmn:endEvent id="next" />
 <bpmn:sequenceFlow id="begin" sourceRef="start" targetRef="{key}" />
-<bpmn:{tag} id="{key}"{element_label}>{work if job_type else ""}</bpmn:{tag}>
+<bpmn:{tag} id="{key}"{element_label}>{extensions}</bpmn:{tag}>
 <bpmn:sequenceFlow id="flow"{flow_label} sourceRef="{key}" targetRef="next" />
 </bpmn:process></bpmn:definitions>""".encode()
 
 
+def return_note_fragment(variable: str, *, is_returned: bool) -> bytes:
+    """Return the step that notes a return from a parallel branch, or the one that clears that note for a new round."""
+    # Thai labels: "Note the return" and "Begin the parallel steps".
+    key, name = (RETURN_NOTE_PREFIX, "บันทึกการส่งกลับ") if is_returned else (NEW_ROUND_PREFIX, "เริ่มขั้นตอนที่ทำพร้อมกัน")
+    value = RETURN_OUTCOME if is_returned else "none"
+    script = f"""<zeebe:script expression='="{value}"' resultVariable="{variable}" />"""
+    return _single_element("scriptTask", key, name=name, setting=script)
+
+
+# Thai label: "Was it returned?"
+RETURN_GATEWAY_FRAGMENT: Final = _single_element("exclusiveGateway", RETURN_GATEWAY_PREFIX, name="มีการส่งกลับหรือไม่")
+BRANCH_END_FRAGMENT: Final = _single_element("exclusiveGateway", BRANCH_END_PREFIX)
 # Thai labels: "Does the condition apply?", "Yes" and "Read the plan's total".
 SPLIT_FRAGMENT: Final = _single_element("exclusiveGateway", SPLIT_PREFIX, name="เข้าเงื่อนไขหรือไม่", flow_name="ใช่")
 MERGE_FRAGMENT: Final = _single_element("exclusiveGateway", "merge")
-PLAN_FACTS_FRAGMENT: Final = _single_element("serviceTask", "plan_facts", name="อ่านวงเงินรวมของแผน", job_type=PLAN_FACTS)
-NOTIFY_FRAGMENT: Final = _single_element("serviceTask", "notify", job_type=NOTIFY)
+PLAN_FACTS_FRAGMENT: Final = _single_element(
+    "serviceTask", "plan_facts", name="อ่านวงเงินรวมของแผน", setting=_JOB.format(PLAN_FACTS)
+)
+NOTIFY_FRAGMENT: Final = _single_element("serviceTask", "notify", setting=_JOB.format(NOTIFY))

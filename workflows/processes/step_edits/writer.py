@@ -12,9 +12,10 @@ from saanphaen.workflows.organization.positions.role_names import RoleNames
 from saanphaen.workflows.processes.step_conditions import Condition
 from saanphaen.workflows.processes.step_edits import templates
 from saanphaen.workflows.processes.step_edits.assignees import candidate_group_of_task, first_role_in
+from saanphaen.workflows.processes.step_edits.branch_returns import defer_return
 from saanphaen.workflows.processes.step_edits.conditions import require_possible, write_conditions
 from saanphaen.workflows.processes.step_edits.outline import SelectedStep
-from saanphaen.workflows.processes.step_edits.reading import objection_flows
+from saanphaen.workflows.processes.step_edits.reading import objection_flows, return_flow_of
 from saanphaen.workflows.processes.step_edits.removal import remove_guard
 from saanphaen.workflows.processes.step_edits.requesters import requesting_tasks
 from saanphaen.workflows.processes.step_edits.settings import DEFAULT_DUE
@@ -80,6 +81,21 @@ class StepWriter:
             group = next(filter(None, map(candidate_group_of_task, (*tasks, selected.step))), "")
         task, _key = self.add_task([return_flow], templates.CORRECT, group, beside=approval)
         self.diagram.assign(task, "due", f'="{DEFAULT_DUE}"')
+
+    def defer_return_until_join(self, approval: str) -> None:
+        """Lead an approval's return through the join, if it goes from a parallel branch to a step before the split."""
+        selected = self.select(approval)
+        decision = selected.outcome_branching(selected.step)
+        returned = return_flow_of(selected)
+        block = selected.block_to_repeat(decision.approved_flow) if decision else None
+        if (
+            decision
+            and returned
+            and block
+            and returned.target not in block.inside
+            and selected.is_earlier(returned.target)
+        ):
+            defer_return(self.diagram, selected.process, block, (decision.approved_flow, returned))
 
     def set_roles(self, step: str, group: str, *, everyone: bool) -> None:
         """Give a step to a candidate group or a list of them. With `everyone`, each gets its own task."""

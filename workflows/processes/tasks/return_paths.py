@@ -7,6 +7,8 @@ from typing import Final
 
 from saanphaen.engine import Process, SequenceFlow, walk_from
 
+RETURN_GATEWAY_PREFIX: Final = "after_join"
+"""The start of the ID of a gateway behind a join, which returns the work that one of the branches has objected to."""
 _NOT_RETURNED: Final = re.compile(r'!=\s*"return"|^\s*not\s*\(')
 
 
@@ -45,9 +47,15 @@ def _first_steps(process: Process, approval_id: str) -> set[str]:
 
     A gateway whose conditions do not name the return may lead anywhere, so all of its flows count.
     """
+    noted = set[str | None]()  # The variables in which a branch notes the return until its join.
 
     def following(current: str) -> list[str]:
         flows = _flows_from(process, current)
+        if script := process.elements[current].script:
+            noted.add(script.result_variable)
+        if current.startswith(RETURN_GATEWAY_PREFIX):
+            is_own = any(flow.condition and flow.condition.text.partition(" ")[0] in noted for flow in flows)
+            return [flow.target for flow in flows if is_return(flow) == is_own]
         return [flow.target for flow in list(filter(is_return, flows)) or flows]
 
     def is_work(current: str) -> bool:

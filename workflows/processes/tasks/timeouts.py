@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from saanphaen.engine import Element, ElementKind, EngineTables, EventKind, JobKind, JobState, Process
+from saanphaen.workflows.processes.lateness import waits_until_due
 from saanphaen.workflows.processes.requests.results import RequestResult, result_of_end
 
 if TYPE_CHECKING:
@@ -75,7 +76,7 @@ def find_timeouts(
         task, process, timer = timers[key]
         # Each item of a repeated step has its own timer, in a part of the state that encloses its task.
         is_of_item = not job.part or f"{job.task_part}.".startswith(f"{job.part}.")
-        lacks_due_date = timer.properties.get("saanphaen:at") == "due" and task.due_at is None
+        lacks_due_date = waits_until_due(timer) and task.due_at is None
         if (is_of_item or str(job.instance_id) != task.instance_id) and not lacks_due_date:
             timeouts.setdefault(task.id, _describe(process, timer, job.due_at))
     return timeouts

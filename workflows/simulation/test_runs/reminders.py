@@ -15,9 +15,13 @@ from saanphaen import engine
 from saanphaen.workflows.core.calendar import late_from, read_calendar
 from saanphaen.workflows.deadlines.due_dates import read_escalation_policies
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import POSITION, ROLE, next_step
-from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import (
+    PolicyTarget,
+    diagram_policy_of,
+    is_own_case,
+)
 from saanphaen.workflows.deadlines.due_dates.escalation_recipients import Ownership, positions_of_audience
-from saanphaen.workflows.deadlines.due_dates.listener import POLICY_ATTRIBUTE, role_of
+from saanphaen.workflows.deadlines.due_dates.listener import role_of
 from saanphaen.workflows.notifications.new_tasks.office_requests import waiting_planner
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
 from saanphaen.workflows.organization.roles import unit_of
@@ -41,10 +45,11 @@ def reminders(session: Session, task: engine.events.TaskCreated, until: dt.datet
     if task.due_at is None:
         return
     groups = task.candidate_groups
-    policy_name = task.properties.get(POLICY_ATTRIBUTE, "")
+    policy_name = diagram_policy_of(task.properties)
     step = PolicyTarget(task.process_id, task.element_id, role_of(groups), unit_of(groups))
     policies = read_escalation_policies(session)
-    policy = policies.policy_for(step.process_id, step.element_id, step.role, policy_name, step.unit)
+    is_own = is_own_case(task.process_id, task.business_key)
+    policy = policies.policy_for(step.process_id, step.element_id, step.role, policy_name, step.unit, is_own=is_own)
     stays_local = policies.step_stays_local(step, task.business_key, policy_name)
     planner = waiting_planner(task.process_id, task.business_key, groups)
     ownership = Ownership(task.assignee, task.candidate_users, groups, step.unit, stays_local, planner=planner)

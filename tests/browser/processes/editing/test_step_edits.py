@@ -9,6 +9,7 @@ from saanphaen.workflows.processes.definitions import bundle
 from saanphaen.workflows.processes.step_edits import TOTAL, UNIT, Condition, UnitDue, read_step
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import assert_accessible, edit_new_draft, open_editor, select_element, sign_in
+from tests.support.processes.dialog_drafts import FILE, TRIP, with_parallel_steps
 from tests.support.web import DECIDE_FILE, GOVERNOR, PLANNERS
 
 pytestmark = pytest.mark.browser
@@ -216,3 +217,36 @@ def test_a_drawn_return_stays_in_its_parallel_branch(desk, address, office):
     correction = steps["แก้ไขตามข้อสังเกต"]
     assert f"{correction.settings['form']}.form" in files
     assert ([flow.target for flow in correction.ways], correction.settings["role"]) == (["sign"], PLANNERS)
+
+
+def test_a_step_after_a_join_lapses_until_it_loses_its_due_date(desk, address, product):
+    admin = product.holder("system_admin@TH").actor
+    files = with_parallel_steps(TRIP)
+    with product.engine.unit_of_work(admin) as uow:
+        draft = uow.drafts.create({**files, FILE: with_layout(files[FILE])}).id
+    sign_in(desk, address, person=admin.id)
+    open_editor(desk, address, draft, view="")
+    dialog = desk.locator("#step-dialog")
+    late, role = dialog.locator("[name=if_late]"), dialog.locator("[name=late_role]")
+
+    desk.locator(".window-bar").get_by_role("button", name="เพิ่มขั้นตอน").click()
+    expect(dialog.get_by_label("ตำแหน่งที่แทรก")).to_have_value("after:join")
+    dialog.get_by_label("ชื่อขั้นตอนใหม่").fill(REVIEW)
+    dialog.get_by_label("บทบาท", exact=True).select_option("governor")
+    expect(role.locator(":checked")).to_have_text("ผู้ที่ระบุในเกณฑ์การแจ้งเตือน")
+    late.select_option("pass")
+    expect(role.locator(":checked")).to_have_text("–")
+    late.select_option("lapse")
+    expect(dialog.locator("[data-step-sentences]")).to_contain_text("คำขอจะตกไป")
+    assert_accessible(desk, "step-dialog-late")
+    dialog.get_by_role("button", name="แทรกขั้นตอน").click()
+    desk.locator("[data-step-act=change]").click()
+    expect(late).to_have_value("lapse")
+    dialog.locator("[name=due_kind]").select_option("")
+    expect(late).to_be_hidden()
+    dialog.locator("[type=submit]").click()
+    expect(dialog).to_be_hidden(timeout=20_000)
+
+    _state, steps, _files = saved_draft(desk, product.engine, draft, FILE)
+    assert "due" not in steps[REVIEW].settings
+    assert not any(step.attached_to for step in steps.values())

@@ -122,6 +122,7 @@ def test_the_most_particular_ladder_counts(clockwork: Clockwork) -> None:
     assert book.policy_for("p", "draft", "governor").name == "ours"
     assert book.policy_for("p", "draft", "governor", "named").name == "named"
     assert book.policy_for("q", "draft", "", "not there").name == "default"
+    assert book.policy_for("q", "draft", "", is_own=True).name == "local"
     use(clockwork, "step", process_id="p", element_id="draft")
     use(clockwork, "", process_id="p")
     with clockwork.driver.engine.reading() as read:
@@ -185,7 +186,8 @@ def test_no_rung_lets_others_decide_for_a_body(clockwork: Clockwork, signer: str
 
 
 def test_a_rung_escalates_into_the_run_and_the_diagram_catches_it(clockwork: Clockwork) -> None:
-    change(clockwork, EscalationLevel(days=1, acts=(EscalationAction(EscalationActionKind.ESCALATION, "late"),)))
+    level = EscalationLevel(days=1, acts=(EscalationAction(EscalationActionKind.ESCALATION, "late"),))
+    change(clockwork, level, name="local")  # The case is not part of a plan.
     flow = process("p").start().user_task("draft", groups="planner@TH-52", due="working-days:10").end()
     flow.boundary("draft", "too_late", escalation="late", interrupting=False).user_task("help", groups=GOVERNOR)
     clockwork.driver.deploy(flow)

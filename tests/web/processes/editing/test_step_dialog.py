@@ -189,3 +189,47 @@ def test_a_shipped_step_gets_a_due_date_for_one_province_and_keeps_the_rest(dial
 
     (change,) = dialog.changes_since(PLAN).splitlines()
     assert change.endswith("(ลำปาง: 10 วันทำการ)")
+
+
+def drawn_fields(dialog, step):
+    shown = dialog.admin.get(f"{dialog.url}/step-edit?act=change&step={step}").json["html"]
+    return dict(html.fromstring(f"<form>{shown}</form>").form_values()) | {"act": "change", "step": step}
+
+
+def test_the_choice_for_a_late_step_is_described_stored_and_listed_as_one_change(dialog):
+    fields = drawn_fields(dialog, "analysis")
+    passed = fields | {"if_late": "pass", "late_role": "deputy_governor"}
+
+    assert "การแจ้งเตือนมาตรฐาน" in " ".join(dialog.send(fields | {"preview": "1"}).json["sentences"])
+    assert dialog.send(passed | {"late_role": ""}).json["field"] == "late_role"
+    assert dialog.send(passed).status_code == 200
+
+    assert drawn_fields(dialog, "analysis") == passed
+    (change,) = dialog.changes_since(PLAN).splitlines()
+    assert change.endswith("รองผู้ว่าราชการจังหวัด")
+
+
+def test_a_signature_cannot_be_passed_on_but_its_delay_can_be_told(dialog):
+    fields = drawn_fields(dialog, "sign_submission") | {"late_role": "deputy_governor"}
+
+    assert dialog.send(fields | {"if_late": "pass"}).json["field"] == "if_late"
+    assert dialog.files() == PLAN
+    assert dialog.send(fields | {"if_late": "tell"}).status_code == 200
+
+
+@pytest.mark.parametrize(
+    ("kind", "typed", "stored"),
+    [
+        ("working-days", "6 months", ("months", "6")),
+        ("calendar-days", "๑ ปี ๖ เดือน", ("months", "18")),
+        ("months", "3", ("months", "3")),
+        ("months", "2 weeks", ("calendar-days", "14")),
+        ("calendar-days", "1 month 3 days", None),
+    ],
+)
+def test_a_period_keeps_the_unit_in_which_it_was_typed(dialog, kind, typed, stored):
+    answer = dialog.send(drawn_fields(dialog, "analysis") | {"due_kind": kind, "due": typed})
+
+    reopened = drawn_fields(dialog, "analysis")
+    assert (reopened["due_kind"], reopened["due"]) == stored if stored else answer.json["field"] == "due"
+    assert not re.search("[a-z]", dialog.changes_since(PLAN))

@@ -24,7 +24,7 @@ export function Figure({ id, element, label, getValue, setValue, translate, unit
   const unitDuration = units.length ? readDuration(`1 ${units[0]}`, durations) : null;
   const dayKind = unitDuration?.days === 1 && (unitDuration.kind || "calendar-days");
   const inDays = (text) => {
-    const duration = dayKind && readDuration(text, durations);
+    const duration = dayKind && readDuration(text, durations, true);
     return duration && ["", dayKind].includes(duration.kind) ? String(duration.days) : text;
   };
   const read = (text) => (isOpen && /^\s*(=|$)/.test(text) ? text.trim() : readNumber(inDays(text), limits));

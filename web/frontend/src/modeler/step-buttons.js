@@ -10,6 +10,8 @@ const PLUS_RADIUS = 12;
 const SMALLEST_ZOOM = 0.6;
 /** @type {(shape: any) => boolean} */
 const isPeoplesStep = (shape) => isAny(shape, ["bpmn:UserTask", "bpmn:CallActivity"]);
+/** @type {(shape: any) => boolean} */
+export const isJoin = (shape) => isAny(shape, ["bpmn:ParallelGateway", "bpmn:InclusiveGateway", "bpmn:ComplexGateway"]) && flowsIn(shape).length > 1;
 /** @type {(selector: string) => HTMLElement} */
 const copyOf = (selector) => /** @type {HTMLElement} */ (/** @type {HTMLTemplateElement} */ (document.querySelector(selector)).content.firstElementChild?.cloneNode(true));
 
@@ -22,6 +24,7 @@ function insertionOn({ source, target, businessObject }) {
   if (isPeoplesStep(target) && flowsIn(target).length === 1) return { act: "before", step: target.id };
   const leadsOn = flowsOut(source).length === 1 && !isAny(target, ["bpmn:Gateway", "bpmn:ServiceTask"]);
   if (leadsOn && (isPeoplesStep(source) || is(source, "bpmn:StartEvent"))) return { act: "after", step: source.id };
+  if (isJoin(source) && flowsOut(source).length === 1) return { act: "after", step: source.id };
   if (isPeoplesStep(target) && source.businessObject.default === businessObject) return { act: "before", step: target.id };
   return undefined;
 }

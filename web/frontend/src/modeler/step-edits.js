@@ -1,11 +1,11 @@
 // Inserts a step or an approval beside the selected step, or changes or removes that step. The server makes the edit (workflows/processes/step_edits).
-import { is, isAny } from "bpmn-js/lib/util/ModelUtil";
+import { is } from "bpmn-js/lib/util/ModelUtil";
 import { startStepDialog } from "../steps/step-dialog.js";
 import { addTranslations } from "../viewer/names.js";
 import { extensionOf } from "./extensions.js";
 import { startHistory } from "./history.js";
 import { postDiagram } from "./saving.js";
-import { startArrowPluses, startStepTools } from "./step-buttons.js";
+import { isJoin, startArrowPluses, startStepTools } from "./step-buttons.js";
 import { startStepPlaces } from "./step-places.js";
 import { showShape } from "./view.js";
 import { flowsIn, flowsOut } from "./ways.js";
@@ -15,7 +15,6 @@ const BEFORE_DEFAULT_KEYS = 2000;
 const PLAN_FACTS = "saanphaen.plan_facts";
 const isStep = (shape) => is(shape, "bpmn:FlowNode") && !shape.labelTarget;
 const leavesGap = (shape) => is(shape, "bpmn:Activity") && flowsIn(shape).length > 0 && flowsOut(shape).length === 1;
-const isJoin = (shape) => isAny(shape, ["bpmn:ParallelGateway", "bpmn:InclusiveGateway", "bpmn:ComplexGateway"]) && flowsIn(shape).length > 1;
 const workOf = (shape) => extensionOf(shape, "zeebe:TaskDefinition")?.get("type");
 export const isNotice = (shape) => workOf(shape) === "saanphaen.notify";
 const hasDialog = (shape) => is(shape, "bpmn:UserTask") || isNotice(shape);
@@ -96,7 +95,7 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
       const inserts = {};
       if (hasDialog(shape)) inserts["step.change"] = insertEntry("change", shape);
       if (flowsIn(shape).length && !isJoin(shape)) inserts["insert.before"] = insertEntry("before", shape);
-      if (entries["append.append-task"] && !is(shape, "bpmn:Gateway") && flowsOut(shape).length <= 1) {
+      if (entries["append.append-task"] && (isJoin(shape) || !is(shape, "bpmn:Gateway")) && flowsOut(shape).length <= 1) {
         inserts["insert.after"] = insertEntry("after", shape);
         delete entries["append.append-task"]; // it remains where it starts a new branch
       }

@@ -45,6 +45,7 @@ function adaptConditions(fields, other) {
 export function adaptToPlace(fields, html) {
   const other = document.createRange().createContextualFragment(html);
   offer(findList(fields, "[name=role]"), findList(other, "[name=role]"));
+  for (const name of ["if_late", "late_role"]) offer(findList(fields, `[name=${name}]`), findList(other, `[name=${name}]`));
   const returns = findList(fields, "[name=return_to]");
   if (!returns?.dataset.chosen) returns?.replaceChildren();
   offer(returns, findList(other, "[name=return_to]"));

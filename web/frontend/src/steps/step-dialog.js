@@ -41,15 +41,21 @@ function arrange(form) {
       for (const control of findAll(row, "[data-column]")) control.name = `${setting.dataset.setting}.${number}.${control.dataset.column}`;
     });
   }
+  // A step without any due date cannot be late.
+  const dueKinds = findAll(form, "select[name$=due_kind]");
+  for (const row of findAll(form, "[data-if-due]")) row.hidden = dueKinds.every(({ value }) => !value);
   for (const part of findAll(form, "[data-if]")) {
     const fields = readFields(form);
     const chosen = (part.dataset.if ?? "").split(" ").flatMap((name) => fields[name] ?? []);
     part.hidden = !chosen.some((value) => part.dataset.is?.split(" ").includes(value));
-    // A notice goes to all of its roles, so "any" gives way to the next option.
-    if (part.hidden && part.matches("option:checked")) Object.assign(part.nextElementSibling ?? {}, { selected: true });
+    // A hidden option gives way to another with its value, or else to the next one, as "any" does for a notice.
+    if (part.hidden && part.matches("option:checked")) {
+      const twin = findAll(part.parentElement ?? part, "option").find((option) => option !== part && option.value === part.value);
+      Object.assign(twin ?? part.nextElementSibling ?? {}, { selected: true });
+    }
   }
   for (const days of findAll(form, "[data-step-days]")) {
-    days.hidden = !(/** @type {HTMLSelectElement} */ (days.nextElementSibling).value.endsWith("-days"));
+    days.hidden = !/-days$|^months$/.test(/** @type {HTMLSelectElement} */ (days.nextElementSibling).value);
   }
 }
 

@@ -150,10 +150,13 @@ def apply_submission(files: Files, submission: EditorSubmission, values: Setting
     Raises:
         ChangedMeanwhile: Someone else has changed or removed that field.
     """
+    from saanphaen.workflows.processes.step_edits import follow_field_changes
+
     name = form_ids(files).get(submission.form)
     if name is None:
         raise ChangedMeanwhile
     document = FormDocument(files[name])
+    old_types = {part.id: part.component.get("type") for part in document.parts()}
     old_lists = repeating_list_ids(document)
     old_keys = {part.id: answer_key_of(part.component) for part in document.parts() if part.inside not in old_lists}
     if values is not None:
@@ -184,7 +187,10 @@ def apply_submission(files: Files, submission: EditorSubmission, values: Setting
             steps.bring(step, new_name, before=old_name)
 
     diagrams = change_steps_using({**files, **changes}, "form", submission.form, update_outputs) if changed_keys else {}
-    return changes | diagrams, next_field
+    changes |= diagrams
+    if any(old_types.get(part.id) not in {None, part.component.get("type")} for part in document.parts()):
+        changes |= follow_field_changes(files, {**files, **changes})
+    return changes, next_field
 
 
 def _keys_of_other_forms(files: Files, edited_file: str) -> set[str]:

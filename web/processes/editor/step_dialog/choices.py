@@ -9,13 +9,23 @@ from typing import Final
 from flask_babel import gettext as _
 
 from saanphaen.engine import ChangeRefused, ElementKind, form_ids
+from saanphaen.web.core.composition import current_or_new_reading
 from saanphaen.web.core.text.escalation import current_role_names, role_display_name
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.roles import LEVELS
 from saanphaen.web.processes.text.expressions.known_values import KnownValue, plan_total_value, unit_value
 from saanphaen.web.processes.text.versions import describe_setting_value, listed_roles
+from saanphaen.workflows.core.calendar.late_choice import LateAction
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationPolicy
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import (
+    POLICY_ATTRIBUTE,
+    is_own_case,
+    read_escalation_policies,
+)
 from saanphaen.workflows.organization.assignees import ACTION_PLAN, PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
 from saanphaen.workflows.processes.calendar_steps import ACTION_CALENDAR, CALENDAR
+from saanphaen.workflows.processes.deploy_rules.step_settings.late_steps import is_reserved
+from saanphaen.workflows.processes.parallel_blocks import is_join
 from saanphaen.workflows.processes.step_edits import (
     CORRECTION,
     TOTAL,
@@ -25,6 +35,7 @@ from saanphaen.workflows.processes.step_edits import (
     Subject,
     candidate_group_of_task,
     condition_subjects,
+    first_role_in,
     group_templates_by_level,
     has_refusal,
     offered_roles,
@@ -32,6 +43,7 @@ from saanphaen.workflows.processes.step_edits import (
     returns_for_existing_approval,
     returns_for_new_approval,
 )
+from saanphaen.workflows.processes.tasks.return_paths import tasks_ahead
 
 CHANGE: Final = "change"
 """The action that edits the selected step. `before` and `after` insert a new one beside it."""
@@ -68,6 +80,59 @@ class StepChoices:
         """Whether the new step follows the start of the process."""
         step = self._selected.step
         return step.kind is ElementKind.START_EVENT and step.scope == self._process.id
+
+    @property
+    def is_after_join(self) -> bool:
+        """Whether the new step follows parallel steps."""
+        return not self.is_before and is_join(self._selected.step)
+
+    @property
+    def late_actions(self) -> dict[str, str]:
+        """The labels of what can be done if the step is late. Telling nobody in particular follows the policy."""
+        actions = {LateAction.TELL: _("Tell")}
+        stored = self.initial.if_late.action
+        if self.is_new or stored is LateAction.PASS or not is_reserved(self._process, self._selected.step):
+            actions[LateAction.PASS] = _("Pass it to")
+        if stored is LateAction.LAPSE or self._selected.allows_refusal:
+            actions[LateAction.LAPSE] = _("End the request")
+        return {str(action): label for action, label in actions.items()}
+
+    @property
+    def late_roles(self) -> dict[str, str]:
+        """The names of the roles that can be chosen for a late task, by code."""
+        stored = self.initial.if_late.role
+        return self.roles | ({stored: role_display_name(stored)} if stored else {})
+
+    def policies(self, step: NewStep) -> list[EscalationPolicy]:
+        """Return the escalation policy of a step with these settings, and then the others that some units have."""
+        with current_or_new_reading() as read:
+            policies = read_escalation_policies(read.session)
+        task = self._selected.step
+        named = "" if self.is_new else task.properties.get(POLICY_ATTRIBUTE, "")
+        roles = [role or first_role_in(candidate_group_of_task(task)) for role in step.roles]
+        is_own = is_own_case(self._process.id, None)
+        found = (
+            policies.policy_for(self._process.id, "" if self.is_new else task.id, role, named, unit, is_own=is_own)
+            for unit in sorted({"", *(target.unit for target in policies.uses)})
+            for role in (roles if step.everyone else roles[:1])
+        )
+        return list(dict.fromkeys(found))
+
+    def waits_for_join(self, target: str) -> bool:
+        """Return whether work that is returned to a target leaves a parallel branch, and so waits for the others."""
+        if target not in self._process.elements:
+            return False
+        flows = self._selected.insertion_flows(before=self.is_before, approval=True) if self._selected.blocks else []
+        block = self._selected.block_to_repeat(flows[0]) if flows else None
+        return block is not None and target not in block.inside and self._selected.is_earlier(target)
+
+    def repeats_parallel_steps(self, target: str) -> bool:
+        """Return whether work that is returned to a target passes through parallel steps again."""
+        selected = self._selected
+        repeated = set(tasks_ahead(self._process, target)) if target in self._process.elements else set()
+        done = {task.id for task in selected.earlier_tasks(before=self.is_before)}
+        blocks = (block for block in selected.blocks.values() if block.inside.isdisjoint({target, selected.step.id}))
+        return self.waits_for_join(target) or any(block.inside & repeated & done for block in blocks)
 
     @property
     def form_id(self) -> str:
@@ -159,4 +224,5 @@ class StepChoices:
         return KnownValue(subject.name, label, subject.kind, tuple(options.items()))
 
     def _step_name(self, step: str) -> str:
-        return translated(self._process.elements[step].name) or str(_("an unnamed step"))
+        element = self._process.elements[step]
+        return translated(element.name) or str(_("the parallel steps") if is_join(element) else _("an unnamed step"))

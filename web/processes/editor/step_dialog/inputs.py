@@ -17,7 +17,8 @@ from saanphaen.web.core.record_forms import Choice, Form, Lines, LongText, Text
 from saanphaen.web.core.record_forms.field_set import Submission
 from saanphaen.web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
 from saanphaen.web.processes.roles import describe_role_error
-from saanphaen.workflows.core.calendar.durations import read_duration
+from saanphaen.workflows.core.calendar.durations import CALENDAR, MONTHS, WORKING, read_duration, read_months
+from saanphaen.workflows.core.calendar.late_choice import LAPSE, LateAction, LateChoice, read_late_choice
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.typed_values.dates import read_date
 from saanphaen.workflows.core.typed_values.numbers import BAHT, parse_number
@@ -37,6 +38,7 @@ from saanphaen.workflows.processes.step_edits import (
 )
 
 _MAX_LIST_LENGTH: Final = 10_000  # characters
+_MAX_MONTHS: Final = 36
 _ROW_INPUT: Final = re.compile(r"(\d{1,3})\.\w+")
 # The input of a row at which the domain's refusal of that row is shown.
 _MAIN_COLUMNS: Final = {"only_if": "values", "unit_dues": "units"}
@@ -48,6 +50,7 @@ _ATTRIBUTES: Final = {
     "allow_requester": ("allow_requester",),
     "only_if": ("only_if",),
     "due": ("due", "unit_dues"),
+    "if_late": ("if_late",),
     "return_to": ("return_to",),
     "notice": ("notice",),
 }
@@ -76,6 +79,8 @@ class StepForm(Form):
     notice = LongText(_l("Message"), limit=MAX_NOTICE, required=False, hide='=kind != "notify"')
     due = Text(_l("Number of days"), limit=MAX_NAME, required=False)
     due_kind = Text(_l("Due"), limit=MAX_NAME, required=False)
+    if_late = Choice(_l("If it is late"), {code: code for code in ("tell", "pass", "lapse")}, required=False)
+    late_role = Text(_l("Who is told if it is late"), limit=MAX_NAME, required=False)
     return_to = Text(_l("Returned work goes to"), limit=MAX_NAME, required=False)
     requester = Code()
     condition_inputs = ByKey("only_if.")
@@ -138,6 +143,7 @@ class StepForm(Form):
             only_if=tuple(map(self._read_condition, self._condition_rows)),
             due=self._read_due("due"),
             unit_dues=tuple(map(self._read_unit_due, self._unit_due_rows)),
+            if_late=self._read_late_choice(),
             return_to=self.return_to,
             notice=self.notice if self.kind == "notify" else None,
         )
@@ -203,16 +209,30 @@ class StepForm(Form):
             self.add_error(f"{row}.units", _("Choose the units that get this due date."))
         return UnitDue(units, self._read_due(f"{row}.due"))
 
+    def _read_late_choice(self) -> LateChoice:
+        if self.if_late == LateAction.LAPSE:
+            return LAPSE
+        if self.if_late == LateAction.PASS and not self.late_role:
+            self.add_error("late_role", _("Choose a role from the list."))
+        return read_late_choice(f"{self.if_late}:{self.late_role}")
+
     def _read_due(self, field: str) -> str:
-        """Return `<kind>:<days>` for a period. Every other option of the list is already a due date."""
+        """Return `<kind>:<number>` for a period, in the unit that was typed. Other options are due dates already."""
         kind: str = self.values[f"{field}_kind"]
-        if kind not in {"working-days", "calendar-days"}:
+        if kind not in {WORKING, CALENDAR, MONTHS}:
             return kind
-        duration = read_duration(self.values[field])
-        if duration is None or not 1 <= duration.days <= MAX_DAYS:
+        typed = self.values[field]
+        duration = read_duration(typed, exact=True)
+        months = read_months(typed) if kind == MONTHS or duration is None else None
+        if months is not None and 1 <= months <= _MAX_MONTHS:
+            return f"{MONTHS}:{months}"
+        if months is None and duration is not None and 1 <= duration.days <= MAX_DAYS:
+            return f"{duration.kind or (CALENDAR if kind == MONTHS else kind)}:{duration.days}"
+        if kind == MONTHS or (duration is None and read_duration(typed)):
+            self.add_error(field, _("Enter a whole number of months from 1 to %(number)s.", number=_MAX_MONTHS))
+        else:
             self.add_error(field, _("Enter a number of days from 1 to %(number)s.", number=MAX_DAYS))
-            return ""
-        return f"{duration.kind or kind}:{duration.days}"
+        return ""
 
 
 def _row_names(list_name: str, inputs: Mapping[str, str]) -> list[str]:

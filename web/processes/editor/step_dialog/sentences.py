@@ -8,11 +8,13 @@ from flask_babel import gettext as _
 
 from saanphaen.web.core.composition import current_or_new_reading
 from saanphaen.web.core.text.escalation import role_display_name
+from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
 from saanphaen.web.processes.roles import describe_role_shortage
 from saanphaen.web.processes.text.expressions.condition_form import describe_step_conditions
 from saanphaen.web.processes.text.versions import describe_due_dates
 from saanphaen.web.processes.text.word_lists import all_of, any_of, every_role
+from saanphaen.workflows.core.calendar.late_choice import LateAction
 from saanphaen.workflows.processes.step_edits import CORRECTION, TOTAL, NewStep
 
 
@@ -29,6 +31,8 @@ def describe_step(step: NewStep, choices: StepChoices, new_role_name: str = "") 
         sentences += _describe_missing_values(step, choices)
     if step.notice is None and (step.due or step.unit_dues):
         sentences.append(_("Due: %(due)s.", due=describe_due_dates(step.due, step.unit_dues)))
+    if step.can_be_late:
+        sentences += _describe_lateness(step, choices)
     if step.approval:
         sentences += _describe_approval(step, choices)
     if step.everyone:
@@ -43,6 +47,30 @@ def _describe_missing_values(step: NewStep, choices: StepChoices) -> Iterator[st
         elif name in choices.subjects and choices.subjects[name].can_be_missing:
             answer = choices.known_values[name].label
             yield _("If “%(answer)s” is left empty, the step is not skipped because of it.", answer=answer)
+
+
+def _describe_lateness(step: NewStep, choices: StepChoices) -> Iterator[str]:
+    role = role_display_name(step.if_late.role)
+    if not choices.can_edit("if_late"):
+        yield _("If it is not done by then, a timer in the diagram takes the task.")
+    elif step.if_late.action is LateAction.LAPSE:
+        yield _(
+            "If it is not done by then, the request lapses. The task says so in advance, and the requester is told."
+        )
+    elif step.if_late.action is LateAction.TELL:
+        yield _("If it is late, %(role)s is told on the first working day after the due date.", role=role)
+    elif step.if_late.action is LateAction.PASS:
+        yield _(
+            "If it is late, %(role)s is told on the first working day after the due date, and can claim the task. "
+            "It stays late until somebody does it.",
+            role=role,
+        )
+    else:
+        usual, *others = choices.policies(step)
+        yield _("If it is late, the policy “%(policy)s” applies.", policy=translated(usual.title))
+        if others:
+            titles = any_of([f"“{translated(policy.title)}”" for policy in others])
+            yield _("Some units or roles follow %(policies)s instead.", policies=titles)
 
 
 def _describe_shortages(step: NewStep, choices: StepChoices) -> list[str]:
@@ -71,6 +99,10 @@ def _describe_approval(step: NewStep, choices: StepChoices) -> Iterator[str]:
         yield _("Returned work is corrected in a new step, and then comes back here.")
     elif target in choices.return_targets:
         yield _("Returned work goes back to “%(step)s”.", step=choices.return_targets[target])
+    if choices.waits_for_join(target):
+        yield _("It goes back once the steps that run beside this one are done.")
+    if choices.repeats_parallel_steps(target):
+        yield _("All of the parallel steps are then done again. Their forms keep the earlier answers.")
     if step.everyone and target:
         yield _("If one returns it, the others' tasks are cancelled. After the correction, all are asked again.")
     if choices.allows_refusal:

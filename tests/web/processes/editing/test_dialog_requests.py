@@ -1,0 +1,87 @@
+"""What the step dialog has built in an office's own process keeps working on its pages."""
+
+from dataclasses import replace
+
+import pytest
+from lxml import html
+
+from saanphaen.web.processes.changes.drafts import describe_draft_changes
+from saanphaen.workflows.core.calendar.late_choice import LAPSE
+from saanphaen.workflows.organization.custom_cases import NewCase, start_case
+from saanphaen.workflows.processes.step_edits import Condition, NewStep, change_step, insert_step
+from tests.support.pages.edit_forms import OpenForm
+from tests.support.processes.dialog_drafts import FILE, TRIP, with_parallel_steps
+from tests.support.processes.drafts import ADMIN
+from tests.support.processes.statutory_step import FIRST
+
+REVIEW = NewStep("ตรวจ", "governor", approval=True, return_to="ask")
+PLANNER = "province_strategy@TH-52"
+
+
+def new_draft(product, files):
+    with product.engine.unit_of_work(product.holder(ADMIN).actor) as uow:
+        return uow.drafts.create(files).id
+
+
+def browser_of(product, task):
+    position = task.candidate_groups[0]
+    return product.browser(product.holder(position).actor.id, position)
+
+
+@pytest.mark.parametrize("place", ["join", "before join"])
+def test_steps_that_a_return_repeats_keep_their_answers(product, place):
+    note = insert_step(with_parallel_steps(TRIP), FILE, NewStep("บันทึก", "deputy_governor"), after="hotel")
+    review = insert_step(note.files, FILE, REVIEW, after="join" if place == "join" else note.step)
+    product.engine.deploy(review.files)
+    with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
+        case = start_case(uow, NewCase("trip", "ไปงาว", "TH-52")).id
+    typed = {"ask": "v:amount", "hotel": "v:hotel", "car": "v:car", note.step: "v:comment"}
+    answered = set()
+    kept = {}
+
+    while len(kept) < len(typed):
+        task = min(product.engine.tasks(instance_id=case), key=lambda task: task.element_id == review.step)
+        person = browser_of(product, task)
+        step = task.element_id
+        if step in answered:
+            page = html.fromstring(person.get(f"/tasks/{task.id}", follow_redirects=True).text)
+            field = page.xpath("//*[@name=$name]", name=typed[step])[0]
+            kept[step] = field.value.strip()
+        answered.add(step)
+        values = {typed[step]: "7"} if step in typed else {"v:outcome": "return", "v:comment": "แก้"}
+        assert person.post(f"/tasks/{task.id}/complete", values).status_code == 303
+        product.engine.run_due()
+
+    assert kept == dict.fromkeys(typed, "7")
+
+
+@pytest.mark.parametrize(("operator", "problems"), [("in", []), ("not in", ["condition_misfits_field"])])
+def test_a_condition_follows_the_kind_of_its_field_or_is_refused_there(product, operator, problems):
+    step = replace(REVIEW, only_if=(Condition("vehicle", operator, ("air",)),))
+    files = insert_step(TRIP, FILE, step, after="ask").files
+    draft = new_draft(
+        product,
+        {**files, "ask.form": files["ask.form"].replace(b'"key": "vehicle"', b'"id": "vehicle", "key": "vehicle"')},
+    )
+    admin = product.browser(FIRST, ADMIN)
+    url = f"/processes/drafts/{draft}/form?form=ask&field=vehicle"
+
+    assert OpenForm(admin, url, "v:type").send({"v:type": "checklist", "v:label": "พาหนะ"}).status_code == 303
+
+    with product.engine.reading() as read:
+        assert [problem.rule for problem in read.drafts.problems(draft) if problem.severity == "error"] == problems
+    assert ("เพราะคำถามเป็นชนิดอื่น" in admin.get(url).text) == bool(problems)
+
+
+def test_the_dialog_names_the_local_policy_and_a_lapse_is_one_change(product):
+    edit = insert_step(TRIP, FILE, REVIEW, after="ask")
+    lapsing = change_step(edit.files, FILE, edit.step, replace(REVIEW, if_late=LAPSE)).files
+    draft = new_draft(product, edit.files)
+
+    shown = product.browser(FIRST, ADMIN).get(f"/processes/drafts/{draft}/step-edit?act=change&step={edit.step}")
+
+    assert "การแจ้งเตือนภายในจังหวัด" in shown.json["html"]
+    with product.app.test_request_context(), product.engine.reading() as read:
+        for versions in ((edit.files, lapsing), (lapsing, edit.files)):
+            texts = [change.text for change in describe_draft_changes(read, draft, *versions)]
+            assert ["ให้คำขอตกไป" in text for text in texts] == [True], texts
