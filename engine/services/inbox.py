@@ -32,7 +32,7 @@ from saanphaen.engine.services.inbox_lists import (
     waiting_size_statement,
 )
 from saanphaen.engine.services.inbox_questions import Cursor, InboxQuery
-from saanphaen.engine.services.search import Named, SearchMatches, SearchTerms, look_up_search_words
+from saanphaen.engine.services.search import Named, SearchMatches, SearchTerms, look_up_search_words, read_task_names
 from saanphaen.engine.services.task_lists import task_views
 from saanphaen.engine.store.prepared import first_rows, keep_plans
 from saanphaen.engine.store.task import ANYBODY, NEVER, NO_ASSIGNEE
@@ -128,10 +128,20 @@ class Inbox:
         self._tx = tx
         keep_plans(tx.connection)
         self._search_cache: dict[tuple[str, tuple[Named, ...]], SearchMatches] = {}
+        self._task_names: dict[str, str] | None = None
         self._waiting_list_sizes: dict[tuple[str, Withheld | None], _WaitingListSize] = {}
         self._few_at_steps: dict[tuple[str, str], bool] = {}
         self._counts_by_due: dict[_DueCountsKey, tuple[int, ...]] = {}
         self._section_counts: dict[tuple[TaskList, InboxFilter], int] = {}
+
+    def task_names(self) -> dict[str, str]:
+        """Return the normalised names by which tasks are found, so that an application can match their translations.
+
+        A name that was computed for a task maps to its original spelling, and a step's name to an empty string.
+        """
+        if self._task_names is None:
+            self._task_names = read_task_names(self._tx.connection)
+        return self._task_names
 
     def prefetch_mine(self, wanted: InboxFilter, *, limit: int) -> None:
         """Prefetch the first `page` of `TaskList.MINE` with the next query, to save a database round trip."""

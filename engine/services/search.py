@@ -40,6 +40,7 @@ from sqlalchemy import (
     select,
     table,
     tuple_,
+    union,
     union_all,
 )
 
@@ -85,6 +86,7 @@ class Named:
     people: frozenset[str] = frozenset()
     groups: frozenset[str] = frozenset()
     steps: frozenset[str] = frozenset()  #: The matching steps, each as `process_id/element_id`.
+    names: frozenset[str] = frozenset()  #: The keys of `Inbox.task_names` that match, for example in translation.
 
 
 class SearchWord(NamedTuple):
@@ -106,6 +108,7 @@ class SearchWord(NamedTuple):
         False  # Too many tasks match through the three fields above to start from their subjects.
     )
     has_supplied_steps: bool = False  # The application has supplied the steps that the word matches.
+    has_supplied_names: bool = False  # The application has supplied names of steps or tasks that the word matches.
 
     @property
     def matches_nothing(self) -> bool:
@@ -141,10 +144,11 @@ class SearchWord(NamedTuple):
 
     def select_steps(self) -> Select[tuple[int, str]]:
         """Return a query for the steps (version and element) that match by name or that the application supplied."""
+        has_name = _has_name(_STEP_NAME.words, self._parameter("like"), self._supplied_names())
         if not self.has_supplied_steps:
-            return _select_matching_steps(self._parameter("like"))
+            return select(_STEP_NAME.definition_id, _STEP_NAME.element_id).where(has_name)
         matches = or_(
-            _has_words(_STEP_NAME.words, self._parameter("like")),
+            has_name,
             (_DEFINITION.key + "/" + _STEP_NAME.element_id).in_(self._list_parameter("steps")),
         )
         return (
@@ -178,7 +182,9 @@ class SearchWord(NamedTuple):
         is_candidate = task is _CANDIDATE
         if self.matches_tasks:
             matching_tasks = _select_matching_tasks(
-                self._parameter("like"), bindparam(f"word_{self.place}_number", type_=BigInteger())
+                self._parameter("like"),
+                bindparam(f"word_{self.place}_number", type_=BigInteger()),
+                self._supplied_names(),
             ).subquery()
             conditions.append(
                 in_precomputed_set(task.task_id if is_candidate else task.id, select(matching_tasks.c.id))
@@ -202,6 +208,9 @@ class SearchWord(NamedTuple):
                 TaskRow
             )
         )
+
+    def _supplied_names(self) -> Select[tuple[str]] | None:
+        return self._list_parameter("names") if self.has_supplied_names else None
 
     def _parameter(self, name: str) -> Any:
         return bindparam(f"word_{self.place}_{name}", type_=Text())
@@ -281,11 +290,12 @@ def _look_up_word(connection: Connection, named: Named) -> tuple[SearchWord, Nam
     on_sqlite = connection.dialect.name == "sqlite"
     values: dict[str, object] = {"like": like_pattern(word), "phrase": fts_phrase(word), "number": _parse_task_id(word)}
     values |= _assignee_parameters(named.people, named.groups) | {"steps": _json(named.steps)}
+    values["names"] = _json(named.names)
     is_common = len(named.people) + len(named.groups) > _MANY_HOLDERS
     statements = [
-        _ANY_STEP_NAME_MATCHES,
+        _step_matches_statement(on_sqlite=on_sqlite, with_names=bool(named.names)),
         _subject_matches_statement(on_sqlite=on_sqlite, by_phrase=_can_use_full_text_index(connection, word)),
-        _task_matches_statement(MANY_TASKS, on_sqlite=on_sqlite),
+        _task_matches_statement(MANY_TASKS, on_sqlite=on_sqlite, with_names=bool(named.names)),
     ]
     if (named.people or named.groups) and not is_common:
         statements.append(_assignee_matches_statement(MANY_TASKS, on_sqlite=on_sqlite))
@@ -304,6 +314,7 @@ def _look_up_word(connection: Connection, named: Named) -> tuple[SearchWord, Nam
         on_sqlite=on_sqlite,
         matches_step_names=bool(in_names["found"] or named.steps),
         has_supplied_steps=bool(named.steps),
+        has_supplied_names=bool(named.names),
         subjects=subject_matches,
         matches_tasks=bool(tasks[0]["found"]),
         has_many_task_matches=is_common or any(matches["found"] > MANY_TASKS for matches in tasks),
@@ -313,6 +324,11 @@ def _look_up_word(connection: Connection, named: Named) -> tuple[SearchWord, Nam
     }
     have_tasks = is_common or any(matches["found"] for matches in tasks[1:])
     return search_word, named, values | {"keys": subjects["keys"], "reach": _json(business_keys), "is_held": have_tasks}
+
+
+def read_task_names(connection: Connection) -> dict[str, str]:
+    """Return the search texts of all steps and computed task names, each with that name or else an empty one."""
+    return {row["words"]: row["name"] for row in _TASK_NAMES.rows(connection, {})}
 
 
 def _parse_task_id(word: str) -> int:
@@ -368,14 +384,16 @@ def _select_json_elements(texts: Any, *, on_sqlite: bool) -> Select[tuple[str]]:
     return select(elements.table_valued(column("value", Text())).c.value)
 
 
-def _select_matching_steps(like: Any) -> Select[tuple[int, str]]:
-    return select(_STEP_NAME.definition_id, _STEP_NAME.element_id).where(_has_words(_STEP_NAME.words, like))
+def _has_name(words: Any, like: Any, names: Select[tuple[str]] | None) -> ColumnElement[bool]:
+    """Return the condition that a name contains a word, or is one of those that the application supplied."""
+    contains_word = _has_words(words, like)
+    return contains_word if names is None else or_(contains_word, in_precomputed_set(words, names))
 
 
-def _select_matching_tasks(like: Any, number: Any) -> CompoundSelect[Any]:
+def _select_matching_tasks(like: Any, number: Any, names: Select[tuple[str]] | None) -> CompoundSelect[Any]:
     """Return a query for the tasks whose computed name or ID matches a word."""
     tasks = select(_NAMED_TASK.c.id, _NAMED_TASK.c.business_key)
-    named = tasks.where(_NAMED_TASK.c.words.is_not(None), _has_words(_NAMED_TASK.c.words, like))
+    named = tasks.where(_NAMED_TASK.c.words.is_not(None), _has_name(_NAMED_TASK.c.words, like, names))
     return union_all(named, tasks.where(_NAMED_TASK.c.id == number))
 
 
@@ -406,8 +424,16 @@ def _subject_matches_statement(*, on_sqlite: bool, by_phrase: bool) -> Prepared:
 
 
 @lru_cache
-def _task_matches_statement(limit: int, *, on_sqlite: bool) -> Prepared:
-    tasks = _select_matching_tasks(_LIKE, bindparam("number", type_=BigInteger())).subquery()
+def _step_matches_statement(*, on_sqlite: bool, with_names: bool) -> Prepared:
+    names = _select_json_elements(_NAMES, on_sqlite=on_sqlite) if with_names else None
+    steps = select(_STEP_NAME.definition_id).where(_has_name(_STEP_NAME.words, _LIKE, names))
+    return Prepared(select(steps.exists().label("found")))
+
+
+@lru_cache
+def _task_matches_statement(limit: int, *, on_sqlite: bool, with_names: bool) -> Prepared:
+    names = _select_json_elements(_NAMES, on_sqlite=on_sqlite) if with_names else None
+    tasks = _select_matching_tasks(_LIKE, bindparam("number", type_=BigInteger()), names).subquery()
     return _count_and_keys_statement(select(tasks.c.business_key), limit, on_sqlite=on_sqlite)
 
 
@@ -425,4 +451,10 @@ def _assignee_matches_statement(limit: int, *, on_sqlite: bool) -> Prepared:
 
 
 _LIKE: Final = bindparam("like", type_=Text())
-_ANY_STEP_NAME_MATCHES: Final = Prepared(select(_select_matching_steps(_LIKE).exists().label("found")))
+_NAMES: Final = bindparam("names", type_=Text())
+_TASK_NAMES: Final = Prepared(
+    union(
+        select(_STEP_NAME.words, literal_column("''").label("name")),
+        select(_TASK.words, _TASK.name).where(_TASK.words.is_not(None)),
+    )
+)

@@ -22,10 +22,8 @@ from saanphaen.engine import (
     Condition,
     Draft,
     DraftState,
-    ElementKind,
     EngineTables,
     Instance,
-    Named,
     ProcessDefinition,
     Query,
     Task,
@@ -43,6 +41,7 @@ from saanphaen.web.core.text.request_results import request_status
 from saanphaen.web.core.text.translated_names import in_both_languages, translated
 from saanphaen.web.processes.drafts.labels import STATES
 from saanphaen.web.processes.start import find_startable_process
+from saanphaen.web.processes.task_names import match_search_words
 from saanphaen.web.processes.tasks.page_sections.case_numbers import subject_of_cited_case
 from saanphaen.web.processes.text.choices import MAX_CHOICES
 from saanphaen.workflows.core.search.keywords import era_variants
@@ -50,14 +49,12 @@ from saanphaen.workflows.core.search.statements import has_similar_word
 from saanphaen.workflows.core.search.terms import Rank, SearchTerms, normalised, normalised_name
 from saanphaen.workflows.core.search.typing_errors import TypedWord
 from saanphaen.workflows.organization.custom_cases import is_custom_case
-from saanphaen.workflows.organization.directory.task_search import match_people_and_positions
 from saanphaen.workflows.processes.requests.listing import ListedRequest, requests_of
 
 _INSTANCES: Final = EngineTables.instances.c
 _SUBJECTS: Final = EngineTables.subjects.c
 _TASK_LISTS: Final = (TaskList.TO_DO, TaskList.WAITING, TaskList.DONE)
 _TASKS_FOR_SPELLING: Final = 50
-_english_steps: Final = Cache[tuple[str, str], dict[str, str]](512)
 _step_name_cache: Final = Cache[tuple[str, str], list[str]](512)
 _PROCESS_WORD: Final = re.compile(r"กระบวนการ|กระบวนงาน|แผนภาพ|\b(?:process(?:es)?|workflows?|diagrams?)\b")
 _OPEN_DRAFTS: Final = (DraftState.EDITING, DraftState.PROPOSED, DraftState.APPROVED)
@@ -67,29 +64,6 @@ Case = tuple[Instance, str]
 
 def _latest_definitions(search: SearchRequest) -> Sequence[ProcessDefinition]:
     return search.read.deployments.find(latest_only=True, limit=MAX_CHOICES)
-
-
-def _steps_in_english(search: SearchRequest, definition: ProcessDefinition) -> dict[str, str]:
-    """Return the lower-case English name of each user task, keyed by `<process ID>/<element ID>`."""
-    key = (definition.key, definition.bundle_hash)
-    steps = _english_steps.get(key)
-    if steps is None:
-        elements = search.read.deployments.process(definition.id).elements.values()
-        tasks = (element for element in elements if element.kind is ElementKind.USER_TASK)
-        steps = {f"{definition.key}/{task.id}": in_both_languages(task.name or "")[1].lower() for task in tasks}
-        _english_steps.put(key, steps)
-    return steps
-
-
-def _with_english_steps(search: SearchRequest, search_word: Named) -> Named:
-    """Add to a search word the steps whose English names contain it."""
-    if not search_word.word.isascii() or not search_word.word[0].isalpha():
-        return search_word
-    names = (_steps_in_english(search, definition) for definition in search.shared(_latest_definitions))
-    return replace(
-        search_word,
-        steps=frozenset(step for steps in names for step, name in steps.items() if search_word.word in name),
-    )
 
 
 def _search_text(search: SearchRequest) -> str:
@@ -104,7 +78,7 @@ def _matching_tasks(search: SearchRequest) -> list[Task]:
 
 def _tasks_with_text(search: SearchRequest, text: str) -> list[Task]:
     read = search.read
-    named = tuple(_with_english_steps(search, word) for word in match_people_and_positions(read.session, text))
+    named = match_search_words(read, text)
     criteria = replace(task_filter(present_user()), groups=present_user().all_groups, text=text, named=named)
     tasks: dict[str, Task] = {}
     for task_list in _TASK_LISTS:

@@ -44,6 +44,10 @@ class Catalogue:
         key = source_key(text)
         return self._custom.get(key) or _shipped(key, common_era=common_era)
 
+    def sources(self) -> set[str]:
+        """Return the texts that have a translation of their own, unlike generated names."""
+        return {*self._custom, *_names()}
+
 
 SHIPPED_CATALOGUE: Final = Catalogue({})
 

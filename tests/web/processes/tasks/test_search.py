@@ -5,9 +5,13 @@ from __future__ import annotations
 import re
 
 import pytest
+from lxml import html
 
-from saanphaen.engine import describe_subjects
+from saanphaen.engine import Actor, describe_subjects
 from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.organization.translations.custom import save_translations
+from tests.support.engine.bpmn import process
 from tests.support.web import GOVERNOR, LAMPHUN, PLANNERS, Browser, Office
 
 LAMPANG, NEIGHBOUR = "plan:TH-52", "plan:TH-51"
@@ -120,6 +124,39 @@ def test_what_is_found_comes_in_pages(planner: Browser, office: Office) -> None:
     rows = [re.findall(r'data-task-row="(\d+)"', page) for page in (first, second)]
     assert [len(page) for page in rows] == [50, 11]
     assert not set(rows[0]) & set(rows[1])
+
+
+@pytest.mark.both_databases
+def test_a_task_is_found_by_its_english_name_with_pages_and_counts(
+    planner: Browser, office: Office, monkeypatch
+) -> None:
+    monkeypatch.setattr("saanphaen.web.processes.tasks.inbox_page.lists.PAGE_SIZE", 2)
+    office.start(LAMPANG)
+    office.start(LAMPANG)
+
+    first = html.fromstring(planner.get("/tasks", query_string={"q": "Draft the PLAN"}).text)
+    second = html.fromstring(planner.get(first.xpath("//a[@rel='next']/@href")[0]).text)
+
+    assert [len(page.xpath("//@data-task-row")) for page in (first, second)] == [2, 1]
+    assert first.xpath("//a[contains(@href, 'tab=todo')]/span[@class='count']/text()") == ["3"]
+    assert (found(planner, "raft ลำปาง"), found(planner, "draft budget")) == (2, 0)
+
+
+@pytest.mark.both_databases
+def test_a_computed_name_and_an_offices_own_translation_are_found(planner: Browser, office: Office) -> None:
+    diagram = process("letter").start().user_task("record", groups=PLANNERS).end().xml().decode()
+    name = """ xmlns:s="https://saanphaen.org/schema/1.0" s:taskName='="บันทึกหนังสือจากจังหวัด" + place'"""
+    step = '<bpmn:userTask id="record"'
+    office.engine.deploy({"letter.bpmn": diagram.replace(step, step + name).encode()})
+    for place in ("น่าน", "แพร่"):
+        office.engine.start("letter", {"place": place})
+    assert (found(planner, "record the letter"), found(planner, "letter phrae"), found(planner, "compose")) == (2, 1, 0)
+
+    with office.engine.unit_of_work() as uow:
+        administrator = Actor("admin", ADMIN, frozenset({ADMIN}))
+        save_translations(uow.session, {"ยกร่างแผน": "Compose the plan"}, actor=administrator, now=uow.now)
+
+    assert (found(planner, "compose"), found(planner, "draft")) == (1, 0)
 
 
 def test_a_subject_is_found_by_its_new_words_only(planner: Browser, office: Office) -> None:

@@ -17,7 +17,6 @@ from typing import Final, NamedTuple
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from sqlalchemy.orm import Session
 
 from saanphaen.engine import (
     COUNT_LIMIT,
@@ -41,6 +40,7 @@ from saanphaen.web.core.text.formatting import Urgency, bangkok_date, end_of_wee
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.users.current_user import SignedIn
 from saanphaen.web.core.users.directory_port import DayCounter
+from saanphaen.web.processes.task_names import match_search_words
 from saanphaen.web.processes.tasks.assignees import AssigneeLabel
 from saanphaen.web.processes.tasks.inbox_page.ordering import (
     DueBounds,
@@ -56,7 +56,6 @@ from saanphaen.web.processes.tasks.page_sections.recorded_decisions import summa
 from saanphaen.workflows.core.calendar import late_from, read_calendar
 from saanphaen.workflows.core.search.keywords import era_variants
 from saanphaen.workflows.deadlines.due_dates.queries import DEADLINE_STARTS, task_arrival_times
-from saanphaen.workflows.organization.directory.task_search import match_people_and_positions
 from saanphaen.workflows.organization.geography import NATION, areas_or_nation
 from saanphaen.workflows.organization.roles import unit_of
 from saanphaen.workflows.organization.safeguards.excluded_people import has_rounds
@@ -100,26 +99,26 @@ class SearchInterpretation(NamedTuple):
     stages: tuple[str, ...] = ()  # The names of the stages whose tasks are searched for.
 
 
-def interpret_literally(session: Session, text: str) -> SearchInterpretation:
+def interpret_literally(read: Reading, text: str) -> SearchInterpretation:
     """Return the literal interpretation of a search text."""
-    return SearchInterpretation(text, match_people_and_positions(session, text) if text else ())
+    return SearchInterpretation(text, match_search_words(read, text) if text else ())
 
 
-def alternative_interpretations(session: Session, search: SearchInterpretation) -> Iterator[SearchInterpretation]:
+def alternative_interpretations(read: Reading, search: SearchInterpretation) -> Iterator[SearchInterpretation]:
     """Yield other interpretations of a search. Each one queries the database only when it is consumed."""
     for text in era_variants(search.text)[1:]:
-        yield interpret_literally(session, text)
+        yield interpret_literally(read, text)
     expanded = " ".join(expand_abbreviations(word) or word for word in search.text.split())
     if sought_words(expanded) != sought_words(search.text):
-        search = interpret_literally(session, expanded)
+        search = interpret_literally(read, expanded)
         yield search
     stages_by_word = {term.word: _stages_matching(term.word) for term in search.named}
     if names := tuple(dict.fromkeys(name for word_stages in stages_by_word.values() for name in word_stages)):
         yield SearchInterpretation(
             search.text, tuple(_with_steps(term, stages_by_word[term.word]) for term in search.named), names
         )
-    for text in islice(in_parts(session.connection(), search.text), _MAX_WORD_SPLITS):
-        yield interpret_literally(session, text)
+    for text in islice(in_parts(read.session.connection(), search.text), _MAX_WORD_SPLITS):
+        yield interpret_literally(read, text)
 
 
 def _stages_matching(word: str) -> dict[str, str]:
@@ -319,11 +318,11 @@ def _resolve_search(
     def count_matches(search: SearchInterpretation) -> dict[TaskList, int]:
         return read.inbox.counts(limits, replace(user_filter, text=search.text, named=search.named))
 
-    literal = interpret_literally(read.session, search_text)
+    literal = interpret_literally(read, search_text)
     literal_counts = count_matches(literal)
     if not search_text or any(literal_counts.values()):
         return literal, literal_counts
-    for alternative in alternative_interpretations(read.session, literal):
+    for alternative in alternative_interpretations(read, literal):
         counts = count_matches(alternative)
         if any(counts.values()):
             return alternative, counts
