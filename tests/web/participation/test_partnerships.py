@@ -155,6 +155,23 @@ def test_an_owner_records_help_in_kind_and_a_double_click_counts_once(office):
     assert 'data-commitment="kept"' in page
 
 
+def test_a_follow_up_can_be_claimed_and_reassigned_and_a_delivery_still_ends_it(office):
+    with office.engine.unit_of_work() as uow:
+        made = recorded(uow, "TH-55", pledge(uow, owner="TH-55-A1", in_kind=True, amount=0))
+    agency, planner = office.browser("agency"), office.browser("planner")
+    task = office.task_of(made.commitments[0])
+    page = html.fromstring(agency.get(f"/tasks/{task.id}?detail=about").text)
+    (claim,) = page.xpath("//*[@class='task-actions']/form[@data-claim]")
+
+    agency.post(claim.action, dict(claim.fields))
+    assert office.engine.task(task.id).assignee
+    url = f"/partnerships/{made.id}/commitments/{made.commitments[0].id}"
+    planner.post(url, fields(planner.get(url), extent="all", reference="ใบส่งของ 1"))
+
+    assert page.xpath("//*[@class='task-actions']/a[starts-with(@data-dialog, 'hand-over')]")
+    assert office.engine.task(task.id).ended_at is not None
+
+
 def test_a_delivery_form_survives_a_delivery_on_another_commitment(office):
     with office.engine.unit_of_work() as uow:
         made = recorded(uow, "TH-55", pledge(uow), pledge(uow, description="ต้นกล้า"))

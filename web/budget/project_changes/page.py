@@ -92,7 +92,7 @@ class ChangePage:
 
 def install_panels(panels: Panels) -> None:
     """Show the change on the pages of its tasks."""
-    panels.contribute(_change_panel, order=0, details=["about", "comparison"])
+    panels.contribute(_change_panel, order=0, details=["comparison"])
     panels.add_subjects(_subjects)
 
 

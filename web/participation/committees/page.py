@@ -64,7 +64,7 @@ def redirect_after_save(meeting_id: int, message: str = "", withdrawable_task_id
 
 def install_panels(panels: Panels) -> None:
     """Add a meeting's panels to its own tasks and to the tasks that it resolves."""
-    panels.contribute(resolution_slots, order=1, details=["about"])
+    panels.contribute(resolution_slots, order=1, details=[])
     panels.contribute(_slots, order=10, details=[])
 
 

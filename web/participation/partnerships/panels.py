@@ -23,7 +23,7 @@ from saanphaen.workflows.participation.partnerships.tasks import COMMITMENT
 
 def install_panels(panels: Panels) -> None:
     """Register the partnership panel for task pages, and the section for budget projects."""
-    panels.contribute(_slots, order=0, details=["about", "documents"])
+    panels.contribute(_slots, order=0, details=["documents"])
     add_project_section("partners", _project_section)
 
 

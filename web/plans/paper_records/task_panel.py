@@ -41,7 +41,7 @@ _CLOSE_COLLECTION_STEP: Final = "close_collection"
 
 def install_panels(panels: Panels) -> None:
     """Register the link."""
-    panels.contribute(_contribute_link, order=0, details=["about"])
+    panels.contribute(_contribute_link, order=0, details=[])
 
 
 def _contribute_link(read: Reading, task: Task) -> Contribution | None:

@@ -32,8 +32,6 @@ def templates_of(function, seen):
 def details_in(app, template):
     source = app.jinja_env.loader.get_source(app.jinja_env, template)[0]
     found = {name.strip('"') for name in re.findall(r"\bdetail\(\s*([^,)]+)", source)}
-    if "replaces_form=" in source:  # It decides which buttons the detail "about" offers.
-        found.add("about")
     return found.union(*(details_in(app, included) for included in re.findall(r'include "([^"]+)"', source)))
 
 

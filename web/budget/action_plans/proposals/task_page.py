@@ -28,7 +28,7 @@ class ProposingQuery(Query):
 
 def install_panels(panels: Panels) -> None:
     """Register the panel."""
-    panels.contribute(_proposals_panel, order=10, details=["about"])
+    panels.contribute(_proposals_panel, order=10, details=[])
 
 
 def _proposals_panel(read: Reading, task: Task) -> Contribution | None:

@@ -1,7 +1,7 @@
 """Applies the current safeguards to older forms, because an instance keeps the forms it started with.
 
-The safeguards come from the shipped form, which is the one in the present release. They limit dates, and stop the
-minutes of a consultation from being prefilled with the planned date and time.
+The safeguards come from the shipped form, which is the one in the present release. They limit dates, stop the
+minutes of a consultation from being prefilled with the planned date and time, and count each invitee once.
 """
 
 from __future__ import annotations
@@ -20,6 +20,9 @@ from saanphaen.workflows.processes import definitions
 _MINUTES_FORM_ID: Final = "consultation-record"
 _PREFILLED_FIELDS: Final = frozenset({("held_on", "=meeting.date"), ("began_at", "=meeting.time")})
 """The fields that older minutes prefilled from the invitation, with their sources."""
+_SIGNING_FORM_ID: Final = "consultation-sign"
+_ROW_COUNT: Final = b"{{count(meeting.invitations)}}"
+_INVITEE_COUNT: Final = b"{{count(distinct values(meeting.invitations.name))}}"
 
 
 @lru_cache(maxsize=256)  # a form never changes within its version
@@ -29,6 +32,8 @@ def upgraded_form_schema(form_id: str, content: bytes) -> FormSchema:
     Raises:
         FormSchemaError: The stored form cannot be shown.
     """
+    if form_id == _SIGNING_FORM_ID:
+        content = content.replace(_ROW_COUNT, _INVITEE_COUNT)
     stored = with_date_limits(form_id, parse_form(content))
     if form_id != _MINUTES_FORM_ID or (shipped := definitions.form(form_id)) is None:
         return stored
