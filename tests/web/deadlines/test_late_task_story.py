@@ -73,14 +73,20 @@ def test_an_escalation_explains_the_delay_and_quotes_the_note_only_in_emails_to_
             return render_parcel(read, parcel)
 
     email = render()
-    _greeting, opening, link, closing = (part.words or part.block for part in email.parts if part.block != "facts")
+    headline, context, request, cause, holder, link, outlook, _why = (part.words or part.block for part in email.parts)
     officer = office_holder(engine, "agency@TH-58-AGRI", engine.clock.now()).name
-    assert email.subject.startswith("1 working day late: ")
-    assert opening.startswith(f"{officer} asks for time until ")
-    assert NOTE in opening
-    assert opening.endswith("Nobody has answered.")
+    office = "Mae Hong Son Provincial Agriculture and Cooperatives Office"
+    assert email.subject == f"1 working day late: Write a part of the plan – {office}"
+    assert headline == f"{office} is 1 working day late with “Write a part of the plan”."
+    assert email.text.startswith(headline)
+    assert " ".join(html.fromstring(email.html).body.text_content().split()).startswith(headline)
+    assert " · due " in context
+    assert re.fullmatch(f"{re.escape(officer)} asks for time until .*Nobody has answered.", request)
+    assert NOTE in cause
+    assert re.match(f"The task has been with {re.escape(officer)} .* for \\d+ working days, since ", holder)
     assert (link, email.facts, "Open the request" in email.html or not email.url) == ("link", (), True)
-    assert re.search("was due on .*NESDC.* will be told on ", closing)
+    assert re.search("If it is still late on .*NESDC.* will be told", outlook)
+    assert office in render(channel=Channel.LINE).subject
     assert NOTE in render(digest=True).text
     national = render("demo-th-nesdc")
     assert "Cause: " in national.text

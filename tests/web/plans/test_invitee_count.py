@@ -1,5 +1,6 @@
 """The form on which the invitation is signed counts a name that is listed twice once, as the letter does."""
 
+import datetime as dt
 import re
 from pathlib import Path
 
@@ -18,4 +19,9 @@ def test_a_duplicated_invitee_counts_once(content):
     (formula,) = set(re.findall(r"\{\{(count\(.*?)\}\}", repr(upgraded_form_schema(FORM, content))))
     invitations = [{"name": name, "sector": "local"} for name in ("อบจ.", "หอการค้า", "อบจ.")]
 
-    assert compile_expression(formula).evaluate({"meeting": {"invitations": invitations}}) == 2
+    assert (
+        compile_expression(formula).evaluate(
+            {"meeting": {"invitations": invitations}}, now=dt.datetime(2026, 3, 2, tzinfo=dt.UTC), zone=dt.UTC
+        )
+        == 2
+    )

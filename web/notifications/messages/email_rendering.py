@@ -24,7 +24,7 @@ from saanphaen.web.core.text.translated_names import load_translations
 from saanphaen.web.core.text.truncation import truncate, utf16_length
 from saanphaen.web.core.users.current_user import SignedIn
 from saanphaen.web.notifications.messages.deputy_texts import DELEGATION_KINDS, with_display_names
-from saanphaen.web.notifications.messages.escalation_texts import Escalation, describe_escalation
+from saanphaen.web.notifications.messages.escalation_texts import Escalation, describe_escalation, with_late_office
 from saanphaen.web.notifications.messages.new_task_texts import reason_of, summarize_new_tasks, with_task_count
 from saanphaen.web.notifications.messages.sentences import (
     KINDS_WITH_REASON,
@@ -166,7 +166,8 @@ def render_with_template(
     today = bangkok_date(read.now)
     # A task can have reminders from two escalation levels, of which only the newest is shown.
     newest = {deduplication_key(message): message for message in with_display_names(read, parcel.messages)}
-    items = [_item(message, subjects.get(str(message.facts.get("business_key"))), today) for message in newest.values()]
+    messages = [with_late_office(read, message) for message in newest.values()]
+    items = [_item(message, subjects.get(str(message.facts.get("business_key"))), today) for message in messages]
     if parcel.channel == Channel.EMAIL:  # Other channels must not carry notes.
         items[:MAX_LIST_LINES] = [_with_escalation(read, item, subjects) for item in items[:MAX_LIST_LINES]]
     layout = _template_names(parcel)[-1]
@@ -180,14 +181,15 @@ def render_with_template(
     settings_url = _external_url("notification_settings.show")
     subject_values = {**values, "sentence": items[0].said.brief or values["sentence"]} if layout == MESSAGE else values
     escalation = items[0].escalation if layout == MESSAGE else None
-    if escalation and template == shipped_text(MESSAGE, parcel.language):
-        # An office's own template keeps its sentence and its table, which has a row for the escalation.
-        subject_values = {**values, "sentence": escalation.subject}
-        closing = f"{escalation.background} {escalation.outlook}".strip()
-        values |= {"sentence": escalation.opening, "why": f"{closing}\n{values['why']}"}
+    # An office's own template keeps its sentence and its table, which has a row for the escalation.
+    shipped_escalation = escalation if template == shipped_text(MESSAGE, parcel.language) else None
+    if shipped_escalation:
+        subject = shipped_escalation.subject
+        parts = shipped_escalation.parts(values["why"])
         items[0] = replace(items[0], facts=())
-    parts = list(parts_of(template.body, values))
-    subject = fill_placeholders(template.subject, subject_values)
+    else:
+        subject = fill_placeholders(template.subject, subject_values)
+        parts = list(parts_of(template.body, values))
     html = render_template(
         "notifications/letter.html",
         subject=subject,
@@ -198,6 +200,7 @@ def render_with_template(
         settings_url=settings_url,
         language=parcel.language,
         button=escalation.button if escalation else "",
+        delay=shipped_escalation.delay if shipped_escalation else "",
     )
     return RenderedMessage(
         parcel=parcel,
@@ -302,7 +305,7 @@ def _with_escalation(read: Reading, item: EmailItem, subjects: Mapping[str, Task
     escalation = describe_escalation(read, item.message, subjects.get(str(item.message.facts.get("business_key"))))
     if escalation is None:
         return item
-    note = f"{escalation.opening} {escalation.outlook}".strip()
+    note = escalation.status
     return replace(
         item, facts=[*item.facts, (_("Status"), note)], said=replace(item.said, note=note), escalation=escalation
     )

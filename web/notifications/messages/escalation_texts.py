@@ -1,4 +1,4 @@
-"""Describes a late task in the email to a superior: what is asked, or who has the task, and what follows.
+"""Describes a late task in the email to a superior: the delay, what is asked, who has the task, and what follows.
 
 These facts are read when the email is written. The notification stores none of them, so it keeps no copy of a note.
 """
@@ -6,6 +6,9 @@ These facts are read when the email is written. The notification stores none of 
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import groupby
 from typing import Final, NamedTuple
 
 from flask_babel import gettext as _
@@ -17,9 +20,11 @@ from saanphaen.web.core.permissions.partner_masking import hidden_office_label, 
 from saanphaen.web.core.task_panels.registry import TaskSubject
 from saanphaen.web.core.text import labels
 from saanphaen.web.core.text.formatting import bangkok_date, describe_received_overdue, join_with_and, long_date
+from saanphaen.web.core.text.template_texts import language
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.notifications.messages.sentences import due_of
-from saanphaen.workflows.core.calendar import was_overdue_on_arrival
+from saanphaen.web.notifications.messages.template_language import TemplatePart
+from saanphaen.workflows.core.calendar import read_calendar, was_overdue_on_arrival
 from saanphaen.workflows.core.form_values import number, text
 from saanphaen.workflows.deadlines.conversation.models import CaseNote
 from saanphaen.workflows.deadlines.conversation.permissions import participant_in
@@ -28,12 +33,16 @@ from saanphaen.workflows.deadlines.conversation.time_rules import find_safe_date
 from saanphaen.workflows.deadlines.due_dates import DeadlineState, OrganizationPositions
 from saanphaen.workflows.deadlines.due_dates.escalation_forecast import next_escalation
 from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.task_holders import TaskHolder, present_holders
 from saanphaen.workflows.deadlines.overview.models import ARRIVED_OVERDUE_CAUSE, DelayCause
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import NotificationMessage
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions
-from saanphaen.workflows.organization.requests.exclusions import excluded_people
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.roles import unit_of
 from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.organization.supervision import first_positions_of
+from saanphaen.workflows.organization.units import unit_names
 
 _MAX_NAMED: Final = 3
 
@@ -42,77 +51,142 @@ class Escalation(NamedTuple):
     """The texts of an escalation email, in the order in which they are read."""
 
     subject: str
-    opening: str  # What is asked of the reader, or else who has the task.
+    headline: str  # The office, the delay and the task.
+    delay: str  # The words of the headline that are highlighted.
+    context: str  # The plan or case, and the due date.
+    request: str  # What is asked of the reader.
+    cause: str
+    holder: str  # Who has the task, and since when.
     button: str
-    background: str  # Which task was due when.
     outlook: str  # The effect on the planning cycle, and who is told next.
+
+    @property
+    def status(self) -> str:
+        """What a summary or an office's own template says after its sentence about the delay."""
+        return " ".join(filter(None, (self.request, self.cause, self.holder, self.outlook)))
+
+    def parts(self, why: str) -> list[TemplatePart]:
+        """Return the body of the email. `why` explains why the reader gets it."""
+        parts = (
+            TemplatePart(self.headline, style="headline"),
+            TemplatePart(self.context, style="context"),
+            TemplatePart(self.request),
+            TemplatePart(self.cause, style="quote"),
+            TemplatePart(self.holder),
+            TemplatePart(block="link"),
+            TemplatePart(self.outlook),
+            TemplatePart(why, style="footnote"),
+        )
+        return [part for part in parts if part.words or part.block]
+
+
+def with_late_office(read: Reading, message: NotificationMessage) -> NotificationMessage:
+    """Add to an escalation the office that has the task. National work is named by its position."""
+    deadline = _running_deadline(read, message)
+    if deadline is None:
+        return message
+    task = read.tasks.get(str(deadline.task_id))
+    people = [task.assignee] if task.assignee else task.candidate_users
+    groups = task.candidate_groups or first_positions_of(read.session, people, read.now)
+    unit = unit_of(groups)
+    if hides_opinion_author(task):
+        office = hidden_office_label()
+    elif unit != NATION and (names := unit_names(read.session, {unit}).get(unit)):
+        office = names.name_th if language() == "th" else names.name_en or translated(names.name_th)
+    else:
+        office = ", ".join(directory().group_titles(read.session, groups[:_MAX_NAMED]).values())
+    return replace(message, facts={**message.facts, "office": office})
 
 
 def describe_escalation(read: Reading, message: NotificationMessage, subject: TaskSubject | None) -> Escalation | None:
     """Return an escalation's texts for the signed-in recipient, or None if its deadline no longer runs."""
-    if message.kind is not MessageKind.OVERDUE_BELOW or "clock" not in message.facts:
-        return None
-    deadline = read.session.get(TaskDeadline, message.facts["clock"])
-    if deadline is None or deadline.state != DeadlineState.RUNNING:
+    deadline = _running_deadline(read, message)
+    if deadline is None:
         return None
     task = read.tasks.get(str(deadline.task_id))
     positions = CachedPositions(OrganizationPositions(), read.session, read.now, task.candidate_groups)
-    delay = find_delay(read.session, task.id)
-    until = delay.open_request.until if delay.open_request else None
-    cause = _describe_cause(read, task, deadline, delay.explanation)
-    if delay.open_request and until:
-        author = delay.open_request.author
-        who = (
-            hidden_office_label()
-            if hides_opinion_author(task)
-            else directory().names_of(read.session, [author]).get(author, "")
-        )
-        asked = _("%(who)s asks for time until %(date)s.", who=who, date=long_date(until))
-        opening = [asked, cause, _("Nobody has answered.")]
+    notes = find_delay(read.session, task.id)
+    until = notes.open_request.until if notes.open_request else None
+    names = {"task": text(message.facts, "name"), "office": text(message.facts, "office") or deadline.unit}
+    days = number(message.facts, "working_days_late") or 0
+    if message.facts.get("came_late"):
+        delay = describe_received_overdue(days)
+        headline = _("“%(task)s” of %(office)s: %(delay)s.", delay=delay, **names)
     else:
-        opening = [_describe_holder(read, task, positions), cause]
-    name = translated(text(message.facts, "name"))
-    unit = subject.unit if subject else ""
-    background = _(
-        "%(task)s was due on %(date)s.",
-        task=f"“{name}”" + (f" ({subject.title})" if subject else ""),
-        date=due_of(message.facts),
-    )
-    office = translated(text(message.facts, "office")) or " – ".join(filter(None, (name, unit)))
-    days_late = max(number(message.facts, "working_days_late") or 0, 1)
+        delay = ngettext("%(num)d working day late", "%(num)d working days late", max(days, 1))
+        headline = _("%(office)s is %(delay)s with “%(task)s”.", delay=delay, **names)
+    due = _("due %(date)s", date=due_of(message.facts))
+    outlook = (_describe_risk(read, task, until), _describe_next(read, deadline.id, positions))
     return Escalation(
-        subject=f"{describe_received_overdue(0)}: {office}"
-        if message.facts.get("came_late")
-        else ngettext("%(num)d working day late: %(who)s", "%(num)d working days late: %(who)s", days_late, who=office),
-        opening=" ".join(filter(None, opening)),
+        subject=f"{delay[:1].upper()}{delay[1:]}: {names['task']} – {names['office']}",
+        headline=headline,
+        delay=delay,
+        context=" · ".join(filter(None, (subject.title if subject else "", due))),
+        request=_describe_request(read, task, notes.open_request),
+        cause=_describe_cause(read, task, deadline, notes.explanation),
+        holder=_describe_holders(read, task, positions),
         button=_("Open the request") if until else _("Open the task"),
-        background=background,
-        outlook=" ".join(
-            filter(None, (_describe_risk(read, task, until), _describe_next(read, deadline.id, positions)))
-        ),
+        outlook=" ".join(filter(None, outlook)),
     )
 
 
-def _describe_holder(read: Reading, task: Task, positions: CachedPositions) -> str:
-    since = long_date(task.claimed_at if task.assignee and task.claimed_at else task.created_at)
+def _running_deadline(read: Reading, message: NotificationMessage) -> TaskDeadline | None:
+    if message.kind is not MessageKind.OVERDUE_BELOW or "clock" not in message.facts:
+        return None
+    deadline = read.session.get(TaskDeadline, message.facts["clock"])
+    return deadline if deadline is not None and deadline.state == DeadlineState.RUNNING else None
+
+
+def _describe_request(read: Reading, task: Task, request: CaseNote | None) -> str:
+    if request is None or request.until is None:
+        return ""
+    name = directory().names_of(read.session, [request.author]).get(request.author, "")
+    who = hidden_office_label() if hides_opinion_author(task) else name
+    asked = _("%(who)s asks for time until %(date)s.", who=who, date=long_date(request.until))
+    unanswered = _("Nobody has answered.")
+    return f"{asked} {unanswered}"
+
+
+def _describe_holders(read: Reading, task: Task, positions: CachedPositions) -> str:
+    """Say who has the task, in one sentence for each day on which somebody got it."""
+    holders = present_holders(read, task, positions)
+    if not holders:
+        titles = ", ".join(directory().group_titles(read.session, task.candidate_groups[:_MAX_NAMED]).values())
+        has_candidates = task.candidate_users or any(map(positions.holders_of, task.candidate_groups))
+        nobody = _("Nobody in this position may answer") if has_candidates else _("Nobody holds this position")
+        return f"{nobody}: {titles}." if titles and not hides_opinion_author(task) else f"{nobody}."
     if hides_opinion_author(task):
-        return str(_("The task has been with %(who)s since %(date)s.", who=hidden_office_label(), date=since))
-    holders = {group: [holder.person for holder in positions.holders_of(group)] for group in task.candidate_groups}
-    candidates = [*task.candidate_users, *(person for group in holders.values() for person in group)]
-    excluded = excluded_people(read.session, task)
-    people = (
-        [task.assignee] if task.assignee else [person for person in dict.fromkeys(candidates) if person not in excluded]
+        return _describe_tenure(read, task, hidden_office_label(), bangkok_date(holders[0].since))
+    sentences = [_("Nobody has claimed the task.")] if len(holders) > 1 else []
+    for day, same_day in groupby(holders, lambda holder: bangkok_date(holder.since)):
+        sentences.append(_describe_tenure(read, task, _name_holders(read, list(same_day)), day))
+    return " ".join(sentences)
+
+
+def _name_holders(read: Reading, holders: Sequence[TaskHolder]) -> str:
+    named = holders[:_MAX_NAMED]
+    names = list(directory().names_of(read.session, [holder.person for holder in named]).values())
+    if len(holders) > _MAX_NAMED:
+        names.append(ngettext("and %(num)d more", "and %(num)d more", len(holders) - _MAX_NAMED))
+    positions = sorted({holder.position for holder in named if holder.position})
+    titles = ", ".join(directory().group_titles(read.session, positions).values())
+    return ", ".join(names) + (f" ({titles})" if titles else "")
+
+
+def _describe_tenure(read: Reading, task: Task, who: str, since: dt.date) -> str:
+    today = bangkok_date(read.now)
+    if since >= today:
+        return str(_("The task has been with %(who)s only since today.", who=who))
+    days_off = read_calendar(read.session, areas_of(read.session, unit_of(task.candidate_groups))).non_working_days
+    return str(
+        ngettext(
+            "The task has been with %(who)s for %(num)d working day, since %(date)s.",
+            "The task has been with %(who)s for %(num)d working days, since %(date)s.",
+            days_off.between(since, today),
+            who=who,
+            date=long_date(since),
+        )
     )
-    groups = [group for group in holders if not set(people).isdisjoint(holders[group])] or list(holders)
-    titles = ", ".join(directory().group_titles(read.session, groups[:_MAX_NAMED]).values())
-    names = list(directory().names_of(read.session, people[:_MAX_NAMED]).values())
-    if len(people) > _MAX_NAMED:
-        names.append(ngettext("and %(num)d more", "and %(num)d more", len(people) - _MAX_NAMED))
-    if not people:
-        nobody = _("Nobody in this position may answer") if candidates else _("Nobody holds this position")
-        return f"{nobody}: {titles}." if titles else f"{nobody}."
-    who = ", ".join(names) + (f" ({titles})" if titles else "")
-    return str(_("The task has been with %(who)s since %(date)s.", who=who, date=since))
 
 
 def _describe_cause(read: Reading, task: Task, deadline: TaskDeadline, explanation: CaseNote | None) -> str:
@@ -162,4 +236,4 @@ def _describe_next(read: Reading, deadline_id: int, positions: CachedPositions) 
         return ""
     at, groups = upcoming
     titles = join_with_and(list(directory().group_titles(read.session, groups).values()))
-    return str(_("%(who)s will be told on %(date)s.", who=titles, date=long_date(at)))
+    return str(_("If it is still late on %(date)s, %(who)s will be told.", who=titles, date=long_date(at)))

@@ -61,6 +61,7 @@ class TemplatePart:
 
     words: str = ""
     block: str = ""
+    style: str = ""  # How the HTML sets a paragraph of an escalation: `headline`, `context`, `quote` or `footnote`.
 
 
 def find_template(read: Reading, names: Sequence[str], language: str, definition: int | None = None) -> MessageTemplate:

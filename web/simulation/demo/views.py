@@ -11,9 +11,11 @@ import re
 import threading
 from dataclasses import dataclass
 from email import message_from_bytes, policy
+from email.message import Message
 from pathlib import Path
 from typing import Final
 
+import lxml.html
 from flask import Blueprint, Flask, abort, current_app, flash, redirect, render_template, request, session, url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
@@ -81,6 +83,7 @@ class Email:
     position: Capacity | None
     body: list[Span]
     is_escalation: bool
+    layout: list[tuple[str, Span]]  # The styled paragraphs and the button of an escalation's HTML part.
 
 
 def read_email(read: Reading, file: Path) -> Email:
@@ -103,7 +106,21 @@ def read_email(read: Reading, file: Path) -> Email:
         position=max(positions, key=lambda capacity: not groups.isdisjoint(capacity.groups), default=None),
         body=body,
         is_escalation=any(map(_is_escalation, notifications)),
+        layout=_read_layout(message),
     )
+
+
+def _read_layout(message: Message) -> list[tuple[str, Span]]:
+    """Return the parts of an email that has a headline, each with its style. Other emails are shown as text."""
+    rich = next((part for part in message.walk() if part.get_content_type() == "text/html"), None)
+    content = rich.get_payload(decode=True) if rich else None
+    if not isinstance(content, bytes) or b'data-part="headline"' not in content:
+        return []
+    layout = []
+    for element in lxml.html.fromstring(content.decode()).iterfind(".//*[@data-part]"):
+        path = "".join(span.path for span in _split_links(element.get("href", "")))
+        layout.append((element.get("data-part", ""), Span(" ".join(element.text_content().split()), path)))
+    return layout
 
 
 def _is_escalation(notification: Notification) -> bool:

@@ -1,0 +1,107 @@
+"""Finds who has an open task now and since when, so that nobody is blamed for the days before it reached them."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Iterator, Sequence
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from sqlalchemy import select
+
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.notifications.new_tasks.facts import new_task_key
+from saanphaen.workflows.organization.directory.position_holders import CachedPositions
+from saanphaen.workflows.organization.models import Absence, ActingOrder, PositionAppointment, covers
+from saanphaen.workflows.organization.requests.exclusions import excluded_people
+
+if TYPE_CHECKING:
+    from saanphaen.engine import HistoryEntry, Task, UnitOfWork
+
+_MIGRATED: Final = "instance_migrated"
+_HANDOVERS: Final = ("task_released", "task_reopened", "task_offered", _MIGRATED)
+_MAX_ENTRIES: Final = 500
+
+
+class TaskHolder(NamedTuple):
+    """Somebody who has a task or may claim it. `position` is empty if the task names them personally."""
+
+    person: str
+    position: str
+    since: dt.datetime
+
+
+def present_holders(read: UnitOfWork, task: Task, positions: CachedPositions) -> list[TaskHolder]:
+    """Return a task's assignee, or else the people who may claim it, those who have had it longest first."""
+    history = read.history.latest(task.instance_id, limit=_MAX_ENTRIES, kinds=_HANDOVERS)
+    position_of = {
+        holder.person: group for group in reversed(task.candidate_groups) for holder in positions.holders_of(group)
+    }
+    if task.assignee:
+        position = position_of.get(task.assignee, "")
+        arrivals = _arrivals(read, task, history, task.assignee, position)
+        return [TaskHolder(task.assignee, position, max(task.claimed_at or task.created_at, *arrivals))]
+    excluded = excluded_people(read.session, task)
+    candidates = dict.fromkeys(task.candidate_users, task.created_at)
+    for group in task.candidate_groups:
+        people = {holder.person for holder in positions.holders_of(group) if holder.person not in excluded}
+        for person, since in _in_position_since(read, group, people).items():
+            candidates.setdefault(person, since)
+    holders = []
+    for person, since in candidates.items():
+        if person not in excluded:
+            position = position_of.get(person, "")
+            earlier = (*_arrivals(read, task, history, person, position), *_returns_from_absence(read, person))
+            holders.append(TaskHolder(person, position, max(since, *earlier)))
+    return sorted(holders, key=lambda holder: holder.since)
+
+
+def _arrivals(
+    read: UnitOfWork, task: Task, history: Sequence[HistoryEntry], person: str, position: str
+) -> Iterator[dt.datetime]:
+    """Yield the moments at which a task opened, or reached a person anew."""
+    yield task.created_at
+    for entry in history:
+        if entry.kind == _MIGRATED:
+            # The audit entry does not say who gained the task, but those people first heard of it afterwards.
+            told_at = select(Notification.created_at).filter_by(person_id=person, key=new_task_key(task.id))
+            if entry.at > task.created_at and (read.session.scalar(told_at) or task.created_at) >= entry.at:
+                yield entry.at
+        elif entry.details.get("task") == task.id:
+            offered_to = entry.details.get("groups")
+            if not isinstance(offered_to, Collection) or position in offered_to:
+                yield entry.at
+
+
+def _in_position_since(read: UnitOfWork, position: str, people: Collection[str]) -> dict[str, dt.datetime]:
+    """Return since when each of these people answers for a position's work.
+
+    People with an acting order answer for it only while no holder is present, even if their order is older.
+    """
+    if appointed := _term_starts(read, PositionAppointment, position, people):
+        return appointed
+    appointments = read.session.scalars(select(PositionAppointment).filter_by(position=position)).all()
+    departures = [term.valid_to for term in appointments if term.valid_to and term.valid_to <= read.now]
+    holders = {term.person_id for term in appointments if term.valid_to is None or term.valid_to > read.now}
+    absences = read.session.scalars(select(Absence).where(Absence.person_id.in_(holders), covers(Absence, read.now)))
+    left_at = [*departures, *(max(absence.valid_from, absence.recorded_at) for absence in absences)]
+    acting = _term_starts(read, ActingOrder, position, people)
+    return {person: max([start, *left_at]) for person, start in acting.items()}
+
+
+def _term_starts(
+    read: UnitOfWork, table: type[PositionAppointment | ActingOrder], position: str, people: Collection[str]
+) -> dict[str, dt.datetime]:
+    """Return when people's present terms began. A backdated term gave no access before it was recorded."""
+    terms = select(table.person_id, table.valid_from, table.recorded_at).where(
+        table.position == position, table.person_id.in_(people), covers(table, read.now)
+    )
+    starts: dict[str, dt.datetime] = {}
+    for person, valid_from, recorded_at in read.session.execute(terms.order_by(table.valid_from)):
+        starts.setdefault(person, max(valid_from, recorded_at))
+    return starts
+
+
+def _returns_from_absence(read: UnitOfWork, person: str) -> list[dt.datetime]:
+    has_ended = (Absence.valid_to <= read.now) & (Absence.valid_to > Absence.valid_from)
+    ends = read.session.scalars(select(Absence.valid_to).where(Absence.person_id == person, has_ended))
+    return [end for end in ends if end is not None]
