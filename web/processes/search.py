@@ -41,7 +41,7 @@ from saanphaen.web.core.text.request_results import request_status
 from saanphaen.web.core.text.translated_names import in_both_languages, translated
 from saanphaen.web.processes.drafts.labels import STATES
 from saanphaen.web.processes.start import find_startable_process
-from saanphaen.web.processes.task_names import match_search_words
+from saanphaen.web.processes.tasks.inbox_page.english_names import match_search_words
 from saanphaen.web.processes.tasks.page_sections.case_numbers import subject_of_cited_case
 from saanphaen.web.processes.text.choices import MAX_CHOICES
 from saanphaen.workflows.core.search.keywords import era_variants

@@ -40,8 +40,8 @@ from saanphaen.web.core.text.formatting import Urgency, bangkok_date, end_of_wee
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.users.current_user import SignedIn
 from saanphaen.web.core.users.directory_port import DayCounter
-from saanphaen.web.processes.task_names import match_search_words
 from saanphaen.web.processes.tasks.assignees import AssigneeLabel
+from saanphaen.web.processes.tasks.inbox_page.english_names import match_search_words
 from saanphaen.web.processes.tasks.inbox_page.ordering import (
     DueBounds,
     bring_to_first_page,
