@@ -18,7 +18,7 @@ RESULT_UNKNOWN: Final = Rule(
 )
 
 
-def check_marks(definitions: Definitions, _resources: Mapping[str, bytes]) -> Sequence[Problem]:
+def check_marks(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
     """Report the ends whose mark would be ignored (engine.DefinitionRule)."""
     return [
         RESULT_UNKNOWN.problem(element_id=end.id, file=definitions.file, line=end.line, value=mark)

@@ -117,6 +117,44 @@ def test_a_lapse_is_announced_and_then_reads_the_same_everywhere(product):
     assert planner.get(link.xpath(".//a/@href")[0]).location == f"/requests/{request_id}"
 
 
+def test_a_callers_timer_is_announced_and_explained_in_the_called_process(product):
+    deploy(product, process("opinion").start().user_task("head", groups=HEAD, form="decide").end())
+    builder = process("calling").start().user_task("ask", groups=PLANNER, form="ask").call("call", "opinion").end()
+    deploy(product, builder.boundary("call", "timer", timer="PT1H").end("late"), late="lapsed")
+    request_id = start(product, "calling")
+    complete(product, request_id, "ask", item="พัดลม")
+    url = f"/tasks/{open_task(product, request_id, 'head').id}"
+    page = browser(product, HEAD).get(url)
+    assert (answers(page)[0], "คำขอจะตกไป" in state(page)[1]) == ("รายการ พัดลม", True)
+
+    let_an_hour_pass(product)
+
+    page = browser(product, HEAD).get(url)
+    assert (state(page)[0], "ไม่แล้วเสร็จภายในเวลา" in texts(page, "//*[@data-withdrawn]")[0]) == ("lapsed", True)
+
+
+def test_a_task_outside_a_request_says_when_a_timer_passes_the_work_on(product):
+    builder = process("passing").start().user_task("head", groups=HEAD, form="decide").end()
+    builder.boundary("head", "timer", timer="PT1H").user_task("next", name="ผู้ว่าฯ ทำแทน", groups=GOVERNOR, form="decide")
+    deploy(product, builder.end("passed"))
+    task = open_task(product, product.engine.start("passing").id, "head")
+
+    (note,) = texts(browser(product, HEAD).get(f"/tasks/{task.id}"), "//*[@data-timeout]")
+
+    assert re.search(r"ภายในวัน.*\d:\d\d.*“ผู้ว่าฯ ทำแทน”", note)
+
+
+def test_a_draft_lists_the_mark_that_it_gives_an_end(product):
+    with product.engine.unit_of_work(product.holder("system_admin@TH").actor) as uow:
+        draft = uow.drafts.begin_from(uow.deployments.latest("buy").id, title="ร่าง")
+        ((file, content),) = (pair for pair in uow.drafts.files(draft.id).items() if pair[0].endswith(".bpmn"))
+        uow.drafts.save(draft.id, {file: content.replace(b'"lapsed"', b'"cancelled"')}, revision=draft.revision)
+
+    (words,) = texts(browser(product, "system_admin@TH").get(f"/processes/drafts/{draft.id}"), "//main")
+
+    assert re.search("ผลของคำขอ.{1,20}คำขอตกไป.{1,40}ยกเลิกคำขอแล้ว", words)
+
+
 def test_a_withdrawn_decision_stays_on_record_and_an_old_task_leads_to_the_open_one(product):
     request_id = start(product, "buy", "โต๊ะ")
     complete(product, request_id, "ask", item="โต๊ะ")

@@ -57,7 +57,7 @@ def why_withdrawn(read: Reading, task: Task) -> str:
     if reason_text:
         return f"{_withdrawn_by(read, withdrawal)} {reason_text}".strip()
     if after is not None and after.kind == _INSTANCE_CANCELLED and after.at == task.ended_at:
-        explanation = _describe_cancellation(read, task)
+        explanation = _describe_cancellation(read, task) or _describe_callers_timer(read, task)
     elif end_name := _terminating_end_name(read, task, before, after):
         explanation = _("The event it was waiting for occurred: “%(step)s”.", step=end_name)
     else:
@@ -138,6 +138,21 @@ def _describe_cancellation(read: Reading, task: Task) -> str:
         effect = _("This assignment has ended.") if is_part else _("The whole process was ended.")
         message = f"{_withdrawn_by(read, entry)} {effect}".strip()
         return f"{message} “{reason}”" if (reason := entry.details.get("reason")) else message
+    return ""
+
+
+def _describe_callers_timer(read: Reading, task: Task) -> str:
+    """Explain that a timer interrupted the call of the task's process, if one did."""
+    called = read.instances.get_many([task.instance_id])[task.instance_id]
+    if called.parent_id is None:
+        return ""
+    caller = read.instances.get_many([called.parent_id])[called.parent_id]
+    elements = read.deployments.process(caller.definition_id).elements
+    for entry in read.history.latest(caller.id, kinds=("timer_fired",)):
+        timer = elements.get(entry.element_id or "")
+        is_during_call = called.started_at <= entry.at <= (task.ended_at or entry.at)
+        if timer and timer.interrupting and timer.attached_to == called.parent_element_id and is_during_call:
+            return str(_("A timer took it, because it was not done in time."))
     return ""
 
 
