@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from saanphaen.engine import Problem, Rule, Severity, expressions_in
+from saanphaen.workflows.core.form_values import mapping
 from saanphaen.workflows.core.job_types import PLAN_TOTAL
 from saanphaen.workflows.organization.assignees import UNIT_VARIABLE
 from saanphaen.workflows.processes.conditional_steps import guards_of
@@ -125,7 +126,8 @@ class _Answers:
 
 def _has_kind(field: Form, comparison: Comparison) -> bool:
     kind = kind_of(field)
-    if not kind:  # A calculated field can have any value.
+    refers_to_record = bool(mapping(field.get("saanphaen")).get("reference"))
+    if not kind or refers_to_record:  # The type of such a field, or of a calculated one, says nothing about its value.
         return str(field.get("type")) not in _NOT_COMPARABLE
     if kind in {"choice", "choices"} and not options_of(field):  # Its values may be numbers, or come from the case.
         return (kind == "choices") == comparison.is_about_checklist
