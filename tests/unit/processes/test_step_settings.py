@@ -19,6 +19,7 @@ from saanphaen.workflows.plans.process.take_back import take_back_task, why_not_
 from saanphaen.workflows.processes.conditional_steps import guards_of
 from saanphaen.workflows.processes.definitions import bundle
 from saanphaen.workflows.processes.deploy_rules.added_roles import roles_of
+from saanphaen.workflows.processes.optional_variables import optional_variables
 from saanphaen.workflows.processes.step_edits import (
     CORRECTION,
     KEEP_DUE,
@@ -76,7 +77,9 @@ class EveryDayCounts:
 
 @pytest.fixture
 def engine():
-    ports = Ports(calendar=EveryDayCounts(), handlers={NOTIFY: lambda _job: None})
+    ports = Ports(
+        calendar=EveryDayCounts(), handlers={NOTIFY: lambda _job: None}, optional_variables=optional_variables
+    )
     with closing(ProcessEngine.open(ports=ports)) as engine:
         yield engine
 
