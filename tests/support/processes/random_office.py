@@ -259,7 +259,12 @@ class Office:
         return self.engine.tasks(process_id="office")
 
     def _note_new_tasks(self):
-        self.task_ids += sorted({task.id for task in self._open_tasks()} - set(self.task_ids), key=int)
+        """Let both people open each new task, so that their windows grow stale."""
+        for task in sorted(self._open_tasks(), key=lambda task: int(task.id)):
+            if task.id not in self.task_ids:
+                self.task_ids.append(task.id)
+                for who in _WHO:
+                    self._open_window(_person(who, task), task)
 
     def _open_window(self, person, task):
         """Load a task's page. If it has no form, an older window stays open."""

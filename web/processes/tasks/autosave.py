@@ -20,7 +20,7 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.permissions.visibility import visible_task
 from saanphaen.web.processes.tasks.concurrent_edits import merge_with_stored_draft
 from saanphaen.web.processes.tasks.form_drafts.others_drafts import save_form_draft
-from saanphaen.web.processes.tasks.form_drafts.removed_answers import inputs_of_earlier_form
+from saanphaen.web.processes.tasks.form_drafts.removed_answers import inputs_to_keep, texts_missing_from_page
 from saanphaen.web.processes.tasks.form_drafts.rows import identify_answered_rows
 from saanphaen.web.processes.tasks.form_drafts.unsent_answers import (
     describe_task_end,
@@ -31,7 +31,7 @@ from saanphaen.web.processes.tasks.submission import TaskSubmission
 from saanphaen.web.processes.tasks.views import blueprint
 from saanphaen.workflows.processes.claiming import claim_for_work
 from saanphaen.workflows.processes.tasks.draft_merging import merge_base_of
-from saanphaen.workflows.processes.tasks.drafts import DraftTooLarge, StaleDraft, save_unsent_answers
+from saanphaen.workflows.processes.tasks.drafts import DraftTooLarge, StaleDraft, find_draft, save_unsent_answers
 
 _HOLDER_CHANGED: Final = "holder-changed"  # The page then loads its buttons to claim and release again.
 
@@ -73,7 +73,9 @@ def _save(uow: UnitOfWork, task: Task, *, is_claimed_now: bool) -> Response:
     if form is None:
         return make_response("")
     sent = TaskSubmission().answers
-    answers = inputs_of_earlier_form(uow, task, form, sent) | form.keep_declared(sent)
+    own = find_draft(uow.session, task.id, current_user.person_id)
+    answers = inputs_to_keep(uow, task, form, sent)
+    answers = texts_missing_from_page(uow, task, form, own, sent | answers) | answers
     bound = form.open(composition().panels.variables(uow, task), answers)
     rows = identify_answered_rows(bound)
     version = TaskSubmission().draft_version
@@ -107,7 +109,8 @@ def _announcing(response: Response, events: Mapping[str, object]) -> Response:
 def _held_by_colleague(uow: UnitOfWork, task: Task) -> Response:
     """Report which colleague claimed the task first, and keep the input for the user to read."""
     form = read_form(uow, task)
-    is_saved = save_unsent_answers(uow, task, form.keep_declared(TaskSubmission().answers) if form else {})
+    sent = TaskSubmission()
+    is_saved = save_unsent_answers(uow, task, inputs_to_keep(uow, task, form, sent.answers), window=sent.once)
     holder = directory().names_of(uow.session, [task.assignee or ""]).get(task.assignee or "", "")
     response = make_response(
         render_template("tasks/_draft_state.html", taken_by=holder, is_saved=is_saved, task=task), 403
@@ -122,10 +125,11 @@ def _save_after_task_ended(uow: UnitOfWork, task: Task) -> Response:
     if person_id != task.completed_by and not task.is_offered_to(person_id, current_user.actor.groups):
         raise TaskNotActive
     form = read_form(uow, task)
-    answers = form.keep_declared(TaskSubmission().answers) if form else {}
-    if form is None or was_submitted_with_task(uow, task, form, answers):
+    answers = inputs_to_keep(uow, task, form, TaskSubmission().answers)
+    has_only_present_fields = form is not None and answers == form.keep_declared(answers)
+    if form is None or (has_only_present_fields and was_submitted_with_task(uow, task, form, answers)):
         return make_response("")
-    is_saved = save_unsent_answers(uow, task, answers)
+    is_saved = save_unsent_answers(uow, task, answers, window=TaskSubmission().once)
     state = {"is_saved": is_saved, "can_send": composition().panels.fallback(uow, task)}
     return make_response(
         render_template("tasks/_draft_state.html", ended=describe_task_end(uow, task, person_id), task=task, **state)

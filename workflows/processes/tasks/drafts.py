@@ -33,6 +33,7 @@ _INSERT_BY_DIALECT = {
     "postgresql": postgresql.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
 }
 MAX_DRAFT_LENGTH = 6_000_000  # characters of one draft
+_WINDOW_LENGTH: Final = 12  # The characters of a page's token that fit into `TaskDraft.aside`.
 _ROW_KEY_PREFIX: Final = "row of "  # Marks the keys under which a draft identifies its rows.
 
 
@@ -136,8 +137,10 @@ def save_draft(
     return _draft_from_row(row)
 
 
-def save_unsent_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers) -> bool:
+def save_unsent_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers, *, window: str) -> bool:
     """Keep the actor's input that came after a task had ended or passed to somebody else. Return if it was saved.
+
+    `window` identifies the page that sent it. Input replaces only what the same page sent before.
 
     Raises:
         NotAuthorized: The actor can only view the task, and somebody else has begun it.
@@ -151,7 +154,8 @@ def save_unsent_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers) -> bo
     if not inputs or not has_part:
         return False
     content = _serialise(inputs, own.rows if own else {})
-    _set_aside(uow.session, (task.id, person_id, f"late {own.version if own else 0}"), content, uow.now)
+    aside = f"late {own.version if own else 0} {window[:_WINDOW_LENGTH]}"
+    _set_aside(uow.session, (task.id, person_id, aside), content, uow.now)
     return True
 
 

@@ -17,7 +17,6 @@ HISTORIES = {
         ("come_back", "governor"),
     ],
     "a take-back keeps the slower colleague's text": [
-        ("open_page", "deputy", 0),
         ("type", "chief", 0, "comment"),
         ("complete", "chief", 0),
         ("type", "deputy", 1, "comment"),
@@ -38,6 +37,26 @@ HISTORIES = {
         ("type", "chief", 0, "comment"),
         ("migrate", 0),
         ("type", "chief", 0, "note"),
+    ],
+    "so does such a page after the task has ended": [
+        ("migrate", 0),
+        ("complete", "chief", 0),
+        ("type", "deputy", 1, "note"),
+    ],
+    "a page without a field that a migration brought back keeps its text": [
+        ("type", "chief", 0, "note"),
+        ("migrate", 0),
+        ("open_page", "chief", 0),
+        ("migrate", 0),
+        ("type", "chief", 0, "comment"),
+    ],
+    "late input from a second page keeps that of the first": [
+        ("claim", "chief", 0),
+        ("type", "deputy", 0, "comment"),
+        ("release", 0),
+        ("open_page", "deputy", 0),
+        ("claim", "chief", 0),
+        ("type", "deputy", 0, "note"),
     ],
 }
 

@@ -28,6 +28,7 @@ from saanphaen.web.processes.tasks.completion.draft_actions import (
 from saanphaen.web.processes.tasks.completion.error_display import attach_error_to_form
 from saanphaen.web.processes.tasks.completion.remedies import remedy_links
 from saanphaen.web.processes.tasks.completion.submitted_form import SubmittedForm
+from saanphaen.web.processes.tasks.form_drafts.removed_answers import inputs_to_keep
 from saanphaen.web.processes.tasks.form_drafts.unsent_answers import describe_task_end
 from saanphaen.web.processes.tasks.form_loading import read_form
 from saanphaen.web.processes.tasks.page import TaskPageView, build_page
@@ -89,8 +90,8 @@ def show_lost_race(task_id: str) -> ResponseReturnValue:
         if task.state is TaskState.CREATED and not can_work_on(uow, task, current_user.actor):
             raise NotAuthorized  # There was no race. This user may not do the task.
         form = read_form(uow, task)
-        answers = form.keep_declared(sent.answers) if form else {}
-        is_saved = save_unsent_answers(uow, task, answers)
+        answers = inputs_to_keep(uow, task, form, sent.answers)
+        is_saved = save_unsent_answers(uow, task, answers, window=sent.once)
     with reading() as read:
         page = build_page(read, current_user, task, back={})
         page.conflict = _describe_conflict(read, page)

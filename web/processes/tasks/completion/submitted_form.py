@@ -18,7 +18,11 @@ from saanphaen.web.core.permissions.visibility import is_own_task, is_waiting_ag
 from saanphaen.web.core.task_forms import BoundForm, TaskForm
 from saanphaen.web.processes.tasks.concurrent_edits import DraftMerge, merge_with_stored_draft
 from saanphaen.web.processes.tasks.form_drafts.others_drafts import read_drafts
-from saanphaen.web.processes.tasks.form_drafts.removed_answers import inputs_of_earlier_form, removed_inputs
+from saanphaen.web.processes.tasks.form_drafts.removed_answers import (
+    inputs_of_earlier_form,
+    removed_inputs,
+    texts_missing_from_page,
+)
 from saanphaen.web.processes.tasks.form_drafts.unsent_answers import was_submitted_with_task
 from saanphaen.web.processes.tasks.form_loading import read_form
 from saanphaen.web.processes.tasks.page_sections.required_files import chosen_edition
@@ -106,6 +110,7 @@ def read_submitted_form(task_id: str) -> SubmittedForm:
         earlier = inputs_of_earlier_form(read, task, form, answers)
         renamed = form.keep_declared(earlier)
         removed |= {name: texts for name, texts in earlier.items() if name not in renamed}
+        removed |= texts_missing_from_page(read, task, form, drafts.own, renamed | answers)
         answers = renamed | answers
         bound, questions = read_answers(form, composition().panels.variables(read, task), answers)
         declared = form.keep_declared(answers)

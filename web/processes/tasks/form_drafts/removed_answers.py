@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
+from typing import Final
 from urllib.parse import unquote
 
 from saanphaen.engine import Task
@@ -17,6 +18,8 @@ from saanphaen.web.core.text.formatting import bangkok_date
 from saanphaen.web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version, form_in_version
 from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers
 from saanphaen.workflows.processes.tasks.drafts import Draft
+
+_TEXT_TYPES: Final = frozenset({FieldType.TEXTFIELD, FieldType.TEXTAREA})
 
 
 def removed_inputs(form: TaskForm | None, draft: Draft | None) -> dict[str, list[str]]:
@@ -52,6 +55,24 @@ def inputs_of_earlier_form(read: Reading, task: Task, form: TaskForm, sent: Draf
     for old_form in _forms_of_other_versions(read, task) if unknown else ():
         inputs |= old_form.keep_declared(unknown)
     return draft_in_current_version(read, task, replace(page, typed=inputs)).typed if inputs else {}
+
+
+def inputs_to_keep(read: Reading, task: Task, form: TaskForm | None, sent: DraftAnswers) -> dict[str, list[str]]:
+    """Return what a page sent for the fields of the task's present form, or of the form that it had earlier."""
+    return inputs_of_earlier_form(read, task, form, sent) | form.keep_declared(sent) if form else {}
+
+
+def texts_missing_from_page(
+    read: Reading, task: Task, form: TaskForm, draft: Draft | None, sent: DraftAnswers
+) -> dict[str, list[str]]:
+    """Return a draft's texts for fields that a page lacks, because a migration has brought them back since it opened.
+
+    A page sends each of its text fields, even an empty one.
+    """
+    unsent = {field.name for field in form.schema.walk() if field.type in _TEXT_TYPES} - sent.keys()
+    texts = {name: texts for name, texts in draft.typed.items() if name in unsent} if draft else {}
+    other_forms = _forms_of_other_versions(read, task) if texts else ()
+    return {name: texts[name] for other in other_forms for name in texts if name not in other.schema.names}
 
 
 def describe_removed_answers(read: Reading, task: Task, form: TaskForm | None, draft: Draft) -> list[tuple[str, str]]:
