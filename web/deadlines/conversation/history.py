@@ -10,7 +10,7 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from saanphaen.engine import Task
+from saanphaen.engine import SYSTEM, Task
 from saanphaen.web.core.composition import Reading, directory, present_user
 from saanphaen.web.core.display.due_date_explanations import with_grants_in_words
 from saanphaen.web.core.permissions.partner_masking import hides_entry_author, mask_for_partner_by_key
@@ -68,7 +68,9 @@ def with_take_back_reasons(
         return entries
     audited = read.history.latest(task.instance_id, kinds=("task_reopened",))
     own = (entry for entry in audited if entry.details.get("task") == task.id)
-    reasons = {index: entry.details.get("reason") for index, entry in zip(reversed(reopenings), own, strict=False)}
+    # The system restores the tasks that the withdrawn one had ended. The reason is not about them.
+    pairs = zip(reversed(reopenings), own, strict=False)
+    reasons = {index: entry.details.get("reason") for index, entry in pairs if entry.actor != SYSTEM.id}
     return tuple(
         replace(entry, reason=labels.shown_reason(reasons[index])) if index in reasons else entry
         for index, entry in enumerate(entries)

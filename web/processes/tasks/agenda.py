@@ -29,6 +29,7 @@ from saanphaen.workflows.core.form_values import rows, text
 from saanphaen.workflows.plans.errors import AgendasChanged
 from saanphaen.workflows.plans.review import agendas
 from saanphaen.workflows.processes.tasks import drafts
+from saanphaen.workflows.processes.tasks.draft_merging import is_row_list
 
 # Splits an input name in a plan's row into its prefix, the row index and the field.
 _ROW_FIELD_NAME: Final = re.compile(r"(v:outcomes:s)(\d+)(:.*)")
@@ -70,21 +71,30 @@ def _move_drafts(uow: UnitOfWork, source_tasks: Sequence[Task], combined_task: T
 def _move_draft(uow: UnitOfWork, author_id: str, source_tasks: Sequence[Task], combined_task: Task) -> None:
     """Move a person's answers about each plan to its row in the combined task.
 
-    Fields outside the rows, such as the meeting's number and date, come from the first task that has them.
+    Fields outside the rows, such as the meeting's number and date, come from the first task that has them. A draft
+    with an answer that finds no place also stays with its ended task, where its author can read it.
     """
     row_indexes = {key: index for index, key in enumerate(agendas.agenda_plan_keys(combined_task))}
     answers: dict[str, list[str]] = {}
+    uncertain_by_task: dict[str, dict[str, list[str]]] = {}  # The inputs that have no row of their own to go to.
     for source_task in reversed(source_tasks):
         draft = drafts.find_draft(uow.session, source_task.id, author_id)
+        uncertain = uncertain_by_task[source_task.id] = {}
         plans = enumerate(rows(source_task.variables.get("plans")))
         new_indexes = {str(row.get("row_place", index)): row_indexes[text(row, "plan_key")] for index, row in plans}
         for name, values in draft.typed.items() if draft else ():
             match = _ROW_FIELD_NAME.fullmatch(name)
             if match is None:
                 answers[name] = values if any(values) else answers.get(name, values)
+                uncertain[name] = values
             elif match[2] in new_indexes:
                 answers[f"{match[1]}{new_indexes[match[2]]}{match[3]}"] = values
-        drafts.drop_draft(uow.session, source_task.id, author_id)
+            else:
+                uncertain[name] = values
+    for source_id, uncertain in uncertain_by_task.items():
+        typed = {name: values for name, values in uncertain.items() if any(values) and not is_row_list(name)}
+        if all(answers.get(name) == values for name, values in typed.items()):
+            drafts.drop_draft(uow.session, source_id, author_id)
     if answers:
         drafts.save_draft(
             uow.session, combined_task.id, answers, person_id=author_id, version=0, force=True, now=uow.now

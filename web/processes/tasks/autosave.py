@@ -18,9 +18,13 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.permissions.visibility import visible_task
-from saanphaen.web.processes.tasks.concurrent_edits import merge_with_stored_draft
+from saanphaen.web.processes.tasks.concurrent_edits import keep_late_input, merge_with_stored_draft
 from saanphaen.web.processes.tasks.form_drafts.others_drafts import save_form_draft
-from saanphaen.web.processes.tasks.form_drafts.removed_answers import inputs_to_keep, texts_missing_from_page
+from saanphaen.web.processes.tasks.form_drafts.removed_answers import (
+    inputs_of_any_version,
+    removed_inputs,
+    texts_missing_from_page,
+)
 from saanphaen.web.processes.tasks.form_drafts.rows import identify_answered_rows
 from saanphaen.web.processes.tasks.form_drafts.unsent_answers import (
     describe_task_end,
@@ -31,7 +35,7 @@ from saanphaen.web.processes.tasks.submission import TaskSubmission
 from saanphaen.web.processes.tasks.views import blueprint
 from saanphaen.workflows.processes.claiming import claim_for_work
 from saanphaen.workflows.processes.tasks.draft_merging import merge_base_of
-from saanphaen.workflows.processes.tasks.drafts import DraftTooLarge, StaleDraft, find_draft, save_unsent_answers
+from saanphaen.workflows.processes.tasks.drafts import DraftTooLarge, StaleDraft, find_draft
 
 _HOLDER_CHANGED: Final = "holder-changed"  # The page then loads its buttons to claim and release again.
 
@@ -70,12 +74,12 @@ def _claim_and_save(uow: UnitOfWork, task: Task) -> Response:
 def _save(uow: UnitOfWork, task: Task, *, is_claimed_now: bool) -> Response:
     """Save the answers, merged with any newer draft. If both changed a field, ask the user to choose instead."""
     form = read_form(uow, task)
+    answers = inputs_of_any_version(uow, task, form, TaskSubmission().answers)
     if form is None:
+        keep_late_input(uow, task, answers)  # A migration may have removed the whole form.
         return make_response("")
-    sent = TaskSubmission().answers
     own = find_draft(uow.session, task.id, current_user.person_id)
-    answers = inputs_to_keep(uow, task, form, sent)
-    answers = texts_missing_from_page(uow, task, form, own, sent | answers) | answers
+    answers = texts_missing_from_page(uow, task, form, own, TaskSubmission().answers | answers) | answers
     bound = form.open(composition().panels.variables(uow, task), answers)
     rows = identify_answered_rows(bound)
     version = TaskSubmission().draft_version
@@ -87,6 +91,8 @@ def _save(uow: UnitOfWork, task: Task, *, is_claimed_now: bool) -> Response:
         keep = "mine" if AutosaveQuery().force else ""
         merge = merge_with_stored_draft(uow, task, form, answers, stale.present, keep=keep)
         if merge.lines:
+            if merge.is_with_colleague:
+                keep_late_input(uow, task, answers)
             choice = render_template("tasks/_draft_state.html", difference=merge, claimed=is_claimed_now, task=task)
             return _announcing(make_response(choice), events)
         saved = save_form_draft(uow, task, form, merge.merged_answers, version, rows=rows, force=True)
@@ -108,9 +114,8 @@ def _announcing(response: Response, events: Mapping[str, object]) -> Response:
 
 def _held_by_colleague(uow: UnitOfWork, task: Task) -> Response:
     """Report which colleague claimed the task first, and keep the input for the user to read."""
-    form = read_form(uow, task)
-    sent = TaskSubmission()
-    is_saved = save_unsent_answers(uow, task, inputs_to_keep(uow, task, form, sent.answers), window=sent.once)
+    answers = inputs_of_any_version(uow, task, read_form(uow, task), TaskSubmission().answers)
+    is_saved = keep_late_input(uow, task, answers)
     holder = directory().names_of(uow.session, [task.assignee or ""]).get(task.assignee or "", "")
     response = make_response(
         render_template("tasks/_draft_state.html", taken_by=holder, is_saved=is_saved, task=task), 403
@@ -125,11 +130,10 @@ def _save_after_task_ended(uow: UnitOfWork, task: Task) -> Response:
     if person_id != task.completed_by and not task.is_offered_to(person_id, current_user.actor.groups):
         raise TaskNotActive
     form = read_form(uow, task)
-    answers = inputs_to_keep(uow, task, form, TaskSubmission().answers)
-    has_only_present_fields = form is not None and answers == form.keep_declared(answers)
-    if form is None or (has_only_present_fields and was_submitted_with_task(uow, task, form, answers)):
+    answers = inputs_of_any_version(uow, task, form, TaskSubmission().answers)
+    if not removed_inputs(form, answers) and (form is None or was_submitted_with_task(uow, task, form, answers)):
         return make_response("")
-    is_saved = save_unsent_answers(uow, task, answers, window=TaskSubmission().once)
+    is_saved = keep_late_input(uow, task, answers)
     state = {"is_saved": is_saved, "can_send": composition().panels.fallback(uow, task)}
     return make_response(
         render_template("tasks/_draft_state.html", ended=describe_task_end(uow, task, person_id), task=task, **state)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
@@ -19,9 +18,8 @@ from saanphaen.web.processes.tasks.form_drafts.others_drafts import (
     describe_others_draft,
     read_drafts,
 )
-from saanphaen.web.processes.tasks.form_drafts.removed_answers import describe_removed_answers
 from saanphaen.web.processes.tasks.form_drafts.rows import EarlierDraft, restore_row_answers
-from saanphaen.web.processes.tasks.form_drafts.unsent_answers import unrecorded_answers
+from saanphaen.web.processes.tasks.form_drafts.unsent_answers import describe_unsent_answers
 from saanphaen.web.processes.tasks.page_sections.answers import Answers, describe_form_answers
 from saanphaen.web.processes.tasks.page_sections.handover_forms import adapt_handover_form
 from saanphaen.web.processes.tasks.page_sections.older_forms import upgraded_form_schema
@@ -148,32 +146,11 @@ def load_answers(read: Reading, task: Task, *, masked: bool) -> Answers | None:
 
 def unsent_answers(read: Reading, task: Task, drafts: PersonsDrafts, *, has_form: bool) -> list[tuple[str, str]]:
     """Return the labels and texts of a person's answers that were not submitted, and are not in their open form."""
-    own = drafts.in_form if has_form else drafts.own
-    if own is None and not drafts.aside:
+    in_form = drafts.in_form if has_form else None
+    outside_form = (*drafts.aside, drafts.own) if drafts.own and not has_form else drafts.aside
+    if in_form is None and not outside_form:
         return []
-    form = read_form_or_none(read, task)
-
-    def describe(draft: Draft) -> list[tuple[str, str]]:
-        return unrecorded_answers(read, task, form, draft) if form else []
-
-    outside_form = (*drafts.aside, own) if own and not has_form else drafts.aside
-    in_form = set(describe(own)) if own and has_form and outside_form else set()
-    lines = [line for draft in outside_form for line in describe(draft) if line not in in_form]
-    for draft in filter(None, (*drafts.aside, own)):
-        lines += describe_removed_answers(read, task, form, draft)
-    return _without_beginnings(lines)
-
-
-def _without_beginnings(lines: list[tuple[str, str]]) -> list[tuple[str, str]]:
-    """List each answer once, and leave out a text that a later save of the same field only continued."""
-    texts: defaultdict[str, list[str]] = defaultdict(list)
-    for label, text in lines:
-        texts[label].append(text)
-    return [
-        (label, text)
-        for label, text in dict.fromkeys(lines)
-        if not any(other != text and other.startswith(text) for other in texts[label])
-    ]
+    return describe_unsent_answers(read, task, read_form_or_none(read, task), outside_form, in_form)
 
 
 def answers_left_behind(read: Reading, task: Task, person_id: str) -> list[tuple[str, str]]:

@@ -37,7 +37,7 @@ from saanphaen.workflows.plans.states import PLANS_AT_ONCE
 from saanphaen.workflows.processes.tasks.approvers import notify_approvers
 from saanphaen.workflows.processes.tasks.assignment import why_not_work_on
 from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers
-from saanphaen.workflows.processes.tasks.drafts import drop_draft, find_draft, keep_removed_answers
+from saanphaen.workflows.processes.tasks.drafts import draft_authors, drop_draft, keep_removed_answers
 from saanphaen.workflows.processes.tasks.return_paths import is_return
 
 AFTER_COMPLETION: Final = Hook[Callable[[UnitOfWork, Task, str | None], None]]("after a task of an office's process")
@@ -56,7 +56,7 @@ class Submission:
         comment: The reason for the history.
         labels: The labels of the chosen outcomes, by code.
         inputs: The raw input of the task page, which returns if the task is withdrawn. It is None for other senders.
-        removed_inputs: The draft's answers to fields that a migration has removed from the form.
+        removed_inputs: The answers whose field or option a migration has removed from the form.
         shown: The token that identifies the editions of a plan that the page showed.
         chosen_edition: The number of the edition that the form submits.
     """
@@ -139,7 +139,7 @@ def _ensure_meeting_has_begun(uow: UnitOfWork, task: Task, submission: Submissio
 def _complete_with_draft(uow: UnitOfWork, task: Task, submission: Submission) -> Completion:
     if submission.inputs is None:
         completed = _complete_in_engine(uow, task, submission)
-        _leave_draft_to_author(uow, task)
+        _notify_draft_authors(uow, task)
         return Completion(completed, is_new=not uow.replayed, is_reversible=False)
     with uow.reopenings.keeping(task.id, memo=submission.inputs) as journal:
         completed = _complete_in_engine(uow, task, submission)
@@ -180,9 +180,9 @@ def _complete_in_engine(uow: UnitOfWork, task: Task, submission: Submission) -> 
     return completed
 
 
-def _leave_draft_to_author(uow: UnitOfWork, task: Task) -> None:
-    draft = find_draft(uow.session, task.id)
-    if draft is None or draft.person_id == uow.actor.id:
+def _notify_draft_authors(uow: UnitOfWork, task: Task) -> None:
+    authors = sorted(draft_authors(uow.session, [task.id]) - {uow.actor.id})
+    if not authors:
         return
     facts = {
         "task_id": task.id,
@@ -192,8 +192,9 @@ def _leave_draft_to_author(uow: UnitOfWork, task: Task) -> None:
         "group": next(iter(task.candidate_groups), ""),
         "how": TaskRemoval.WITHDRAWN,
     }
-    notice = Notice(person_id=draft.person_id, kind=MessageKind.TAKEN_BACK, key=f"unsent:{task.id}", facts=facts)
-    notify(uow.session, [notice], now=uow.now)
+    key = f"unsent:{task.id}"
+    notices = [Notice(person_id=author, kind=MessageKind.TAKEN_BACK, key=key, facts=facts) for author in authors]
+    notify(uow.session, notices, now=uow.now)
 
 
 def _unseen_changes(read: UnitOfWork, task: Task, actor: Actor, submission: Submission) -> Iterator[DomainError]:

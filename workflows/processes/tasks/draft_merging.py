@@ -39,12 +39,12 @@ def merge_answers(base: str, my_answers: DraftAnswers, their_answers: DraftAnswe
         their_inputs = their_fields.get(name, {})
         keeps_mine = _hash(their_inputs) == base_hash or (mine_wins and _hash(my_inputs) != base_hash)
         result |= my_inputs if keeps_mine else their_inputs
-        if _hash(my_inputs) != base_hash and _hash(their_inputs) != base_hash and _is_row_list(name):
+        if _hash(my_inputs) != base_hash and _hash(their_inputs) != base_hash and is_row_list(name):
             # Both sides added or removed rows. The rows that have answers are restored below.
             result[name] = []
     # Keep every row that still has an answer in its list, whichever side added it.
-    filled = {":".join(name.split(":")[: _ROW_FIELD_NAME_PARTS - 1]) for name in result if not _is_row_list(name)}
-    for name in filter(_is_row_list, {**my_fields, **their_fields}):
+    filled = {":".join(name.split(":")[: _ROW_FIELD_NAME_PARTS - 1]) for name in result if not is_row_list(name)}
+    for name in filter(is_row_list, {**my_fields, **their_fields}):
         listed = [*my_answers.get(name, ()), *their_answers.get(name, ())]
         used = (row for row in listed if f"{name.removesuffix('row')}{row}" in filled)
         result[name] = list(dict.fromkeys([*result.get(name, ()), *used]))
@@ -74,7 +74,7 @@ def gives_way(base: str, before: DraftAnswers, after: DraftAnswers, their_answer
     return any(
         inputs != new_fields.get(name) == their_fields.get(name)
         for name, inputs in _written_fields(base, before).items()
-        if not _is_row_list(name)
+        if not is_row_list(name)
     )
 
 
@@ -97,14 +97,14 @@ def _group_by_field(answers: DraftAnswers) -> dict[str, Inputs]:
             parts = name.split(":")
             field = (
                 name
-                if _is_row_list(name)
+                if is_row_list(name)
                 else ":".join(parts[: _ROW_FIELD_NAME_PARTS if len(parts) >= _ROW_FIELD_NAME_PARTS else 2])
             )
             fields[field][name] = [value.replace("\r\n", "\n") for value in values]
     return dict(fields)
 
 
-def _is_row_list(name: str) -> bool:
+def is_row_list(name: str) -> bool:
     """Return whether an input is `v:<list>:row`, which holds the IDs of a repeating list's rows."""
     return name.split(":")[2:] == ["row"]
 

@@ -8,6 +8,7 @@ that has no place in the form, such as one that came too late, is set aside, so 
 from __future__ import annotations
 
 import datetime as dt
+import hashlib
 import json
 from collections.abc import Collection
 from dataclasses import dataclass, field
@@ -33,7 +34,6 @@ _INSERT_BY_DIALECT = {
     "postgresql": postgresql.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
 }
 MAX_DRAFT_LENGTH = 6_000_000  # characters of one draft
-_WINDOW_LENGTH: Final = 12  # The characters of a page's token that fit into `TaskDraft.aside`.
 _ROW_KEY_PREFIX: Final = "row of "  # Marks the keys under which a draft identifies its rows.
 
 
@@ -128,7 +128,7 @@ def save_draft(
         row.previous = row.typed
     if seen:
         if gives_way(before.inherited, before.typed, answers, seen.typed):
-            _set_aside(session, (task_id, person_id, f"replaced {row.version}"), row.typed, now)
+            _set_aside(session, (task_id, person_id, _aside_name("replaced", row.typed)), row.typed, now)
         row.inherited = inherited_base(before.inherited, before.typed, answers, seen.typed)
     row.version = _next_version(session, task_id)
     row.typed = content
@@ -137,10 +137,10 @@ def save_draft(
     return _draft_from_row(row)
 
 
-def save_unsent_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers, *, window: str) -> bool:
-    """Keep the actor's input that came after a task had ended or passed to somebody else. Return if it was saved.
+def save_unsent_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers, *, page_token: str) -> bool:
+    """Keep the actor's input that came after a colleague's answers or the task's end. Return whether it was saved.
 
-    `window` identifies the page that sent it. Input replaces only what the same page sent before.
+    It replaces only the earlier input of the same page, which `page_token` identifies.
 
     Raises:
         NotAuthorized: The actor can only view the task, and somebody else has begun it.
@@ -148,14 +148,14 @@ def save_unsent_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers, *, wi
     """
     person_id = uow.actor.id
     own = find_draft(uow.session, task.id, person_id)
-    has_part = own is not None or person_id == task.completed_by or task.is_offered_to(person_id, uow.actor.groups)
+    has_worked_on_task = own is not None or person_id in {task.assignee, task.completed_by}
+    has_part = has_worked_on_task or task.is_offered_to(person_id, uow.actor.groups)
     if not has_part and find_draft(uow.session, task.id):
         raise NotAuthorized(act="save_draft", task_id=task.id)
     if not inputs or not has_part:
         return False
     content = _serialise(inputs, own.rows if own else {})
-    aside = f"late {own.version if own else 0} {window[:_WINDOW_LENGTH]}"
-    _set_aside(uow.session, (task.id, person_id, aside), content, uow.now)
+    _set_aside(uow.session, (task.id, person_id, _aside_name("late", page_token or content)), content, uow.now)
     return True
 
 
@@ -165,9 +165,10 @@ def drop_draft(session: Session, task_id: str, person_id: str) -> None:
 
 
 def keep_removed_answers(uow: UnitOfWork, task_id: str, inputs: DraftAnswers) -> None:
-    """Set aside the actor's answers to fields that the submitted form no longer has."""
+    """Set aside the actor's answers whose field or option the form no longer has."""
     if inputs:
-        _set_aside(uow.session, (task_id, uow.actor.id, "removed"), _serialise(inputs, {}), uow.now)
+        content = _serialise(inputs, {})
+        _set_aside(uow.session, (task_id, uow.actor.id, _aside_name("removed", content)), content, uow.now)
 
 
 def restore_submitted_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers) -> None:
@@ -180,6 +181,11 @@ def restore_submitted_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers)
     draft = save_draft(session, task.id, inputs, person_id=author, version=0, force=True, now=uow.now)
     if author != uow.actor.id and find_draft(session, task.id, uow.actor.id) is None:
         save_draft(session, task.id, inputs, person_id=uow.actor.id, version=0, force=True, now=uow.now, seen=draft)
+
+
+def _aside_name(cause: str, source: str) -> str:
+    """Name input that is set aside, so that no input from another source replaces it."""
+    return f"{cause} {hashlib.sha256(source.encode()).hexdigest()[:16]}"
 
 
 def _set_aside(session: Session, key: tuple[str, str, str], content: str, now: dt.datetime) -> None:

@@ -23,7 +23,7 @@ class TaskDraft(Base):
     typed: Mapped[str] = mapped_column(Text())  # JSON: input name → texts
     updated_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
     previous: Mapped[str | None] = mapped_column(Text())  # The answers of another window that these overwrote.
-    # Empty for the draft that fills the form. Otherwise it says why and when the input was set aside, as in "late 3".
+    # Empty for the draft that fills the form. Otherwise it has the cause for setting the input aside, and a hash.
     aside: Mapped[str] = mapped_column(String(32), primary_key=True, default="", server_default="")
     # The merge base of the answers that came from colleagues.
     inherited: Mapped[str] = mapped_column(Text(), default="", server_default="")

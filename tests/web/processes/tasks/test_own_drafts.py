@@ -4,17 +4,22 @@ import io
 import json
 import re
 from contextlib import closing
+from dataclasses import replace
 from uuid import uuid4
 
 import pytest
 from lxml import html
+from sqlalchemy import select
 
 from saanphaen.engine import SYSTEM, Actor
 from saanphaen.web.administration.privacy.anonymisation import anonymise
 from saanphaen.web.administration.privacy.person import find_subject
 from saanphaen.web.organization.accounts import service
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment, register_person
 from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.plans.process.completion import Submission, complete_task
 from saanphaen.workflows.processes.tasks.draft_sharing import drafts_for
 from saanphaen.workflows.processes.tasks.drafts import task_drafts
 from tests.support.engine.bpmn import process
@@ -183,8 +188,7 @@ def test_the_answer_to_a_removed_field_stays_readable(product, ann, ending):
     trip = TripRequest(product, SUPPLIER)
     task, engine = trip.task, product.engine
     ann.types(task, supplier="Acme")
-    engine.deploy(trip_files(trip.key, ()))
-    assert engine.migrate(engine.plan_migration(trip.key, 1, 2), trip.id).moves
+    migrate(trip)
 
     ann.types(task, comment="Later")
 
@@ -200,15 +204,136 @@ def test_the_answer_to_a_removed_field_stays_readable(product, ann, ending):
 @pytest.mark.parametrize("route", ["draft", "complete"])
 def test_a_page_from_before_a_migration_loses_no_answer(product, ann, route):
     trip = TripRequest(product, SUPPLIER, {"type": "textfield", "key": "place", "label": "Place"})
-    task, engine = trip.task, product.engine
+    task = trip.task
     window = ann.form(task)
-    engine.deploy(trip_files(trip.key, [SUPPLIER | {"key": "seller", "saanphaen": {"identity": "supplier"}}]))
-    assert engine.migrate(engine.plan_migration(trip.key, 1, 2), trip.id).moves
+    migrate(trip, SUPPLIER | {"key": "seller", "saanphaen": {"identity": "supplier"}})
 
     ann.browser.post(f"/tasks/{task.id}/{route}", window.filled({"v:supplier": "Acme", "v:place": "Ngao"}))
 
     assert ann.kept(task) == ["Ngao"]
     assert (ann.form(task)["v:seller"] if route == "draft" else trip.variables["seller"]) == "Acme"
+
+
+def choice(kind, *values):
+    options = [{"value": value.lower(), "label": value} for value in values]
+    return {"type": kind, "key": "vehicle", "label": "Vehicle", "values": options}
+
+
+def migrate(trip, *fields, files=None):
+    engine = trip.product.engine
+    engine.deploy(files or trip_files(trip.key, fields))
+    plan = engine.plan_migration(trip.key, 1, 2)
+    assert engine.migrate(replace(plan, elements={**plan.elements, "ask": "apply"}) if files else plan, trip.id).moves
+
+
+@pytest.mark.parametrize("kind", ["radio", "checklist"])
+@pytest.mark.parametrize("ending", ["withdrawn", "chosen again", "completed"])
+def test_the_choice_of_a_removed_option_stays_readable(product, ann, kind, ending):
+    trip = TripRequest(product, choice(kind, "Bus", "Van", "Car"))
+    task = trip.task
+    ann.types(task, vehicle="van")
+    migrate(trip, choice(kind, "Bus", "Car"))
+
+    ann.types(task, comment="Later")
+
+    assert ann.kept(task) == ["Van"]
+    if ending == "withdrawn":
+        product.engine.undo_migration(trip.id)
+        assert (ann.form(task)["v:vehicle"], ann.kept(task)) == ("van", [])
+        return
+    if ending == "chosen again":
+        ann.types(task, vehicle="bus")
+        assert (ann.form(task)["v:vehicle"], ann.kept(task)) == ("bus", ["Van"])
+    assert ann.form(task).send({"v:vehicle": "bus"}).status_code == 303
+    assert ann.kept(task) == ["Van"]
+
+
+def test_the_answers_of_a_removed_column_outlast_the_completion(product, ann):
+    def offers(*columns):
+        return {"type": "dynamiclist", "key": "offers", "path": "offers", "label": "Offers", "components": columns}
+
+    place = {"type": "textfield", "key": "place", "label": "Place"}
+    trip = TripRequest(product, offers(place, SUPPLIER))
+    task = trip.task
+    cells = {"v:offers:n0:place": "Ngao", "v:offers:n1:place": "Thoen", "v:offers:n1:supplier": "Acme"}
+    ann.browser.post(f"/tasks/{task.id}/draft", {"v:offers:row": ["n0", "n1"], **cells})
+    migrate(trip, offers(place))
+
+    assert ann.form(task).send().status_code == 303
+
+    assert ann.kept(task) == ["Acme"]
+
+
+def test_an_answer_stays_readable_if_a_migration_moves_the_task_to_another_step(product, ann):
+    trip = TripRequest(product, SUPPLIER)
+    task = trip.task
+    ann.types(task, supplier="Acme")
+    files = trip_files(trip.key, ())
+
+    migrate(
+        trip, files={name.replace("ask", "apply"): text.replace(b'"ask"', b'"apply"') for name, text in files.items()}
+    )
+
+    assert ann.kept(task) == ["Acme"]
+
+
+@pytest.mark.parametrize("route", ["draft", "complete"])
+@pytest.mark.parametrize("obstacle", ["claimed", "completed", "invalid"])
+def test_a_refused_page_from_before_a_migration_loses_no_answer(product, ann, ben, route, obstacle):
+    fare = {"type": "number", "key": "fare", "label": "Fare"}
+    trip = TripRequest(product, SUPPLIER, fare)
+    task = trip.task
+    window = ann.form(task)
+    migrate(trip, fare)
+    if obstacle == "claimed":
+        ben.types(task, comment="By Ben")
+    elif obstacle == "completed":
+        ben.form(task).send({"v:comment": "By Ben"})
+
+    typed = {"v:supplier": "Acme", "v:fare": "dear" if obstacle == "invalid" else ""}
+    ann.browser.post(f"/tasks/{task.id}/{route}", window.filled(typed))
+
+    assert ann.kept(task) == ["Acme"]
+
+
+def test_each_page_keeps_its_own_late_text(product, ann, ben):
+    task = TripRequest(product).task
+    first, second = ben.form(task), ben.form(task)
+    ann.types(task, comment="By Ann")
+
+    ben.types(task, first, comment="Mistyped")
+    ben.types(task, first, comment="First")
+    ben.types(task, second, comment="Second")
+
+    assert sorted(ben.kept(task)) == ["First", "Second"]
+
+
+@pytest.mark.parametrize("route", ["draft", "complete"])
+def test_text_that_conflicts_with_a_colleagues_is_kept_before_the_choice(product, ann, ben, route):
+    task = TripRequest(product).task
+    window = ben.form(task)
+    ann.hands_back(task, comment="By Ann")
+
+    asked = ben.browser.post(f"/tasks/{task.id}/{route}", window.filled({"v:comment": "By Ben"}))
+
+    assert "data-draft-choice" in asked.text
+    assert (ben.form(task)["v:comment"], ben.kept(task)) == ("By Ann", ["By Ben"])
+    window.send({"v:comment": "By Ben", "draft_keep": "mine"})
+    ben.types(task, comment="By Ben, in full")
+    assert ben.kept(task) == []
+
+
+def test_every_author_of_a_draft_hears_of_a_completion_without_the_page(product, ann, ben):
+    task = TripRequest(product).task
+    ann.hands_back(task, comment="By Ann")
+    ben.hands_back(task, comment="By Ben")
+
+    with product.engine.unit_of_work(Colleague(product).actor) as uow:
+        complete_task(uow, task, Submission())
+        told = uow.session.scalars(select(Notification.person_id).filter_by(kind=MessageKind.TAKEN_BACK)).all()
+
+    assert sorted(told) == sorted([ann.id, ben.id])
+    assert (ann.kept(task), ben.kept(task)) == (["By Ann"], ["By Ben"])
 
 
 def erase(product, person):

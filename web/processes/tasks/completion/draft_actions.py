@@ -21,7 +21,7 @@ from saanphaen.web.core.http.post_redirect_get import keep_page
 from saanphaen.web.core.permissions.visibility import visible_task
 from saanphaen.web.core.task_forms import BoundForm, TaskForm
 from saanphaen.web.processes.tasks.completion.submitted_form import SubmittedForm
-from saanphaen.web.processes.tasks.concurrent_edits import DraftMerge
+from saanphaen.web.processes.tasks.concurrent_edits import DraftMerge, keep_late_input
 from saanphaen.web.processes.tasks.form_drafts.others_drafts import answers_to_adopt, save_form_draft
 from saanphaen.web.processes.tasks.form_drafts.rows import identify_answered_rows
 from saanphaen.web.processes.tasks.form_loading import read_form
@@ -57,6 +57,9 @@ def review_merge(submitted: SubmittedForm) -> ResponseReturnValue:
     merge = submitted.merge
     status = 409 if TaskSubmission().draft_keep is None else 200  # With `draft_keep`, the user only meant to merge.
     if merge and merge.lines:
+        if merge.is_with_colleague:
+            with suppress(DraftTooLarge), unit_of_work() as uow:
+                keep_late_input(uow, submitted.task, submitted.answers)
         with reading() as read:
             page = _page_with_answers(read, submitted.task.id, submitted.answers, TaskSubmission().draft_version)
             page.submitted_merge_base = TaskSubmission().draft_base or ""
@@ -65,7 +68,7 @@ def review_merge(submitted: SubmittedForm) -> ResponseReturnValue:
             ]
             return render_task_page(read, page, merge), status
     answers = merge.merged_answers if merge else submitted.answers
-    version = _claim_and_save(submitted.task.id, answers, submitted.draft_version)
+    version = _claim_and_save(submitted.task.id, {**submitted.removed_inputs, **answers}, submitted.draft_version)
     with reading() as read:
         page = _page_with_answers(read, submitted.task.id, answers, version)
         if TaskSubmission().draft_keep is None:
@@ -76,8 +79,8 @@ def review_merge(submitted: SubmittedForm) -> ResponseReturnValue:
 def save_input(submitted: SubmittedForm) -> int:
     """Claim the task, save the submitted form as its draft, and return the page's new draft version."""
     bound = submitted.bound
-    if bound and bound.typed:
-        return _claim_and_save(submitted.task.id, bound.typed, submitted.draft_version, identify_answered_rows(bound))
+    if bound and (answers := {**submitted.removed_inputs, **(bound.typed or {})}):
+        return _claim_and_save(submitted.task.id, answers, submitted.draft_version, identify_answered_rows(bound))
     return _claim_and_save(submitted.task.id, None, submitted.draft_version)
 
 

@@ -28,7 +28,8 @@ from saanphaen.web.processes.tasks.completion.draft_actions import (
 from saanphaen.web.processes.tasks.completion.error_display import attach_error_to_form
 from saanphaen.web.processes.tasks.completion.remedies import remedy_links
 from saanphaen.web.processes.tasks.completion.submitted_form import SubmittedForm
-from saanphaen.web.processes.tasks.form_drafts.removed_answers import inputs_to_keep
+from saanphaen.web.processes.tasks.concurrent_edits import keep_late_input
+from saanphaen.web.processes.tasks.form_drafts.removed_answers import inputs_of_any_version
 from saanphaen.web.processes.tasks.form_drafts.unsent_answers import describe_task_end
 from saanphaen.web.processes.tasks.form_loading import read_form
 from saanphaen.web.processes.tasks.page import TaskPageView, build_page
@@ -41,7 +42,6 @@ from saanphaen.workflows.plans.handover.shown_content import (
 )
 from saanphaen.workflows.plans.process.completion import predict_refusals
 from saanphaen.workflows.processes.claiming import can_work_on
-from saanphaen.workflows.processes.tasks.drafts import save_unsent_answers
 
 log = structlog.get_logger(__name__)
 
@@ -90,8 +90,8 @@ def show_lost_race(task_id: str) -> ResponseReturnValue:
         if task.state is TaskState.CREATED and not can_work_on(uow, task, current_user.actor):
             raise NotAuthorized  # There was no race. This user may not do the task.
         form = read_form(uow, task)
-        answers = inputs_to_keep(uow, task, form, sent.answers)
-        is_saved = save_unsent_answers(uow, task, answers, window=sent.once)
+        answers = inputs_of_any_version(uow, task, form, sent.answers)
+        is_saved = keep_late_input(uow, task, answers)
     with reading() as read:
         page = build_page(read, current_user, task, back={})
         page.conflict = _describe_conflict(read, page)

@@ -19,9 +19,10 @@ from saanphaen.web.core.task_forms import BoundForm, TaskForm
 from saanphaen.web.processes.tasks.concurrent_edits import DraftMerge, merge_with_stored_draft
 from saanphaen.web.processes.tasks.form_drafts.others_drafts import read_drafts
 from saanphaen.web.processes.tasks.form_drafts.removed_answers import (
-    inputs_of_earlier_form,
+    inputs_of_any_version,
     removed_inputs,
     texts_missing_from_page,
+    with_row_lists,
 )
 from saanphaen.web.processes.tasks.form_drafts.unsent_answers import was_submitted_with_task
 from saanphaen.web.processes.tasks.form_loading import read_form
@@ -49,7 +50,7 @@ class SubmittedForm:
     questions: Questions  # About answers that are valid but unusual.
     merge: DraftMerge | None
     decided_editions: Sequence[ShownEdition]
-    removed_inputs: DraftAnswers  # The draft's answers to fields that a migration has removed.
+    removed_inputs: DraftAnswers  # The answers whose field or option a migration has removed.
 
     @property
     def draft_version(self) -> int:
@@ -86,7 +87,7 @@ class SubmittedForm:
             comment=bound.reason,
             labels=bound.words,
             inputs=bound.typed,
-            removed_inputs=self.removed_inputs,
+            removed_inputs=with_row_lists(self.removed_inputs, self.answers),
             shown=shown,
             chosen_edition=chosen_edition(bound),
         )
@@ -103,15 +104,13 @@ def read_submitted_form(task_id: str) -> SubmittedForm:
         editions = editions_shown_by_task(read.session, task)
         form = read_form(read, task, for_page=sent.is_from_page)
         drafts = read_drafts(read, task, form, current_user.person_id)
-        removed = removed_inputs(form, drafts.own)
+        known = inputs_of_any_version(read, task, form, answers)
+        removed = removed_inputs(form, drafts.own.typed if drafts.own else {}) | removed_inputs(form, known)
         if form is None:
             return SubmittedForm(task, None, {}, None, Questions(), None, editions, removed)
         form.upload_errors = upload_errors
-        earlier = inputs_of_earlier_form(read, task, form, answers)
-        renamed = form.keep_declared(earlier)
-        removed |= {name: texts for name, texts in earlier.items() if name not in renamed}
-        removed |= texts_missing_from_page(read, task, form, drafts.own, renamed | answers)
-        answers = renamed | answers
+        answers = form.keep_declared(known) | answers
+        removed |= texts_missing_from_page(read, task, form, drafts.own, answers)
         bound, questions = read_answers(form, composition().panels.variables(read, task), answers)
         declared = form.keep_declared(answers)
         merge = _merge_with_newer_draft(read, task, form, declared, drafts.latest)

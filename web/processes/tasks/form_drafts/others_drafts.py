@@ -14,12 +14,12 @@ from saanphaen.web.core.composition import Reading, composition, directory
 from saanphaen.web.core.task_forms import TaskForm
 from saanphaen.web.core.task_forms.descriptions import describe_with_row_numbers
 from saanphaen.web.core.task_forms.schema import CHOSEN
-from saanphaen.web.processes.tasks.form_drafts.removed_answers import removed_inputs
+from saanphaen.web.processes.tasks.form_drafts.removed_answers import removed_inputs, with_row_lists, without_inputs
 from saanphaen.web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version
 from saanphaen.workflows.plans.process.completion import is_decision
 from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers
 from saanphaen.workflows.processes.tasks.draft_sharing import PersonsDrafts, drafts_for, save_answers
-from saanphaen.workflows.processes.tasks.drafts import Draft
+from saanphaen.workflows.processes.tasks.drafts import Draft, keep_removed_answers
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,10 +49,16 @@ def save_form_draft(
     rows: DraftAnswers | None = None,
     force: bool = False,
 ) -> Draft:
-    """Save the actor's answers. Their draft keeps its answers to fields that a migration has removed."""
+    """Save the actor's answers. Their draft keeps the answers that a migration has removed from the form.
+
+    The choice of a removed option is set aside once they choose another.
+    """
     drafts = read_drafts(uow, task, form, uow.actor.id)
-    answers = {**removed_inputs(form, drafts.in_form), **answers}
-    return save_answers(uow, task, drafts, answers, version, rows=rows, force=force)
+    before = drafts.in_form
+    removed = removed_inputs(form, before.typed if before else {})
+    saved = save_answers(uow, task, drafts, {**removed, **answers}, version, rows=rows, force=force)
+    keep_removed_answers(uow, task.id, with_row_lists(without_inputs(removed, saved.typed), saved.typed))
+    return saved
 
 
 def describe_others_draft(read: Reading, task: Task, form: TaskForm, draft: Draft) -> OthersDraft | None:
