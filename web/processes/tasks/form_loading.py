@@ -18,7 +18,13 @@ from saanphaen.web.processes.tasks.form_drafts.others_drafts import (
     describe_others_draft,
     read_drafts,
 )
-from saanphaen.web.processes.tasks.form_drafts.rows import EarlierDraft, restore_row_answers
+from saanphaen.web.processes.tasks.form_drafts.removed_answers import without_inputs
+from saanphaen.web.processes.tasks.form_drafts.rows import (
+    EarlierDraft,
+    fixed_row_ids,
+    inputs_of_removed_rows,
+    restore_row_answers,
+)
 from saanphaen.web.processes.tasks.form_drafts.unsent_answers import describe_unsent_answers
 from saanphaen.web.processes.tasks.page_sections.answers import Answers, describe_form_answers
 from saanphaen.web.processes.tasks.page_sections.handover_forms import adapt_handover_form
@@ -144,10 +150,16 @@ def load_answers(read: Reading, task: Task, *, masked: bool) -> Answers | None:
     return describe_form_answers(form.answered(masked_variables(task.process_id, variables) if masked else variables))
 
 
-def unsent_answers(read: Reading, task: Task, drafts: PersonsDrafts, *, has_form: bool) -> list[tuple[str, str]]:
-    """Return the labels and texts of a person's answers that were not submitted, and are not in their open form."""
-    in_form = drafts.in_form if has_form else None
-    outside_form = (*drafts.aside, drafts.own) if drafts.own and not has_form else drafts.aside
+def unsent_answers(
+    read: Reading, task: Task, drafts: PersonsDrafts, shown_form: BoundForm | None
+) -> list[tuple[str, str]]:
+    """Return the labels and texts of a person's answers that were not submitted, and that their form does not show."""
+    in_form = drafts.in_form if shown_form else None
+    outside_form = (*drafts.aside, drafts.own) if drafts.own and not shown_form else drafts.aside
+    lost = inputs_of_removed_rows(shown_form.schema, in_form, fixed_row_ids(shown_form)) if shown_form else {}
+    if in_form and lost:
+        outside_form = (*outside_form, replace(in_form, typed=lost))
+        in_form = replace(in_form, typed=without_inputs(in_form.typed, lost))
     if in_form is None and not outside_form:
         return []
     return describe_unsent_answers(read, task, read_form_or_none(read, task), outside_form, in_form)
@@ -155,7 +167,7 @@ def unsent_answers(read: Reading, task: Task, drafts: PersonsDrafts, *, has_form
 
 def answers_left_behind(read: Reading, task: Task, person_id: str) -> list[tuple[str, str]]:
     """Return the unsent answers of a person who may no longer open their task, without any of the task's own data."""
-    return unsent_answers(read, replace(task, variables={}), load_drafts(read, task, person_id), has_form=False)
+    return unsent_answers(read, replace(task, variables={}), load_drafts(read, task, person_id), shown_form=None)
 
 
 def describe_form_inputs(

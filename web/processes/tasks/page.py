@@ -234,7 +234,7 @@ class TaskPageView:
     @lazy_property
     def unrecorded_answers(self) -> list[tuple[str, str]]:
         """The user's answers that were not submitted, and that the form does not show."""
-        return unsent_answers(self._read, self.task, self._drafts, has_form=self.can_act)
+        return unsent_answers(self._read, self.task, self._drafts, self.form if self.can_act else None)
 
     @lazy_property
     def _earlier(self) -> EarlierDraft | None:

@@ -56,7 +56,7 @@ class Submission:
         comment: The reason for the history.
         labels: The labels of the chosen outcomes, by code.
         inputs: The raw input of the task page, which returns if the task is withdrawn. It is None for other senders.
-        removed_inputs: The answers whose field or option a migration has removed from the form.
+        removed_inputs: The answers whose field, option or row the form no longer has.
         shown: The token that identifies the editions of a plan that the page showed.
         chosen_edition: The number of the edition that the form submits.
     """
@@ -143,8 +143,8 @@ def _complete_with_draft(uow: UnitOfWork, task: Task, submission: Submission) ->
         return Completion(completed, is_new=not uow.replayed, is_reversible=False)
     with uow.reopenings.keeping(task.id, memo=submission.inputs) as journal:
         completed = _complete_in_engine(uow, task, submission)
-        drop_draft(uow.session, task.id, uow.actor.id)
         keep_removed_answers(uow, task.id, submission.removed_inputs)
+        drop_draft(uow.session, task.id, uow.actor.id)
     return Completion(completed, is_new=not uow.replayed, is_reversible=journal.is_reversible)
 
 

@@ -165,9 +165,10 @@ def drop_draft(session: Session, task_id: str, person_id: str) -> None:
 
 
 def keep_removed_answers(uow: UnitOfWork, task_id: str, inputs: DraftAnswers) -> None:
-    """Set aside the actor's answers whose field or option the form no longer has."""
+    """Set aside the actor's answers whose field, option or row the form no longer has. Their draft names the rows."""
     if inputs:
-        content = _serialise(inputs, {})
+        own = find_draft(uow.session, task_id, uow.actor.id)
+        content = _serialise(inputs, own.rows if own else {})
         _set_aside(uow.session, (task_id, uow.actor.id, _aside_name("removed", content)), content, uow.now)
 
 

@@ -73,6 +73,22 @@ def test_a_late_plan_joins_the_agenda_of_its_region_with_what_was_typed(bodies: 
     assert agenda(bodies, "policy_resolution") == [list(BOTH)]
 
 
+def test_an_answer_without_a_place_in_the_combined_task_stays_readable(bodies: ReviewStory) -> None:
+    bodies.open_cycle(*BOTH)
+    screened(bodies)
+    bodies.decide("regional_review", "agree", "defer", comment="รอผลการศึกษา")
+    decide(bodies, "regional_review", "TH-52", "agree")
+    tasks = {unit: about(bodies, "policy_resolution", unit) for unit in BOTH}
+    for unit, number in (("TH-50", "5/2569"), ("TH-52", "6/2569")):
+        bodies.post(tasks[unit], "/draft", {"v:meeting_no": number})
+
+    united = unite(bodies, "policy_resolution", "TH-52")
+
+    assert fields_of(bodies.page(united))["v:meeting_no"] == "6/2569"
+    assert "5/2569" in text_of(bodies.page(tasks["TH-50"]).text, "//*[@data-kept]")
+    assert "data-kept" not in bodies.page(tasks["TH-52"]).text
+
+
 def test_postponed_plans_meet_the_others_again_at_every_body_and_in_the_circular(bodies: ReviewStory) -> None:
     bodies.open_cycle(*BOTH)
     screened(bodies)

@@ -11,7 +11,7 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
-from saanphaen.engine import SYSTEM, Actor
+from saanphaen.engine import SYSTEM, Actor, RepairAct, RepairPlan, RepairStep
 from saanphaen.web.administration.privacy.anonymisation import anonymise
 from saanphaen.web.administration.privacy.person import find_subject
 from saanphaen.web.organization.accounts import service
@@ -262,6 +262,29 @@ def test_the_answers_of_a_removed_column_outlast_the_completion(product, ann):
     assert ann.form(task).send().status_code == 303
 
     assert ann.kept(task) == ["Acme"]
+
+
+@pytest.mark.parametrize("route", ["draft", "complete"])
+def test_the_answer_in_a_row_that_a_list_loses_stays_readable(product, ann, route):
+    name = {"type": "textfield", "key": "name", "label": "Place", "saanphaen": {"shown": True}}
+    stops = {"type": "dynamiclist", "key": "stops", "path": "stops", "label": "Stops", "components": [name, SUPPLIER]}
+    trip = TripRequest(product, stops | {"saanphaen": {"source": "=places", "fixedRows": True}})
+    task = trip.task
+
+    def set_places(*names):
+        step = RepairStep(RepairAct.SET, variables={"places": [{"name": name} for name in names]})
+        with product.engine.unit_of_work(SYSTEM) as uow:
+            uow.repairs.carry_out(RepairPlan(trip.id, (step,)), reason="The route has changed")
+
+    set_places("Ngao", "Thoen")
+    ann.types(task, **{"stops:s0:supplier": "Acme", "stops:s1:supplier": "Bolt"})
+    set_places("Ngao")
+    assert ann.kept(task) == ["Bolt"]
+
+    ann.browser.post(f"/tasks/{task.id}/{route}", ann.form(task).filled({"v:comment": "Later"}))
+
+    assert (product.engine.task(task.id).ended_at is None, ann.kept(task)) == (route == "draft", ["Bolt"])
+    assert "Thoen" in html.fromstring(ann.page(task)).xpath("string(//*[@data-kept]//dt)")
 
 
 def test_an_answer_stays_readable_if_a_migration_moves_the_task_to_another_step(product, ann):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from flask_login import current_user
 
@@ -24,6 +24,7 @@ from saanphaen.web.processes.tasks.form_drafts.removed_answers import (
     texts_missing_from_page,
     with_row_lists,
 )
+from saanphaen.web.processes.tasks.form_drafts.rows import inputs_of_removed_rows
 from saanphaen.web.processes.tasks.form_drafts.unsent_answers import was_submitted_with_task
 from saanphaen.web.processes.tasks.form_loading import read_form
 from saanphaen.web.processes.tasks.page_sections.required_files import chosen_edition
@@ -51,6 +52,7 @@ class SubmittedForm:
     merge: DraftMerge | None
     decided_editions: Sequence[ShownEdition]
     removed_inputs: DraftAnswers  # The answers whose field or option a migration has removed.
+    removed_rows: DraftAnswers = field(default_factory=dict)  # The draft's answers in rows that are gone.
 
     @property
     def draft_version(self) -> int:
@@ -87,7 +89,7 @@ class SubmittedForm:
             comment=bound.reason,
             labels=bound.words,
             inputs=bound.typed,
-            removed_inputs=with_row_lists(self.removed_inputs, self.answers),
+            removed_inputs={**with_row_lists(self.removed_inputs, self.answers), **self.removed_rows},
             shown=shown,
             chosen_edition=chosen_edition(bound),
         )
@@ -114,7 +116,8 @@ def read_submitted_form(task_id: str) -> SubmittedForm:
         bound, questions = read_answers(form, composition().panels.variables(read, task), answers)
         declared = form.keep_declared(answers)
         merge = _merge_with_newer_draft(read, task, form, declared, drafts.latest)
-    return SubmittedForm(task, form, declared, bound, questions, merge, editions, removed)
+    removed_rows = inputs_of_removed_rows(form.schema, drafts.own, declared)
+    return SubmittedForm(task, form, declared, bound, questions, merge, editions, removed, removed_rows)
 
 
 def has_already_arrived(task_id: str) -> bool:

@@ -16,6 +16,7 @@ from saanphaen.web.core.task_forms.descriptions import describe_with_row_numbers
 from saanphaen.web.core.task_forms.schema import CHOSEN
 from saanphaen.web.processes.tasks.form_drafts.removed_answers import removed_inputs, with_row_lists, without_inputs
 from saanphaen.web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version
+from saanphaen.web.processes.tasks.form_drafts.rows import inputs_of_removed_rows
 from saanphaen.workflows.plans.process.completion import is_decision
 from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers
 from saanphaen.workflows.processes.tasks.draft_sharing import PersonsDrafts, drafts_for, save_answers
@@ -51,13 +52,15 @@ def save_form_draft(
 ) -> Draft:
     """Save the actor's answers. Their draft keeps the answers that a migration has removed from the form.
 
-    The choice of a removed option is set aside once they choose another.
+    The choice of a removed option is set aside once they choose another, and so are the answers in a removed row.
     """
     drafts = read_drafts(uow, task, form, uow.actor.id)
     before = drafts.in_form
     removed = removed_inputs(form, before.typed if before else {})
     saved = save_answers(uow, task, drafts, {**removed, **answers}, version, rows=rows, force=force)
     keep_removed_answers(uow, task.id, with_row_lists(without_inputs(removed, saved.typed), saved.typed))
+    if form:
+        keep_removed_answers(uow, task.id, inputs_of_removed_rows(form.schema, before, answers))
     return saved
 
 

@@ -16,7 +16,8 @@ from saanphaen.engine import Task, TaskFilter, TaskState
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.task_forms import BoundForm, Control
 from saanphaen.web.core.task_forms.descriptions import describe_answer, describe_row
-from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers
+from saanphaen.web.core.task_forms.schema import FormSchema
+from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers, Inputs
 from saanphaen.workflows.processes.tasks.drafts import Draft, task_drafts
 
 _MAX_WITHDRAWN_TASKS: Final = 5  # Per step.
@@ -46,6 +47,30 @@ def restore_row_names(form: BoundForm, rows: DraftAnswers) -> None:
         name_cell = next((cell for cell in row.children if cell.field.shown), None)
         if name_cell is not None and not describe_row(row) and _input_prefix(row) in rows:
             name_cell.text = rows[_input_prefix(row)][0]
+
+
+def fixed_row_ids(form: BoundForm) -> Inputs:
+    """Return the IDs of the rows that a form's fixed lists show, as its page submits them."""
+    lists = (control for control in form.walk() if control.field.fixed_rows and not control.row)
+    return {f"{control.field.name}:row": [row.row for row in control.children] for control in lists}
+
+
+def inputs_of_removed_rows(schema: FormSchema, draft: Draft | None, present: DraftAnswers) -> Inputs:
+    """Return a draft's answers in the rows that a fixed list has lost, such as that of a recalled plan.
+
+    `present` has the lists' row IDs. The result has those of the lost rows.
+    """
+    inputs: Inputs = {}
+    for field in schema.walk():
+        row_list = f"{field.name}:row"
+        if draft is None or not field.fixed_rows or row_list not in present:
+            continue
+        present_rows = set(present[row_list])
+        lost_rows = [row for row in draft.typed.get(row_list, ()) if row not in present_rows]
+        prefixes = tuple(f"{field.name}:{row}:" for row in lost_rows)
+        if cells := {name: texts for name, texts in draft.typed.items() if name.startswith(prefixes)}:
+            inputs |= {row_list: lost_rows, **cells}
+    return inputs
 
 
 def earlier_draft(read: Reading, task: Task, person_id: str) -> EarlierDraft | None:
