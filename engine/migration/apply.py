@@ -25,7 +25,7 @@ from saanphaen.engine.execution.event_fields import instance_event_fields, task_
 from saanphaen.engine.execution.jobs import close_continuation_job, continue_later, hold_jobs, retry_job
 from saanphaen.engine.execution.open_rows import CALL_JOB_KINDS, OpenRows, open_tasks
 from saanphaen.engine.execution.open_waits import start_child_payload
-from saanphaen.engine.execution.rows import read_names
+from saanphaen.engine.execution.rows import Columns, read_names
 from saanphaen.engine.execution.stepper import refresh_element_instances, save_state
 from saanphaen.engine.execution.task_reopening import restore_tasks
 from saanphaen.engine.execution.transaction import LockedInstance
@@ -155,8 +155,6 @@ def undo(instance: LockedInstance, *, reason: str, check_version: Callable[[int]
     refresh_element_instances(instance)
     hold_jobs(tx, instance.id, hold=instance.state is InstanceState.SUSPENDED)
     details = {"plan": undo_record["plan"], "from": previous_version, "to": instance.deployed.definition.version}
-    details |= {name: value for name, value in (("renamed", undo_record["renamed"]), ("reason", reason)) if value}
-    instance.record(UNDONE, None, details, by=tx.actor)
     due_date_bases = {task_id: (due_date, since) for task_id, due_date, since in undo_record["counted"]}
     tasks_after = open_tasks(tx, instance.id)
     changes = [
@@ -164,6 +162,9 @@ def undo(instance: LockedInstance, *, reason: str, check_version: Callable[[int]
         for task_id, row in tasks_before.items()
         if task_id in tasks_after
     ]
+    optional_details = {"renamed": undo_record["renamed"], "reason": reason, "passed_to": _new_holders(changes)}
+    details |= {name: value for name, value in optional_details.items() if value}
+    instance.record(UNDONE, None, details, by=tx.actor)
     restore_tasks(
         instance,
         undo_record.get("cancelled", ()),
@@ -202,7 +203,20 @@ def _audit_details(
         for key, steps in (("skipped", skipped), ("returned_to", returned_to))
     }
     optional_details["legal_bases"] = {step: plan.legal_bases[step].strip() for step in verdict.protected}
+    optional_details["passed_to"] = _new_holders(preview.tasks)
     return details | {name: value for name, value in optional_details.items() if value}
+
+
+def _new_holders(changes: Sequence[TaskChange]) -> dict[str, list[str]]:
+    """Return, by task ID, the people and groups that have or may claim a task only after its change."""
+    gains = {str(change.after["id"]): sorted(_holders(change.after) - _holders(change.before)) for change in changes}
+    return {task_id: gained for task_id, gained in gains.items() if gained}
+
+
+def _holders(task: Columns) -> set[str]:
+    if task["assignee"]:
+        return {task["assignee"]}
+    return {*read_names(task["candidate_users"]), *read_names(task["candidate_groups"])}
 
 
 # -- rows -----------------------------------------------------------------------------------------------------------

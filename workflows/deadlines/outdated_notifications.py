@@ -2,7 +2,8 @@
 
 A sender applies it to each parcel just before sending, on every channel. The deadline listener applies it when a task
 ends, moves or changes hands, so that the bell's entries are settled at once. An outdated notification is marked as read
-and is not sent. One that still holds is sent with the present due date and delay.
+and is not sent. One that still holds is sent with the present name, due date and delay. A dropped reminder is queued
+again if it holds once more, for example after a take-back or a withdrawn migration.
 
 In a notification's facts, `clock` is the deadline and `as` is the audience as which the person was notified.
 """
@@ -30,7 +31,8 @@ from saanphaen.workflows.notifications.delivery.log import later_messages
 from saanphaen.workflows.notifications.kinds import Audience, MessageKind, NewTaskCause, TaskRemoval
 from saanphaen.workflows.notifications.messages import NotificationMessage
 from saanphaen.workflows.notifications.models import Notification
-from saanphaen.workflows.notifications.muting import Outdated, dismiss_notifications
+from saanphaen.workflows.notifications.muting import Outdated, dismiss_notifications, free_keys, restore_notifications
+from saanphaen.workflows.notifications.new_tasks.blocked_task_notices import check_blocked_task
 from saanphaen.workflows.notifications.new_tasks.recipients import task_recipients
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
@@ -47,6 +49,7 @@ _REMINDERS: Final = _ADVANCE_REMINDERS | {MessageKind.OVERDUE, MessageKind.OVERD
 _ABOUT_TASKS: Final = frozenset({MessageKind.NEW_TASK, MessageKind.TAKEN_BACK})
 _ASKING_NOTES: Final = frozenset({NoteKind.QUESTION, NoteKind.REQUEST, NoteKind.RETURN_REQUEST})
 _ANSWERS_ABOUT_TIME: Final = frozenset({NoteKind.GRANT, NoteKind.REFUSAL})
+_DEADLINES_PER_QUERY: Final = 50  # The database looks up every combination of their people and keys.
 
 
 class CheckedParcel(NamedTuple):
@@ -80,8 +83,13 @@ def check_parcel(read: UnitOfWork, parcel: Parcel) -> CheckedParcel:
     return CheckedParcel(replace(parcel, messages=tuple(messages)), outdated)
 
 
-def settle_notifications(deadline_ids: Collection[int], uow: UnitOfWork) -> None:
-    """Dismiss the outdated reminders of some deadlines, and the outdated questions and requests on their tasks."""
+def settle_notifications(deadline_ids: Sequence[int], uow: UnitOfWork) -> None:
+    """Dismiss the outdated reminders, questions and requests of some deadlines, and restore reminders that hold."""
+    for start in range(0, len(deadline_ids), _DEADLINES_PER_QUERY):
+        _settle(uow, deadline_ids[start : start + _DEADLINES_PER_QUERY])
+
+
+def _settle(uow: UnitOfWork, deadline_ids: Collection[int]) -> None:
     session = uow.session
     people, keys = notified_about(session, deadline_ids)
     asking = (
@@ -109,7 +117,11 @@ def settle_notifications(deadline_ids: Collection[int], uow: UnitOfWork) -> None
         )
     state = _PresentState(uow, messages)
     verdicts = {message.id: state.check(person_by_id[message.id], message) for message in messages}
-    dismiss_outdated(uow, {key: verdict for key, verdict in verdicts.items() if isinstance(verdict, Outdated)})
+    outdated = {key: verdict for key, verdict in verdicts.items() if isinstance(verdict, Outdated)}
+    dismiss_outdated(uow, outdated)
+    read_reminders = {message.id for message in messages if message.kind in _REMINDERS and message.read_at}
+    if holding := read_reminders - outdated.keys():
+        restore_notifications(session, holding, now=uow.now)
 
 
 def dismiss_outdated(uow: UnitOfWork, outdated: Mapping[int, Outdated]) -> None:
@@ -120,6 +132,8 @@ def dismiss_outdated(uow: UnitOfWork, outdated: Mapping[int, Outdated]) -> None:
     for reason, ids in ids_by_reason.items():
         query = select(Notification.id).where(Notification.id.in_(ids))
         dismiss_notifications(uow.session, query, reason=reason, now=uow.now)
+        if reason is Outdated.UNBLOCKED:  # Their keys allow one notice a day, and a task may be blocked again today.
+            free_keys(uow.session, ids)
 
 
 class _PresentState:
@@ -153,12 +167,11 @@ class _PresentState:
                 return self._check_moved_dates(person, facts, deadline)
             case MessageKind.NEW_TASK if task is not None:
                 return self._check_new_task(person, facts, task)
-            case MessageKind.TAKEN_BACK if task is not None and facts.get("count") == 1:
+            case MessageKind.TAKEN_BACK if task is not None and facts.get("count", 1) == 1:
                 return _check_removal(person, facts, task)
             case MessageKind.TASK_NOTE if note is not None and facts.get("how") == note.kind:
                 return _why_note_is_outdated(note, self._tasks[str(note.task_id)]) or facts
-        is_filled = message.kind is MessageKind.NOBODYS_TASK and self._is_vacancy_filled(facts)
-        return Outdated.WITH_OTHERS if is_filled else facts
+        return check_blocked_task(self._read, person, facts) if message.kind is MessageKind.NOBODYS_TASK else facts
 
     def _check_reminder(self, person: str, message: NotificationMessage, deadline: Row[Any]) -> Outdated | Facts:
         now = self._read.now
@@ -167,7 +180,7 @@ class _PresentState:
         if message.kind in _ADVANCE_REMINDERS and message.created_at <= deadline.due < now:
             return Outdated.DATE_PASSED
         days_off = read_calendar(self._read.session, areas_of(self._read.session, deadline.unit)).non_working_days
-        return {**message.facts, **lateness_facts(deadline, days_off, now)}
+        return {**message.facts, "name": deadline.name, **lateness_facts(deadline, days_off, now)}
 
     def _check_moved_dates(self, person: str, facts: Facts, deadline: Row[Any]) -> Outdated | Facts:
         """Check the first of the moved dates. If it is outdated, a message about several no longer names it."""
@@ -208,11 +221,7 @@ class _PresentState:
         is_released_again = facts.get("how") == NewTaskCause.HANDED_OVER and task.assignee is None
         if is_claimed_again or is_released_again:
             return Outdated.CHANGED_HANDS
-        return {**facts, "due": task.due_at.isoformat() if task.due_at else None}
-
-    def _is_vacancy_filled(self, facts: Facts) -> bool:
-        is_vacancy = facts.get("position") and not (facts.get("unsignable") or facts.get("shut_out"))
-        return bool(is_vacancy and self._positions.holders_of(str(facts["position"])))
+        return {**facts, "name": task.name, "due": task.due_at.isoformat() if task.due_at else None}
 
 
 def _check_removal(person: str, facts: Facts, task: Task) -> Outdated | Facts:

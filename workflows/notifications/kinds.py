@@ -37,7 +37,7 @@ class MessageKind(StrEnum):
     `nobodys_task` has `name`, `business_key`, `group`, `position` (for which the task waits), `title` (of that
     position) and `exists` (whether the position exists). `unsignable` is set if all holders are away or wrote the plan,
     and `requester_left` with it if the task waits for a requester who has left.
-    It adds `excluded` if the diagram keeps people from the task.
+    It adds `excluded` if the diagram keeps people from the task, and the `waiting_task_id` (missing in older messages).
 
     `own_matter` has `business_key`, `how` and `reason`, and the step (`name`) and outcome (`word`) that caused it. A
     case that has ended adds its `result` and `end_name`, and `expired` if a timer took that step.

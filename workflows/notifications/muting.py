@@ -8,7 +8,7 @@ from collections.abc import Collection
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import ColumnElement, Select, exists, select, update
+from sqlalchemy import ColumnElement, Select, Text, cast, exists, select, update
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.notifications.models import Delivery, Notification
@@ -29,6 +29,7 @@ class Outdated(StrEnum):
     DATE_PASSED = "date_passed"
     SUPERSEDED = "told_anew"
     NOTE_SETTLED = "note_settled"
+    UNBLOCKED = "unblocked"  # A task that nobody could do has ended, or somebody can do it now.
 
 
 _DELIVERY: Final = Delivery.__table__.c
@@ -69,6 +70,28 @@ def dismiss_notifications(session: Session, id_query: Select[int], *, reason: st
     messages = session.scalars(id_query).all()
     if messages:
         _cancel_and_mark_read(session, messages, _DELIVERY.notification_id.in_(messages), reason=reason, now=now)
+
+
+def restore_notifications(session: Session, ids: Collection[int], *, now: dt.datetime) -> None:
+    """Queue notifications again, as unread, if they were dropped because their task ended or its date moved."""
+    was_dropped = (
+        _DELIVERY.notification_id.in_(ids),
+        _DELIVERY.state == str(DeliveryState.DROPPED),
+        _DELIVERY.trouble.in_([str(Outdated.TASK_ENDED), str(Outdated.DATE_MOVED)]),
+        _DELIVERY.again_of.is_(None),
+    )
+    queued = update(Delivery).values(
+        state=str(DeliveryState.WAITING), due_at=now, trouble="", attempts=0, parcel=None, packed_at=None
+    )
+    connection = session.connection()
+    if restored := connection.scalars(queued.where(*was_dropped).returning(_DELIVERY.notification_id)).all():
+        connection.execute(update(Notification).where(_NOTIFICATION.id.in_(restored)).values(read_at=None))
+
+
+def free_keys(session: Session, ids: Collection[int]) -> None:
+    """Let the recipients of dismissed notifications be notified under the same keys again."""
+    retired_key = _NOTIFICATION.key + ":" + cast(_NOTIFICATION.id, Text)
+    session.connection().execute(update(Notification).where(_NOTIFICATION.id.in_(ids)).values(key=retired_key))
 
 
 def withdraw(session: Session, people: Collection[str], key: str, *, now: dt.datetime) -> None:

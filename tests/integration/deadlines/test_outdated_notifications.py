@@ -6,6 +6,7 @@ from contextlib import closing, contextmanager
 import pytest
 from sqlalchemy import select, update
 
+from saanphaen.engine import SYSTEM
 from saanphaen.web.core.text.notifications import describe_delivery_failure
 from saanphaen.web.notifications.delivery.transports import Refused
 from saanphaen.web.notifications.delivery.worker import Courier
@@ -15,12 +16,15 @@ from saanphaen.workflows.deadlines.due_dates import notifications
 from saanphaen.workflows.deadlines.due_dates.extensions import Order, Orders
 from saanphaen.workflows.deadlines.overview import Cause
 from saanphaen.workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, list_notifications, notify
 from saanphaen.workflows.notifications.models import Delivery, Notification
 from saanphaen.workflows.notifications.preference_commands import add_address, save_preferences
 from saanphaen.workflows.notifications.preferences import NotificationPreferences
 from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import end_appointment
 from saanphaen.workflows.organization.structure.calendar_areas import areas_of
-from tests.support.deadlines.conversation import AGENCY, GOVERNOR, NESDC, act, give_task
+from tests.support.deadlines.conversation import AGENCY, GOVERNOR, HEAD, NESDC, act, give_task, migrate_to
 from tests.support.product import Product
 
 LATE = "2026-03-11T08:30:00+07:00"  # The task is due on Tuesday 10 March.
@@ -149,6 +153,109 @@ def test_a_notice_is_checked_again_after_the_wait_for_the_server(outbox):
     outbox.on_connect = lambda: move(outbox)
 
     assert outbox.recover() == [[], []]
+
+
+def move_and_move_back(outbox):
+    move(outbox)
+    with outbox.product.engine.unit_of_work() as uow:
+        uow.tasks.set_due(outbox.task.id, outbox.task.due_at)
+
+
+def complete_and_take_back(outbox):
+    officer = outbox.product.holder(AGENCY).actor
+    with outbox.product.engine.unit_of_work(officer) as uow, uow.reopenings.keeping(outbox.task.id):
+        uow.tasks.complete(outbox.task.id, {})
+    assert outbox.troubles("overdue_below") == {"over"}
+    with outbox.product.engine.unit_of_work(officer) as uow:
+        uow.reopenings.reopen(outbox.task.id, reason="Wrong figure")
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize("change_and_undo", [move_and_move_back, complete_and_take_back])
+def test_a_dropped_escalation_is_sent_once_if_it_holds_again(outbox, change_and_undo):
+    outbox.run(LATE)
+
+    change_and_undo(outbox)
+
+    assert outbox.unread("overdue", "overdue_below") == {outbox.officer, outbox.governor}
+    to_officer, to_governor = outbox.recover()
+    assert (to_officer.count("overdue"), to_governor) == (1, ["overdue_below"])
+
+
+def test_a_date_that_comes_back_tells_the_governor_nothing_new(outbox):
+    outbox.recover(LATE)
+    outbox.product.clock.set("2026-03-12T09:00:00+07:00")
+    move(outbox)
+    outbox.product.clock.set("2026-03-13T09:00:00+07:00")
+    with outbox.product.engine.unit_of_work() as uow:
+        uow.tasks.set_due(outbox.task.id, outbox.task.due_at)
+
+    assert outbox.recover("2026-03-13T10:00:00+07:00")[1] == ["overdue_below"]
+
+
+def test_a_migration_to_another_position_settles_the_former_owners_bell(outbox):
+    outbox.run(LATE)
+
+    migrate_to(outbox.product, outbox.task, HEAD)
+
+    assert outbox.unread("overdue") == set()
+
+
+def vacate(outbox):
+    """End the appointments of the agency's officers, of which their governor is told."""
+    with outbox.product.engine.unit_of_work() as uow:
+        for held in uow.session.scalars(select(PositionAppointment).filter_by(position=AGENCY)).all():
+            end_appointment(uow.session, held.id, end=uow.now, reason="Moved", actor=SYSTEM)
+    outbox.run("2026-03-02T11:00:00+07:00")
+    assert outbox.unread("nobodys_task") == {outbox.governor}
+
+
+@pytest.mark.both_databases
+def test_a_vacancy_is_reported_only_while_a_task_waits(outbox):
+    outbox.run("2026-03-02T10:00:00+07:00")
+    vacate(outbox)
+
+    cancel(outbox)
+    assert outbox.recover("2026-03-02T13:00:00+07:00")[1] == []
+    assert (outbox.troubles("nobodys_task"), outbox.unread("nobodys_task")) == ({"unblocked"}, set())
+
+    give_task(outbox.product)
+    assert outbox.recover("2026-03-02T14:00:00+07:00")[1] == ["nobodys_task"]
+
+
+def test_a_vacancy_names_a_task_that_still_waits(outbox):
+    tasks = [outbox.task, give_task(outbox.product)]
+    outbox.run("2026-03-02T10:00:00+07:00")
+    vacate(outbox)
+    with outbox.product.engine.reading() as read:
+        named_id = list_notifications(read.session, outbox.governor)[0].facts["waiting_task_id"]
+    named, other = sorted(tasks, key=lambda task: task.id != named_id)
+
+    outbox.product.engine.cancel(named.instance_id, reason="Not needed")
+
+    assert outbox.recover("2026-03-02T13:00:00+07:00")[1] == ["nobodys_task"]
+    assert outbox.sent[-1].parcel.messages[0].facts["waiting_task_id"] == other.id
+
+
+@pytest.mark.parametrize("reason", ["unsignable", "shut_out"])
+def test_a_notice_that_nobody_can_do_a_task_is_dropped_once_somebody_can(outbox, reason):
+    facts = {reason: True, "waiting_task_id": outbox.task.id, "position": AGENCY, "name": "Check", "group": GOVERNOR}
+    notice = Notice(person_id=outbox.governor, kind=MessageKind.NOBODYS_TASK, key="blocked", facts=facts, urgent=True)
+    with outbox.product.engine.unit_of_work() as uow:
+        notify(uow.session, [notice], now=uow.now)
+
+    assert outbox.recover("2026-03-02T13:00:00+07:00")[1] == []
+    assert outbox.troubles("nobodys_task") == {"unblocked"}
+
+
+def test_the_author_of_a_draft_is_not_told_that_an_open_task_has_ended(outbox):
+    facts = {"task_id": outbox.task.id, "name": outbox.task.name, "group": AGENCY, "how": "withdrawn"}
+    notice = Notice(person_id=outbox.officer, kind=MessageKind.TAKEN_BACK, key="unsent", facts=facts, urgent=True)
+    with outbox.product.engine.unit_of_work() as uow:
+        notify(uow.session, [notice], now=uow.now)
+
+    assert "taken_back" not in outbox.recover("2026-03-02T13:00:00+07:00")[0]
+    assert outbox.troubles("taken_back") == {"changed_hands"}
 
 
 def test_a_colleagues_claim_ends_the_reminder_but_not_the_escalation(outbox):

@@ -11,7 +11,7 @@ from saanphaen.workflows.deadlines.due_dates.task_holders import present_holders
 from saanphaen.workflows.organization.delegation.absences import record_absence
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
 from saanphaen.workflows.organization.models import Person, PositionAppointment
-from tests.support.deadlines.conversation import AGENCY, GOVERNOR, give_task
+from tests.support.deadlines.conversation import AGENCY, GOVERNOR, HEAD, give_task, migrate_to
 from tests.support.product import Product
 
 
@@ -51,6 +51,17 @@ def test_a_newcomer_a_reassignment_and_a_release_each_start_the_count(product):
     product.clock.advance(days=1)
     product.engine.release(task.id, "newcomer")
     assert days_of_march(product, task) == {officer.id: 5, "newcomer": 5}
+
+
+def test_a_migration_and_its_withdrawal_each_start_the_count(product):
+    task = give_task(product)
+    product.clock.advance(days=1)
+    migrate_to(product, task, HEAD)
+    assert days_of_march(product, task) == {product.holder(HEAD).actor.id: 3}
+
+    product.clock.advance(days=2)
+    product.engine.undo_migration(task.instance_id)
+    assert days_of_march(product, task) == {product.holder(AGENCY).actor.id: 5}
 
 
 def test_a_deputy_with_a_standing_order_answers_only_for_the_absence(product):

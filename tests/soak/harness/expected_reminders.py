@@ -72,11 +72,12 @@ class ReminderModel:
         self.clocks[clock.task] = clock
 
     def extend(self, task: str, day: dt.date, now: dt.datetime) -> None:
-        """Note that an order lets a due date run until another day."""
+        """Note that an order lets a due date run until another day, or the next working day."""
         clock = self.clocks[task]
         clock.counted = None
         clock.waits = False
-        self._move(clock, _end_of(day), now)
+        assert clock.office is not None
+        self._move(clock, _end_of(slow_count(day, 0, "calendar", self._days_off(clock.office))[0]), now)
 
     def is_closed(self, day: dt.date, area: str) -> bool:
         """Return whether a day is a holiday in an area."""
@@ -130,9 +131,7 @@ class ReminderModel:
                     self._move(clock, due, now)
 
     def _move(self, clock: ModelDeadline, due: dt.datetime, now: dt.datetime) -> None:
-        clock.due = due
-        clock.since = now
-        clock.climbed = None
+        clock.move(due, now, ESCALATION_DAYS, lambda days: self._level_time(clock, days))
         self._plan(clock)
 
     def _plan(self, clock: ModelDeadline) -> None:
@@ -152,7 +151,8 @@ class ReminderModel:
         people |= {
             person for position, person, start, end in self.acting if position in positions and start <= now < end
         }
-        self.told |= {(person, key) for person in people}
+        # Day 1 is the last level that names the owner, and no later level repeats an audience.
+        self.told |= {(person, key) for person in clock.tell(days, people, repeated=people if days <= 1 else set())}
 
     def _calculate_due_date(self, clock: ModelDeadline) -> dt.datetime:
         assert clock.office is not None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable, Collection, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from tests.support.core.reference_calendar import DAY, slow_is_working
 
@@ -27,6 +27,24 @@ class ReferenceDeadline:
     climbed: int | None = None
     look: dt.datetime | None = None
     """When the deadline is next checked."""
+    informed: dict[dt.datetime, set[str]] = field(default_factory=dict)
+    """The people who have heard that a due date was missed, by that date."""
+
+    def move(self, due: dt.datetime, now: dt.datetime, rungs: Iterable[int], stands: LevelTime) -> None:
+        """Start again from a new due date. After an extension, reminders whose day has passed are skipped."""
+        is_extension = due > self.due
+        self.due, self.since, self.climbed = due, now, None
+        first = self.next(rungs, stands)
+        if is_extension and first is not None and first[1] == now and first[0] <= 0:
+            self.climbed = first[0]
+
+    def tell(self, days: int, people: set[str], repeated: set[str]) -> set[str]:
+        """Return who hears at a level. Of those who know of the delay, only the `repeated` ones hear again."""
+        informed = self.informed.setdefault(self.due, set())
+        hearing = people - (informed - repeated)
+        if days > 0:
+            informed |= hearing
+        return hearing
 
     def next(self, rungs: Iterable[int], stands: LevelTime) -> tuple[int, dt.datetime] | None:
         """Return the next escalation level and its time."""

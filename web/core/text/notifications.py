@@ -111,6 +111,7 @@ DELIVERY_TROUBLES: dict[str, LazyString] = {
     "changed_hands": _l("The task was claimed, released or restored again before the message was sent."),
     "date_moved": _l("The due date was moved or paused before the message was sent."),
     "date_passed": _l("The due date passed before this reminder of it was sent."),
+    "unblocked": _l("The task had ended, or somebody could do it again, before the message was sent."),
     "told_anew": _l("A newer message about the task has taken its place."),
     "read": _l("The person saw it in the system before the message was sent."),
     "withdrawn": _l("The action was withdrawn before the message was sent."),

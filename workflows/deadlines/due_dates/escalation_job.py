@@ -136,8 +136,8 @@ class EscalationJob(TimedDuty):
         deadlines = uow.session.connection().execute(_DUE, {"now": uow.now, "count": BATCH_SIZE}).all()
         if deadlines:
             people = CachedPositions(self._positions, uow.session, uow.now, all_candidate_groups(deadlines))
-            escalated_ids = [deadline.id for deadline in deadlines if (deadline.climbed or 0) > 0]
-            informed = people_told_of_delays(uow.session, escalated_ids)
+            late_ids = [deadline.id for deadline in deadlines if deadline.due < uow.now]
+            informed = people_told_of_delays(uow.session, late_ids)
             batch = _Batch(
                 uow.session,
                 self._areas_of,

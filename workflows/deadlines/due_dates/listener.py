@@ -95,6 +95,8 @@ _SELECT_BY_TASKS: Final = select(
 ).where(_DEADLINE.task_id.in_(bindparam("tasks", expanding=True)))
 _SELECT_OPEN_STEP: Final = Prepared(
     select(
+        _DEADLINE.id,
+        HAS_NOTIFICATIONS.label("was_told"),
         _DEADLINE.state,
         _DEADLINE.process_id,
         _DEADLINE.element_id,
@@ -300,6 +302,7 @@ class DeadlineListener:
             overdue = before["next_at"] is not None and before["next_at"] <= now
             values |= {"next_at": now, "laddered_since": before["laddered_since"] if overdue else now}
         session.connection().execute(_UPDATE_OPEN.values(values), {"task": int(event.task_id)})
+        settle_before_commit(session, [before])
 
     def _complete(self, session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
         """End the deadline of a completed task. A paused deadline is judged by the day on which it was paused."""
@@ -403,6 +406,7 @@ def _reopen(session: Session, event: engine.events.TaskReopened, now: dt.datetim
     if deadline is not None:
         _revive(session, deadline.id, event.due_at, deadline.due, now)
         _record_event(session, deadline.id, event, DeadlineEventKind.REOPENED, now, due=event.due_at or deadline.due)
+        settle_before_commit(session, [deadline._asdict()])
 
 
 def _revive(

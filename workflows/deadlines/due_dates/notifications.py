@@ -9,7 +9,7 @@ from __future__ import annotations
 import datetime as dt
 import json
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
@@ -37,8 +37,8 @@ HAS_NOTIFICATIONS: Final[ColumnElement[bool]] = exists().where(
 """Whether anybody has been notified about a deadline, or has yet to answer a note on its task."""
 
 
-SETTLE_NOTIFICATIONS: Final = Hook[Callable[[Collection[int], "UnitOfWork"], None]]("settle deadline notifications")
-"""Dismisses the outdated notifications about some deadlines and their tasks."""
+SETTLE_NOTIFICATIONS: Final = Hook[Callable[[Sequence[int], "UnitOfWork"], None]]("settle deadline notifications")
+"""Dismisses the outdated notifications about some deadlines and their tasks, and restores those that hold again."""
 
 
 def settle_before_commit(session: Session, changed: Iterable[Mapping[str, Any]]) -> None:

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from sqlalchemy import select
 
-from saanphaen.workflows.notifications.models import Notification
-from saanphaen.workflows.notifications.new_tasks.facts import new_task_key
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions
 from saanphaen.workflows.organization.models import Absence, ActingOrder, PositionAppointment, covers
 from saanphaen.workflows.organization.requests.exclusions import excluded_people
@@ -17,8 +15,8 @@ from saanphaen.workflows.organization.requests.exclusions import excluded_people
 if TYPE_CHECKING:
     from saanphaen.engine import HistoryEntry, Task, UnitOfWork
 
-_MIGRATED: Final = "instance_migrated"
-_HANDOVERS: Final = ("task_released", "task_reopened", "task_offered", _MIGRATED)
+_MIGRATIONS: Final = ("instance_migrated", "migration_undone")
+_HANDOVERS: Final = ("task_released", "task_reopened", "task_offered", *_MIGRATIONS)
 _MAX_ENTRIES: Final = 500
 
 
@@ -38,7 +36,7 @@ def present_holders(read: UnitOfWork, task: Task, positions: CachedPositions) ->
     }
     if task.assignee:
         position = position_of.get(task.assignee, "")
-        arrivals = _arrivals(read, task, history, task.assignee, position)
+        arrivals = _arrivals(task, history, task.assignee, position)
         return [TaskHolder(task.assignee, position, max(task.claimed_at or task.created_at, *arrivals))]
     excluded = excluded_people(read.session, task)
     candidates = dict.fromkeys(task.candidate_users, task.created_at)
@@ -50,21 +48,18 @@ def present_holders(read: UnitOfWork, task: Task, positions: CachedPositions) ->
     for person, since in candidates.items():
         if person not in excluded:
             position = position_of.get(person, "")
-            earlier = (*_arrivals(read, task, history, person, position), *_returns_from_absence(read, person))
+            earlier = (*_arrivals(task, history, person, position), *_returns_from_absence(read, person))
             holders.append(TaskHolder(person, position, max(since, *earlier)))
     return sorted(holders, key=lambda holder: holder.since)
 
 
-def _arrivals(
-    read: UnitOfWork, task: Task, history: Sequence[HistoryEntry], person: str, position: str
-) -> Iterator[dt.datetime]:
+def _arrivals(task: Task, history: Sequence[HistoryEntry], person: str, position: str) -> Iterator[dt.datetime]:
     """Yield the moments at which a task opened, or reached a person anew."""
     yield task.created_at
     for entry in history:
-        if entry.kind == _MIGRATED:
-            # The audit entry does not say who gained the task, but those people first heard of it afterwards.
-            told_at = select(Notification.created_at).filter_by(person_id=person, key=new_task_key(task.id))
-            if entry.at > task.created_at and (read.session.scalar(told_at) or task.created_at) >= entry.at:
+        if entry.kind in _MIGRATIONS:
+            passed_to = entry.details.get("passed_to")
+            if isinstance(passed_to, Mapping) and not {person, position}.isdisjoint(passed_to.get(task.id, ())):
                 yield entry.at
         elif entry.details.get("task") == task.id:
             offered_to = entry.details.get("groups")

@@ -54,22 +54,41 @@ def people_named_by_task(task: Task) -> tuple[str, ...]:
     return (task.assignee,) if task.assignee else tuple(task.candidate_users)
 
 
-def notify_unassignable_tasks(session: Session, tasks: Collection[Task], now: dt.datetime) -> None:
-    """Send notifications for the open tasks that nobody can take, once a day for each position."""
+def filter_unassignable_tasks(session: Session, tasks: Collection[Task], now: dt.datetime) -> list[Task]:
+    """Return the open tasks that name no active person and no filled position, unless they are expected to wait."""
     active_people = filter_active_people(
         session, [person for task in tasks for person in people_named_by_task(task)], now
     )
     without_person = [
         task for task in tasks if active_people.isdisjoint(people_named_by_task(task)) and not is_before_any_plan(task)
     ]
-    offered = [task for task in without_person if task.candidate_groups and not task.assignee]
-    if without_position := [task for task in without_person if task.assignee or not task.candidate_groups]:
-        notify(session, list(_notices_without_position(session, without_position, now)), now=now)
     filled_positions = filter_filled_positions(
-        session, {group for task in offered for group in task.candidate_groups}, now
+        session, {group for task in without_person if _is_offered(task) for group in task.candidate_groups}, now
     )
-    waiting = {task.candidate_groups[0]: task for task in offered if filled_positions.isdisjoint(task.candidate_groups)}
-    if waiting := {position: task for position, task in waiting.items() if not may_be_answered_on_paper(session, task)}:
+    return [
+        task
+        for task in without_person
+        if not _is_offered(task)
+        or (filled_positions.isdisjoint(task.candidate_groups) and not may_be_answered_on_paper(session, task))
+    ]
+
+
+def is_locked_out(session: Session, task: Task, now: dt.datetime) -> bool:
+    """Return whether none of the people who have or may claim an open task can sign in."""
+    people = [task.assignee] if task.assignee else _people_of(session, task, now)
+    return not can_sign_in(session, filter_active_people(session, people, now))
+
+
+def _is_offered(task: Task) -> bool:
+    return bool(task.candidate_groups) and not task.assignee
+
+
+def notify_unassignable_tasks(session: Session, tasks: Collection[Task], now: dt.datetime) -> None:
+    """Send notifications for the open tasks that nobody can take, once a day for each position."""
+    unassignable = filter_unassignable_tasks(session, tasks, now)
+    if without_position := [task for task in unassignable if not _is_offered(task)]:
+        notify(session, list(_notices_without_position(session, without_position, now)), now=now)
+    if waiting := {task.candidate_groups[0]: task for task in unassignable if _is_offered(task)}:
         notify(session, list(_vacancy_notices(session, waiting, now)), now=now)
 
 
@@ -115,8 +134,8 @@ def notify_locked_out_tasks(
     session: Session, tasks: Collection[Task], closed: Collection[str], now: dt.datetime
 ) -> None:
     """Send notifications for open tasks that nobody can do because these people's accounts are closed."""
-    without_position = [task for task in tasks if task.assignee or not task.candidate_groups]
-    offered = (task for task in tasks if task.candidate_groups and not task.assignee and not is_before_any_plan(task))
+    without_position = [task for task in tasks if not _is_offered(task)]
+    offered = (task for task in tasks if _is_offered(task) and not is_before_any_plan(task))
     waiting = {task.candidate_groups[0]: task for task in offered}
     notices = [*_notices_without_position(session, without_position, now), *_vacancy_notices(session, waiting, now)]
     deliverable = (notice for notice in notices if notice.person_id not in closed)
@@ -136,6 +155,7 @@ def _notices_without_position(session: Session, tasks: Iterable[Task], now: dt.d
                 key=f"nobody:{instance_id}:{step}:{day_of(now).isoformat()}",
                 facts={
                     **facts,
+                    "waiting_task_id": task.id,
                     "position": "",
                     "exists": False,
                     "title": "",
@@ -167,6 +187,7 @@ def _vacancy_notices(session: Session, waiting: dict[str, Task], now: dt.datetim
                 key=f"nobody:{position}:{day_of(now).isoformat()}",
                 facts={
                     **facts,
+                    "waiting_task_id": task.id,
                     "name": told.name,
                     "business_key": told.business_key,
                     "group": group,

@@ -133,7 +133,8 @@ def _notices(uow: UnitOfWork, task: Task) -> Iterator[Notice]:
     people = {
         holder.person: holder.position for holder in holders if holder.position != position or holder.order is None
     }
-    facts = {"as": "concerned", "position": position, "title": position_title(uow.session, position)}
+    title = position_title(uow.session, position)
+    facts = {"as": "concerned", "waiting_task_id": task.id, "position": position, "title": title}
     flags = {
         "exists": not lost_requester,
         "unsignable": True,

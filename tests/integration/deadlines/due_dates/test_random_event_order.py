@@ -9,6 +9,7 @@ import datetime as dt
 import shutil
 import tempfile
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import Final
 
@@ -183,15 +184,16 @@ class AnyOrder(RuleBasedStateMachine):
             if clock.paused:
                 clock.due = orders.resume(uow, clock.task, order)
                 clock.counted = self._what_is_left(uow, clock.task)
+                clock.paused, clock.climbed, clock.since = False, None, self.now
             elif days % 3:
                 later = day_of(clock.due) + days * DAY
                 orders.extend(uow, clock.task, order, later)
-                clock.due, clock.counted = moment_of(later, dt.time(23, 59, 59)), None
+                clock.counted = None
+                self._move(clock, moment_of(slow_count(later, 0, "calendar", self.off)[0], dt.time(23, 59, 59)))
             else:
                 orders.pause(uow, clock.task, order)
                 clock.paused, clock.look, clock.counted = True, None, None
                 return
-        clock.paused, clock.climbed, clock.since = False, None, self.now
         self._plan(clock)
 
     @rule(ahead=st.integers(-20, 20))
@@ -259,7 +261,7 @@ class AnyOrder(RuleBasedStateMachine):
             last, _passed = slow_count(*clock.counted, "working", self.off)
             due = moment_of(last, dt.time(23, 59, 59))
             if due != clock.due:
-                clock.due, clock.since, clock.climbed = due, self.now, None
+                self._move(clock, due)
                 self._plan(clock)
             elif clock.speaks:
                 clock.look = self.now
@@ -291,9 +293,13 @@ class AnyOrder(RuleBasedStateMachine):
         clock.look, clock.speaks = (found[1], True) if found is not None else (None, False)
 
     def _next(self, clock: Kept) -> tuple[int, dt.datetime] | None:
-        return clock.next(
-            self._days(), lambda days: reference_level_time(day_of(max(clock.due, clock.came)), days, self.off)
-        )
+        return clock.next(self._days(), partial(self._level_time, clock))
+
+    def _move(self, clock: Kept, due: dt.datetime) -> None:
+        clock.move(due, self.now, self._days(), partial(self._level_time, clock))
+
+    def _level_time(self, clock: Kept, days: int) -> dt.datetime:
+        return reference_level_time(day_of(max(clock.due, clock.came)), days, self.off)
 
     def _days(self) -> list[int]:
         return sorted({rung.days + time * rung.every for rung in self.rungs for time in range(rung.times)})
@@ -305,7 +311,18 @@ class AnyOrder(RuleBasedStateMachine):
             if day in {rung.days + time * rung.every for time in range(rung.times)}
             for audience in rung.tells
         ]
-        return {person for audience in told for person in self._audience(clock, audience)}
+        named_before = {"owner", "group"}.union(
+            *(
+                rung.tells
+                for rung in self.rungs
+                if any(0 < rung.days + time * rung.every < day for time in range(rung.times))
+            )
+        )
+        people, repeated = (
+            {person for audience in audiences for person in self._audience(clock, audience)}
+            for audiences in (told, named_before.intersection(told))
+        )
+        return clock.tell(day, people, repeated)
 
     def _audience(self, clock: Kept, audience: str) -> list[str]:
         if audience == "owner" and clock.assignee is not None:
