@@ -13,7 +13,7 @@ from saanphaen.workflows.organization.approvals.rule_command import ChangeApprov
 from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.organization.declarations import AreaDeclarations
 from saanphaen.workflows.organization.delegation.moved_tasks import AbsenceJob, follow_assignments
-from saanphaen.workflows.organization.requests.recording import track_requests
+from saanphaen.workflows.organization.requests.recording import RequestTracker
 from saanphaen.workflows.organization.search_index import maintain_search_index
 from saanphaen.workflows.organization.staffing.appointments import (
     AddMember,
@@ -55,7 +55,7 @@ STAFFING_COMMANDS: Final = (
 
 
 def _listeners() -> list[Ordered[EventListener]]:
-    return [Ordered(5, track_requests), Ordered(27, follow_assignments)]
+    return [Ordered(5, RequestTracker()), Ordered(27, follow_assignments)]
 
 
 def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:

@@ -27,7 +27,7 @@ from saanphaen.workflows.organization.assignees import (
 from saanphaen.workflows.organization.geography import areas_or_nation, cluster_of, province_of
 from saanphaen.workflows.organization.positions.capacities import Directory, capacities_of, is_active
 from saanphaen.workflows.organization.requests.exclusions import excluded_people
-from saanphaen.workflows.organization.requests.readers import is_hidden_from
+from saanphaen.workflows.organization.requests.readers import is_hidden_from, positions_for_choice
 from saanphaen.workflows.organization.roles import ADMIN, CYCLE_MANAGER, READ_ONLY_ROLES, split_group, superiors_of
 from saanphaen.workflows.organization.safeguards.excluded_people import Exclusion
 from saanphaen.workflows.organization.safeguards.two_person_rule import (
@@ -320,10 +320,14 @@ class Authority:
         Raises:
             NotAuthorized: The actor may not choose the optional work.
         """
-        if not may_choose_optional_work(
-            self._directory.groups_of(session, actor, at), process, element_id, instance.variables
-        ):
-            self.check(session, "activate", actor, at, instance)
+        groups = self._directory.groups_of(session, actor, at)
+        counted = positions_for_choice(session, instance.id, actor.id, groups, at)
+        if may_choose_optional_work(counted, process, element_id, instance.variables):
+            return
+        if counted != groups:
+            message = f"Expected a reader of the request to choose its work, but {actor.id!r} is none."
+            raise NotAuthorized(message, act="activate", instance_id=instance.id)
+        self.check(session, "activate", actor, at, instance)
 
     def check_unit(self, session: Session, act: str, actor: Actor, at: dt.datetime, *, unit: str) -> None:
         """Check an action that concerns a unit's work without doing it, such as a reminder or a remark.

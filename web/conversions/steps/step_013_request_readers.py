@@ -19,6 +19,7 @@ from saanphaen.workflows.organization.requests.recording import (
     Start,
     add_readers,
     record_offer,
+    record_optional_work,
     record_start,
     record_task,
 )
@@ -51,6 +52,9 @@ def _record_case(uow: UnitOfWork, case_id: int, _installation: Installation) -> 
     if request := find_request(uow.session, case.id):
         _record_tasks(uow, request)
         _record_escalations(uow, request)
+        running = select(_INSTANCE.id).where(_INSTANCE.root_id == case_id, _INSTANCE.ended_at.is_(None))
+        for instance_id in uow.session.scalars(running).all():
+            record_optional_work(uow, str(instance_id))
 
 
 def _record_tasks(uow: UnitOfWork, request: Request) -> None:

@@ -4,8 +4,9 @@ A request is a case of an office's own process that a person started, with the p
 unless its diagram declares that it belongs to the requester's position.
 
 These people take part in a request: the requester, the holders of their position if it belongs there, the holders of
-the positions to which a later task is or was offered, everybody who held a task or to whom one was escalated, and the
-substitute of any of them during an absence. Administrators and auditors read it too. All positions of a person count.
+the positions to which a later task or optional work is or was offered, everybody who held a task or to whom one was
+escalated, and the substitute of any of them during an absence. Administrators and auditors read it too. All positions
+of a person count.
 
 Each rule is written once, as an SQL condition. Lists add it to their queries, and the functions for one request run it.
 """
@@ -32,7 +33,7 @@ from saanphaen.workflows.organization.positions.capacities import (
     select_positions_of,
 )
 from saanphaen.workflows.organization.requests.models import RequestReader, RequestRow, RequestTask
-from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.organization.roles import ADMIN, CYCLE_MANAGER
 
 if TYPE_CHECKING:
     from saanphaen.engine import Process, Task
@@ -48,11 +49,13 @@ _REQUEST: Final = RequestRow.__table__.c
 _READER: Final = RequestReader.__table__.c
 _REQUEST_TASK: Final = RequestTask.__table__.c
 _INSTANCE: Final = EngineTables.instances.alias("request_instance")
+_TASK: Final = EngineTables.tasks.c
 _HELD_TASK: Final = EngineTables.tasks.alias("held_task")
 _CANDIDATE: Final = Person.__table__.alias("candidate_person")
 _PERSON: Final = bindparam("person", type_=Text())
 _AT: Final = bindparam("at", type_=UtcDateTime())
 _KEY: Final = bindparam("key", type_=BIG)
+_FOUND_REQUESTS: Final = "requests_by_instance"  # The key in `Session.info`, which lasts for one transaction.
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,16 +73,34 @@ def belongs_to_position(process: Process) -> bool:
     return process.properties.get(BELONGS_TO) == POSITION
 
 
-@once_per_reading
 def find_request(session: Session, instance_id: str) -> Request | None:
     """Return the request that an instance is, or is called by. Any other case gives None."""
-    row = _REQUEST_OF_INSTANCE.row(session.connection(), {"key": int(instance_id)})
-    return None if row is None else Request(str(row["id"]), row["requester"], row["position"], bool(row["is_personal"]))
+    return _load_once(session, instance_id, _REQUEST_OF_INSTANCE, instance_id)
 
 
 def request_of_task(session: Session, task: Task) -> Request | None:
     """Return the request to which a task belongs. A task of a shipped process costs no query."""
-    return None if task.process_id in SHIPPED else find_request(session, task.instance_id)
+    return None if task.process_id in SHIPPED else _load_once(session, task.instance_id, _REQUEST_OF_TASK, task.id)
+
+
+def prefetch_request(session: Session, task_id: int) -> None:
+    """Send the query of `request_of_task` with the next one, which saves a round trip to PostgreSQL."""
+    _REQUEST_OF_TASK.ahead(session.connection(), {"key": task_id})
+
+
+def forget_requests(session: Session) -> None:
+    """Make a transaction look its requests up again, because it has added or changed one."""
+    session.info.pop(_FOUND_REQUESTS, None)
+
+
+def _load_once(session: Session, instance_id: str, query: Prepared, key: str) -> Request | None:
+    found: dict[str, Request | None] = session.info.setdefault(_FOUND_REQUESTS, {})
+    if instance_id not in found:
+        row = query.row(session.connection(), {"key": int(key)})
+        found[instance_id] = (
+            Request(str(row["id"]), row["requester"], row["position"], bool(row["is_personal"])) if row else None
+        )
+    return found[instance_id]
 
 
 @once_per_reading
@@ -121,10 +142,9 @@ def is_requesters_task(session: Session, task_id: str) -> bool:
 
 def unclaimed_requesters_tasks(session: Session) -> list[str]:
     """Return the IDs of the requesters' own tasks that are open and that nobody holds."""
-    task = EngineTables.tasks.c
-    is_requesters = select(_REQUEST_TASK.is_requesters).where(_REQUEST_TASK.task_id == task.id).scalar_subquery()
+    is_requesters = select(_REQUEST_TASK.is_requesters).where(_REQUEST_TASK.task_id == _TASK.id).scalar_subquery()
     is_open = text("state IN ('created', 'assigned')")  # A literal, so that the partial index applies.
-    return list(map(str, session.scalars(select(task.id).where(is_open, task.assignee.is_(None), is_requesters))))
+    return list(map(str, session.scalars(select(_TASK.id).where(is_open, _TASK.assignee.is_(None), is_requesters))))
 
 
 @once_per_reading
@@ -140,6 +160,21 @@ def people_kept_from(session: Session, task_id: str, candidates: frozenset[str],
 def is_kept_from(session: Session, task: Task, person: str, at: dt.datetime) -> bool:
     """Apply `people_kept_from` to one person. A task of a shipped process costs no query."""
     return task.process_id not in SHIPPED and bool(people_kept_from(session, task.id, frozenset({person}), at))
+
+
+def offered_positions(request: Request, positions: Collection[str]) -> frozenset[str]:
+    """Return which positions a request's optional work is offered to. A personal one omits its requester's."""
+    return frozenset(positions) - {request.position} if request.is_personal else frozenset(positions)
+
+
+def positions_for_choice(
+    session: Session, instance_id: str, person: str, groups: Collection[str], at: dt.datetime
+) -> frozenset[str]:
+    """Return those of a person's positions in which they may be asked to choose an instance's optional work."""
+    request = find_request(session, instance_id)
+    if request is None or may_read_request(session, request, person, at):
+        return frozenset(groups)
+    return offered_positions(request, groups) - {CYCLE_MANAGER}
 
 
 def may_cancel_request(
@@ -244,6 +279,7 @@ HIDDEN_TASKS: Final = HiddenTasks(
 """The tasks of other people's requests, which the inbox omits."""
 
 _REQUEST_OF_INSTANCE: Final = Prepared(_select_request_of(_KEY))
+_REQUEST_OF_TASK: Final = Prepared(_select_request_of(_TASK.instance_id).where(_TASK.id == _KEY))
 _TAKES_PART: Final = Prepared(select(_REQUEST.id).where(_REQUEST.id == _KEY, _takes_part(_PERSON, _AT)))
 _MAY_READ: Final = Prepared(select(_REQUEST.id).where(_REQUEST.id == _KEY, _may_read(_PERSON, _AT)))
 _KEPT_FROM: Final = PreparedOfSome(

@@ -6,6 +6,7 @@ import datetime as dt
 import json
 from collections.abc import Iterable
 from dataclasses import dataclass
+from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import select, update
@@ -15,13 +16,20 @@ from sqlalchemy.orm import Session
 from saanphaen import engine
 from saanphaen.engine import EngineTables
 from saanphaen.workflows.core.process_ids import SHIPPED
-from saanphaen.workflows.organization.assignees import first_steps, is_standalone
+from saanphaen.workflows.organization.assignees import choosing_positions, first_steps, is_standalone
 from saanphaen.workflows.organization.positions.capacities import capacities_of, names_of_people, split_capacity
 from saanphaen.workflows.organization.requests.models import RequestReader, RequestRow, RequestTask
-from saanphaen.workflows.organization.requests.readers import Request, belongs_to_position, find_request
+from saanphaen.workflows.organization.requests.readers import (
+    Request,
+    belongs_to_position,
+    find_request,
+    forget_requests,
+    offered_positions,
+    prefetch_request,
+)
 
 if TYPE_CHECKING:
-    from saanphaen.engine import Process, Task
+    from saanphaen.engine import Process, Task, UnitOfWork
 
 SUBJECT_SEPARATOR: Final = " · "
 """Stands between the subject and the unit's name in the business key of a case."""
@@ -41,19 +49,30 @@ class Start:
     at: dt.datetime
 
 
-def track_requests(session: Session, event: object, now: dt.datetime) -> None:
-    """Record what an event means for the readers of a request (engine.EventListener)."""
-    if not isinstance(event, engine.events.InstanceEvent) or event.process_id in SHIPPED:
-        return
-    if isinstance(event, engine.events.InstanceStarted) and event.parent_id is None:
-        start = Start(event.instance_id, event.business_key, event.actor, event.capacity, now)
-        record_start(session, engine.process_of(session, event), start)
-    elif isinstance(event, engine.events.InstanceMigrated):
-        is_personal = not belongs_to_position(engine.process_of(session, event))
-        row = update(RequestRow).filter_by(id=int(event.instance_id))
-        session.connection().execute(row.values(is_personal=is_personal))
-    elif isinstance(event, engine.events.TaskEvent) and (request := find_request(session, event.instance_id)):
-        _record_task_event(session, request, event, now)
+class RequestTracker:
+    """Records what each event means for the readers of a request. Implements `engine.EventListener`."""
+
+    def __call__(self, session: Session, event: object, now: dt.datetime) -> None:
+        """Handle an event of an office's own process."""
+        if not isinstance(event, engine.events.InstanceEvent) or event.process_id in SHIPPED:
+            return
+        process = engine.process_of(session, event)
+        if isinstance(event, engine.events.InstanceStarted) and event.parent_id is None:
+            start = Start(event.instance_id, event.business_key, event.actor, event.capacity, now)
+            record_start(session, process, start)
+        elif isinstance(event, engine.events.InstanceMigrated):
+            row = update(RequestRow).filter_by(id=int(event.instance_id))
+            session.connection().execute(row.values(is_personal=not belongs_to_position(process)))
+            forget_requests(session)
+        elif isinstance(event, engine.events.TaskEvent) and (request := find_request(session, event.instance_id)):
+            _record_task_event(session, request, event, now)
+        if any(process.elements[scope].ad_hoc for scope in process.children if scope in process.elements):
+            follow_up = partial(record_optional_work, instance_id=event.instance_id)
+            engine.before_commit(session, (__name__, event.instance_id), follow_up)
+
+    def ask_of(self, session: Session, task_id: int) -> None:
+        """Prefetch a task's request before the task ends (`engine.AsksOfTasks`)."""
+        prefetch_request(session, task_id)
 
 
 def _record_task_event(session: Session, request: Request, event: engine.events.TaskEvent, now: dt.datetime) -> None:
@@ -82,6 +101,7 @@ def record_start(session: Session, process: Process, start: Start) -> None:
         is_personal=not belongs_to_position(process),
     )
     session.connection().execute(row.on_conflict_do_nothing())
+    forget_requests(session)
 
 
 def record_task(
@@ -104,6 +124,19 @@ def record_offer(session: Session, request_id: str, task_id: str, positions: Ite
     """Record that an escalation offered a task to further positions. It is then no longer only the requester's."""
     session.connection().execute(update(RequestTask).filter_by(task_id=int(task_id)).values(is_requesters=False))
     add_readers(session, request_id, positions=positions)
+
+
+def record_optional_work(uow: UnitOfWork, instance_id: str) -> None:
+    """Make readers of the positions that are asked to choose a request's optional work."""
+    request = find_request(uow.session, instance_id)
+    if request is None:
+        return
+    for choice in uow.optional_work.choices(instance_id):
+        instance = uow.instances.get(instance_id)
+        asked = choosing_positions(
+            uow.deployments.process(instance.definition_id), choice.element_id, instance.variables
+        )
+        add_readers(uow.session, request.id, positions=offered_positions(request, asked))
 
 
 def add_readers(

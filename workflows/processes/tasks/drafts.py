@@ -24,6 +24,11 @@ from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers, give
 from saanphaen.workflows.processes.tasks.models import TaskDraft
 
 FILLS_FORM: Final = TaskDraft.aside == ""
+_DRAFTS_OF_TASK: Final = Prepared(
+    select(TaskDraft.__table__)
+    .where(TaskDraft.task_id == bindparam("task"))
+    .order_by(TaskDraft.version.desc(), TaskDraft.aside)
+)
 _DELETE_DRAFT: Final = Prepared(
     delete(TaskDraft).where(
         TaskDraft.task_id == bindparam("task"), TaskDraft.person_id == bindparam("person"), FILLS_FORM
@@ -67,8 +72,14 @@ class DraftTooLarge(Exception):
 @once_per_reading
 def task_drafts(session: Session, task_id: str) -> tuple[Draft, ...]:
     """Return everybody's drafts of a task and the input that is set aside, newest first."""
-    query = select(TaskDraft).filter_by(task_id=task_id).order_by(TaskDraft.version.desc(), TaskDraft.aside)
-    return tuple(map(_draft_from_row, session.scalars(query)))
+    session.flush()
+    rows = _DRAFTS_OF_TASK.rows(session.connection(), {"task": task_id})
+    return tuple(_draft_from_row(TaskDraft(**row)) for row in rows)
+
+
+def prefetch_drafts(session: Session, task_id: str) -> None:
+    """Send the query of `task_drafts` with the next one, which saves a round trip to PostgreSQL."""
+    _DRAFTS_OF_TASK.ahead(session.connection(), {"task": task_id})
 
 
 def find_draft(session: Session, task_id: str, person_id: str | None = None) -> Draft | None:

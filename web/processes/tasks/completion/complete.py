@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
+from typing import Final
 
 from flask import flash, redirect, url_for
 from flask.typing import ResponseReturnValue
@@ -14,7 +16,7 @@ from saanphaen.engine import (
     TaskAlreadyClaimed,
     TaskNotFound,
 )
-from saanphaen.web.core.composition import composition, reading
+from saanphaen.web.core.composition import Reading, composition, reading
 from saanphaen.web.core.error_pages.field_errors import INVALID_INPUT_ERRORS
 from saanphaen.web.core.forms.confirm_effects import ConfirmationNeeded
 from saanphaen.web.core.http.prefetch import prefetches
@@ -44,17 +46,28 @@ from saanphaen.web.processes.tasks.completion.submitted_form import (
 from saanphaen.web.processes.tasks.submission import TaskSubmission
 from saanphaen.web.processes.tasks.views import blueprint
 from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.requests.readers import prefetch_request
 from saanphaen.workflows.plans.process.action_preview import Effects
 from saanphaen.workflows.plans.process.completion import Completion
 from saanphaen.workflows.plans.process.irreversible_steps import is_irreversible
 from saanphaen.workflows.plans.review.agendas import AGENDA_STEPS
 from saanphaen.workflows.plans.review.delivery import delivery_progress
+from saanphaen.workflows.processes.tasks.drafts import prefetch_drafts
+
+_TASK_ID: Final = re.compile(r"[0-9]{1,18}")
 
 blueprint.add_app_template_global(is_irreversible)
 
 
+def _prefetch_task(read: Reading, task_id: str) -> None:
+    read.tasks.prefetch(task_id)
+    if _TASK_ID.fullmatch(task_id):
+        prefetch_request(read.session, int(task_id))
+        prefetch_drafts(read.session, task_id)
+
+
 @blueprint.post("/tasks/<task_id>/complete")
-@prefetches(lambda read, task_id: read.tasks.prefetch(task_id))
+@prefetches(_prefetch_task)
 @takes_long_form
 @takes_files
 @signed_in

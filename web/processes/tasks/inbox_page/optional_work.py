@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
 
@@ -16,6 +16,7 @@ from saanphaen.web.core.composition import Reading, composition
 from saanphaen.web.core.display.instance_labels import instance_title
 from saanphaen.web.core.users.current_user import SignedIn
 from saanphaen.workflows.organization.authority import can_be_asked_to_choose, is_asked_to_choose
+from saanphaen.workflows.organization.requests.readers import is_case_hidden_from, positions_for_choice
 
 INSTANCES_PER_PAGE: Final = 100
 _ID_PATTERN: Final = re.compile(r"[0-9]{1,18}")
@@ -45,14 +46,12 @@ def optional_work(read: Reading, user: SignedIn, *, after: str) -> OptionalPage:
     last_id = int(after) if _ID_PATTERN.fullmatch(after) else None
     instance_ids = read.optional_work.reached(is_relevant, limit=INSTANCES_PER_PAGE + 1, after=last_id)
     rows = [
-        row
-        for instance_id in instance_ids[:INSTANCES_PER_PAGE]
-        for row in _rows_for_instance(read, instance_id, groups)
+        row for instance_id in instance_ids[:INSTANCES_PER_PAGE] for row in _rows_for_instance(read, instance_id, user)
     ]
     return OptionalPage(rows, instance_ids[INSTANCES_PER_PAGE - 1] if len(instance_ids) > INSTANCES_PER_PAGE else None)
 
 
-def _rows_for_instance(read: Reading, instance_id: str, groups: frozenset[str]) -> Iterator[OptionalWorkRow]:
+def _rows_for_instance(read: Reading, instance_id: str, user: SignedIn) -> Iterator[OptionalWorkRow]:
     open_choices = [
         choice for choice in read.optional_work.choices(instance_id) if choice.elements or choice.may_conclude
     ]
@@ -60,12 +59,16 @@ def _rows_for_instance(read: Reading, instance_id: str, groups: frozenset[str]) 
         return
     instance = read.instances.get(instance_id)
     process = read.deployments.process(instance.definition_id)
+    groups = positions_for_choice(read.session, instance_id, user.person_id, user.actor.groups, read.now)
     for choice in open_choices:
         if is_asked_to_choose(groups, process, choice.element_id, instance.variables):
-            yield OptionalWorkRow(instance.id, _describe_subject(read, instance), choice)
+            yield OptionalWorkRow(instance.id, _describe_subject(read, instance, user), choice)
 
 
-def _describe_subject(read: Reading, instance: Instance) -> str:
+def _describe_subject(read: Reading, instance: Instance, user: SignedIn) -> str:
+    # Optional work that a timer or a message began has no recorded readers until something else happens in its case.
+    if is_case_hidden_from(read.session, instance.id, user.person_id, read.now):
+        return instance_title(read, replace(instance, business_key=None))
     key = instance.business_key
     subject = composition().panels.subjects(read, [key], linked=False).get(key) if key else None
     return " · ".join(filter(None, (subject.title, subject.unit))) if subject else instance_title(read, instance)
