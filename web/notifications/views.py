@@ -219,7 +219,8 @@ def _deadline_url(message: NotificationMessage) -> str:
     if message.facts.get("group") not in current_user.actor.groups and _other_capacity(message) is not None:
         return ""
     with reading() as read:
-        is_visible = find_visible_units(read.session, sight(), read.now).unit_condition(read.session, TaskDeadline.unit)
+        units = find_visible_units(read.session, sight(), read.now).read_by(current_user.person_id, read.now)
+        is_visible = units.listed_deadlines(read.session)
         deadline_id = read.session.scalar(
             select(TaskDeadline.id).where(TaskDeadline.id == message.facts["clock"], is_visible)
         )

@@ -1,7 +1,8 @@
 """A word that is planted in a request appears only for its readers, on every route and in every notification.
 
-One installation holds a request in each state, each with its own word. The routes come from the URL map. The approver
-and an administrator open every route. Everybody else opens those that showed a word, and a sample of the others.
+One installation holds a request in each state, each with its own word. The routes come from the URL map. The requester,
+the approver and an administrator open every route. Everybody else opens those that showed a word, and a sample of the
+others.
 """
 
 import io
@@ -161,11 +162,11 @@ def test_only_readers_find_the_word_on_any_route(office):
         """The first two records of each kind belong to the escalated request, which has both an open and a done task."""
         return 2 if any(len(office.arguments.get(name, ())) > 3 for name in rule.arguments) else ALL
 
-    for person, rule in combinations((HEAD, ADMIN), rules):
-        visit(person, rule, always=usual_count(rule))
+    for person, rule in combinations((PLANNER, HEAD, ADMIN), rules):
+        visit(person, rule, always=ALL if (person, rule.rule) == (PLANNER, _FILES) else usual_count(rule))
     revealing = {route for (_person, route), states in found.items() if states}
-    for person, rule in combinations(sorted(set(EVERYBODY) - {HEAD, *OVERSEERS}), rules):
-        count = ALL if person == COLLEAGUE or (person, rule.rule) == (PLANNER, _FILES) else usual_count(rule)
+    for person, rule in combinations(sorted(set(EVERYBODY) - {PLANNER, HEAD, *OVERSEERS}), rules):
+        count = ALL if person == COLLEAGUE else usual_count(rule)
         visit(person, rule, always=count if rule.rule in {*revealing, _FILES, _FEED} else 0)
 
     leaks = [
@@ -177,7 +178,14 @@ def test_only_readers_find_the_word_on_any_route(office):
     assert leaks == []
     assert found[PLANNER, _FILES] == READERS.keys() - {"unsent"}
     assert "escalated" in found[ADMIN, "/processes/runs/<instance_id>"]
-    assert {"/requests/<int:request_id>", "/search", "/deadlines", "/analytics/cases", "/notifications"} <= revealing
+    assert {
+        "/start",
+        "/requests/<int:request_id>",
+        "/search",
+        "/deadlines",
+        "/analytics/cases",
+        "/notifications",
+    } <= revealing
     for person in (PLANNER, HEAD, COLLEAGUE, GOVERNOR):
         seen = set().union(*(states for (reader, _route), states in found.items() if reader == person))
         assert seen == {state for state, readers in READERS.items() if person in readers}, person

@@ -1,6 +1,7 @@
 """A request stays with its requester, or with the position if its diagram says so, through absences and departures."""
 
 import datetime as dt
+import json
 import re
 
 import pytest
@@ -9,10 +10,15 @@ from sqlalchemy import delete, select
 from saanphaen.engine import SYSTEM, Actor, NotAuthorized
 from saanphaen.workflows.deadlines.conversation.time_requests import request_time
 from saanphaen.workflows.deadlines.overview import Cause
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.custom_cases import NewCase, start_case
 from saanphaen.workflows.organization.delegation.absences import record_absence
 from saanphaen.workflows.organization.positions.appointments import record_departure
+from saanphaen.workflows.organization.requests import recording
 from saanphaen.workflows.organization.requests.models import RequestReader, RequestRow, RequestTask
+from saanphaen.workflows.organization.roles import CYCLE_MANAGER
 from tests.support.core.conversions import run_conversion
+from tests.support.engine.bpmn import process
 from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.organization.demo_people import ADMIN, GOVERNOR, HEAD, PLANNER
 from tests.support.pages.edit_forms import OpenForm
@@ -27,6 +33,7 @@ from tests.support.processes.private_requests import (
 )
 from tests.support.product import Product
 
+HEADS = "province_office_head@TH-52"
 AS_COLLEAGUE = Actor(COLLEAGUE, PLANNERS)
 
 
@@ -118,7 +125,7 @@ def test_a_substitute_reads_during_the_absence_only(office):
 def test_a_superior_gives_more_time_without_reading_the_request(office):
     request = PlannersRequest(office, "kidney").send()
     due = request.task.due_at
-    with office.engine.unit_of_work(office.holder("province_office_head@TH-52").actor) as uow:
+    with office.engine.unit_of_work(office.holder(HEADS).actor) as uow:
         note_id = request_time(uow, request.task.id, office.day(8), Cause.OTHER, "Still studying it").id
     governor = office.browser(GOVERNOR)
     assert f"/notes/{note_id}" in inbox(office, GOVERNOR)
@@ -183,11 +190,87 @@ def test_a_migrated_request_follows_the_declaration_of_its_new_version(office):
     assert reads(office, COLLEAGUE, request.task)
 
 
+def with_optional_work(office, chooser, *, after_timer=False):
+    """Send a request whose optional work then waits for a position."""
+    diagram = process("survey").start().user_task("ask", groups=PLANNERS, form="ask")
+    if after_timer:
+        diagram.catch("pause", timer="PT1H")
+    diagram.ad_hoc("field", diagram.inner().user_task("visit", groups=chooser, form="ask")).end()
+    forms = {name: content for name, content in request_files("survey").items() if name.endswith(".form")}
+    deploy_unchecked(office.engine, diagram.file() | forms)
+    return PlannersRequest(office, "kidney", "survey").send()
+
+
+def test_whoever_must_choose_optional_work_reads_the_request(office):
+    request = with_optional_work(office, HEADS)
+
+    assert re.search("data-optional.*kidney", inbox(office, HEAD), re.DOTALL)
+    assert (reads(office, HEAD, request.first_task), reads(office, GOVERNOR, request.first_task)) == (True, False)
+    with pytest.raises(NotAuthorized):
+        office.engine.conclude(request.id, "field", actor=office.holder(CYCLE_MANAGER).actor)
+
+
+def test_a_colleague_neither_sees_nor_chooses_the_requesters_optional_work(office):
+    request = with_optional_work(office, PLANNERS)
+
+    assert "data-optional" not in inbox(office, COLLEAGUE)
+    with pytest.raises(NotAuthorized):
+        office.engine.conclude(request.id, "field", actor=AS_COLLEAGUE)
+    assert "data-optional" in inbox(office, PLANNER)
+    assert office.engine.conclude(request.id, "field", actor=Actor(PLANNER, PLANNERS)).state == "completed"
+
+
+def test_optional_work_after_a_timer_shows_its_subject_only_to_readers(office):
+    request = with_optional_work(office, HEADS, after_timer=True)
+    office.clock.advance(hours=2)
+    office.engine.work()
+    page = inbox(office, HEAD)
+    assert ("data-optional" in page, "kidney" in page) == (True, False)
+
+    with office.engine.unit_of_work(Actor(HEAD, HEADS)) as uow:
+        uow.optional_work.activate(request.id, "field", ["visit"])
+
+    assert "kidney" in inbox(office, HEAD)
+
+
+def test_the_upgrade_takes_the_subject_out_of_outsiders_notifications(office):
+    with pytest.MonkeyPatch.context() as earlier_release:
+        earlier_release.setattr(recording, "record_start", lambda *_arguments: None)
+        PlannersRequest(office, "kidney").send().complete().complete()
+        with office.engine.unit_of_work(Actor(PLANNER, PLANNERS)) as uow:
+            start_case(uow, NewCase("leave", "Request divorce", "TH-52"))
+        PlannersRequest(office, "shared", requester=COLLEAGUE)
+        PlannersRequest(office, "shared")
+        office.engine.work()
+        wait_until_escalated(office)
+    assert all(word in notified_facts(office, COLLEAGUE) for word in ("kidney", "divorce"))
+
+    def stored(person):
+        with office.engine.reading() as read:
+            return read.session.scalars(select(Notification.facts).filter_by(person_id=person)).all()
+
+    of_approver = stored(HEAD)
+    run_conversion(office.engine, "request_readers")
+    run_conversion(office.engine, "private_notifications")
+
+    bell = office.browser(COLLEAGUE).get("/notifications").text
+    assert not re.search("kidney|divorce", bell + notified_facts(office, COLLEAGUE))
+    assert '"text": "Done"' in " ".join(stored(COLLEAGUE))
+    subjects = {json.loads(facts).get("task_id"): "shared" in facts for facts in stored(COLLEAGUE)}
+    assert list(subjects.values()).count(True) == 1  # Only his own request of the two with this subject.
+    assert stored(HEAD) == of_approver
+    assert all(word in notified_facts(office, PLANNER) for word in ("kidney", "divorce"))
+    with office.engine.reading() as read:
+        unread = select(Notification.facts).filter_by(person_id=COLLEAGUE, kind="new_task", read_at=None)
+        assert all("shared" in facts for facts in read.session.scalars(unread))
+
+
 def test_the_upgrade_finds_the_same_readers_as_the_running_product(office):
     PlannersRequest(office, "late").send()
     wait_until_escalated(office)
     PlannersRequest(office, "unsent")
     PlannersRequest(office, "returned").send().complete("return")
+    with_optional_work(office, "agency@TH-52-AGRI")
     PlannersRequest(office, "called", "purchase").send().complete()
     tables = (RequestReader, RequestTask, RequestRow)
 

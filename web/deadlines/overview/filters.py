@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import cache
 
 from flask_login import current_user
@@ -101,7 +101,7 @@ class DeadlineFilters:
 
 def current_visible_units(read: Reading) -> VisibleUnits:
     """Return the units whose deadlines the user sees in the position in which they are working."""
-    return replace(find_visible_units(read.session, sight(), read.now), reader=(current_user.person_id, read.now))
+    return find_visible_units(read.session, sight(), read.now).read_by(current_user.person_id, read.now)
 
 
 def may_act(read: Reading, action: str = "remind") -> Callable[[str], bool]:

@@ -56,6 +56,10 @@ class VisibleUnits:
     is_narrowed: bool = False
     reader: tuple[str, dt.datetime] | None = None
 
+    def read_by(self, person: str, at: dt.datetime) -> VisibleUnits:
+        """Return these places for a person, whose lists omit the requests that they may not read."""
+        return replace(self, reader=(person, at))
+
     def listed_deadlines(self, session: Session) -> ColumnElement[bool]:
         """Return the SQL condition for the deadlines that may be shown one by one. Statistics count all of a unit's."""
         in_units = self.unit_condition(session, TaskDeadline.__table__.c.unit)
