@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from saanphaen.engine import Element, ElementKind, Process, SequenceFlow, walk_from
-from saanphaen.workflows.processes.tasks.return_paths import is_return
+from saanphaen.workflows.processes.rounds import is_return
 
 _GATEWAYS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
 

@@ -2,18 +2,26 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
-    from saanphaen.engine import HistoryEntry, Process
+    from saanphaen.engine import HistoryEntry, Process, SequenceFlow
 
 WITHOUT_DECISION: Final = frozenset({None, "submit", "done"})
+_NOT_RETURNED: Final = re.compile(r'!=\s*"return"|^\s*not\s*\(')  # For example, `outcome != "return"`.
 
 
 def is_decision(completion: HistoryEntry) -> bool:
     """Return whether a task was completed with a choice, such as to approve or to return."""
     return completion.details.get("outcome") not in WITHOUT_DECISION
+
+
+def is_return(flow: SequenceFlow) -> bool:
+    """Return whether a flow's condition tests for the outcome that returns the work."""
+    condition = flow.condition.text if flow.condition is not None else ""
+    return '"return"' in condition and not _NOT_RETURNED.search(condition)
 
 
 def runs_side_by_side(process: Process, step_id: str) -> bool:

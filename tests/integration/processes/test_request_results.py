@@ -163,6 +163,110 @@ def test_an_inner_end_refuses_unless_somebody_agrees_later_and_never_approves(
     assert result(product, request_id)[0] == expected
 
 
+def refusing_part(product, builder, *, is_called, refusal=None, **loop):
+    """Add a sub-process or call with the approval `head`, and return the marks that the outer diagram needs."""
+    if is_called:
+        called = decision(process("inner").start(), "head", **refusal or {}).end("inner_end")
+        deploy(product, called, head_no="refused")
+        builder.call("part", "inner", **loop)
+        return {}
+    builder.sub(
+        "part", decision(builder.inner().start("inner_start"), "head", **refusal or {}).end("inner_end"), **loop
+    )
+    return {"head_no": "refused"}
+
+
+@pytest.mark.parametrize("is_called", [False, True])
+def test_an_agreement_on_a_parallel_path_overcomes_no_inner_refusal(product, is_called):
+    builder = asking("beside").parallel("fork")
+    marks = refusing_part(product, builder, is_called=is_called)
+    builder.parallel("join").end().at("fork").user_task("governor", groups=GOVERNOR, form="decide").to("join")
+    deploy(product, builder, end="approved", **marks)
+    request_id = sent(product, "beside")
+
+    complete(product, request_id, "head", "reject")
+    complete(product, request_id, "governor", "approve")
+
+    assert result(product, request_id) == ("refused", "head", "ไม่เห็นชอบ")
+
+
+@pytest.mark.parametrize("is_called", [False, True])
+def test_an_agreement_for_another_item_overcomes_no_refusal(product, is_called):
+    builder = asking("items")
+    marks = refusing_part(product, builder, is_called=is_called, each="=[1, 2]", sequential="true")
+    deploy(product, builder.end(), end="approved", **marks)
+    request_id = sent(product, "items")
+
+    complete(product, request_id, "head", "reject")
+    complete(product, request_id, "head", "approve")
+
+    assert result(product, request_id) == ("refused", "head", "ไม่เห็นชอบ")
+
+
+@pytest.mark.parametrize("is_called", [False, True])
+def test_an_inner_refusal_no_longer_counts_once_its_part_has_run_again(product, is_called):
+    builder = asking("twice")
+    marks = refusing_part(product, builder, is_called=is_called)
+    builder.user_task("read", groups=PLANNER, form="ask").exclusive("again")
+    deploy(product, builder.flow_if("=urgent = true").to("part").at("again").otherwise().end(), end="approved", **marks)
+    request_id = sent(product, "twice")
+
+    for outcome in ("reject", "approve"):
+        complete(product, request_id, "head", outcome)
+        complete(product, request_id, "read", urgent=outcome == "reject")
+
+    assert result(product, request_id) == ("approved", "head", "เห็นชอบ")
+
+
+@pytest.mark.parametrize("is_called", [False, True])
+def test_an_inner_error_end_refuses_although_the_error_is_caught(product, is_called):
+    builder = asking("caught")
+    marks = refusing_part(product, builder, is_called=is_called, refusal={"error": "NO"})
+    deploy(product, builder.end().boundary("part", "failed", error="NO").to("end"), end="approved", **marks)
+    request_id = sent(product, "caught")
+
+    complete(product, request_id, "head", "reject")
+
+    assert result(product, request_id) == ("refused", "head", "ไม่เห็นชอบ")
+
+
+def test_a_withdrawn_appeal_overcomes_no_refusal(product):
+    builder = asking("appealed")
+    marks = refusing_part(product, builder, is_called=False)
+    deploy(product, builder.user_task("appeal", groups=GOVERNOR, form="decide").end(), end="approved", **marks)
+    request_id = sent(product, "appealed")
+    complete(product, request_id, "head", "reject")
+
+    withdraw(product, complete(product, request_id, "appeal", "approve"))
+    complete(product, request_id, "appeal", "reject")
+
+    assert result(product, request_id)[0] == "refused"
+
+
+def test_an_event_that_interrupts_the_process_leaves_no_approval_of_one_path(product):
+    builder = asking("cut").parallel("fork").user_task("head", groups=HEAD, form="decide").end()
+    builder.at("fork").user_task("governor", groups=GOVERNOR, form="decide").end("governor_done")
+    builder.sub("limit", builder.inner().start("timer", timer="PT1H").end("late"), event=True)
+    deploy(product, builder, end="approved", governor_done="approved")
+    request_id = sent(product, "cut")
+    complete(product, request_id, "head", "approve")
+
+    let_an_hour_pass(product)
+
+    assert result(product, request_id) == ("finished", "", "")
+
+
+def test_a_timer_that_terminates_without_interrupting_is_the_cause_of_a_lapse(product):
+    builder = decision(asking("ended"), "head").end()
+    builder.boundary("head", "timer", interrupting=False, timer="PT1H").end("late", terminate="yes")
+    deploy(product, builder, end="approved", late="lapsed")
+    request_id = sent(product, "ended")
+
+    let_an_hour_pass(product)
+
+    assert result(product, request_id) == ("lapsed", "head", "")
+
+
 def test_a_withdrawn_refusal_leaves_no_trace_in_the_result(product):
     deploy(product, decision(asking("again"), "head", terminate="yes").end(), end="approved", head_no="refused")
     request_id = sent(product, "again")

@@ -71,7 +71,7 @@ class RequestAnswers:
             if record.no_longer_counts(latest):
                 continue
             answers = self.of(latest)
-            if earlier and not is_decision(latest.entry):
+            if earlier and not record.is_verdict(latest.entry):
                 known = [done for done in earlier if seen and order[done.task.id] < seen[-1]]
                 answers = _compared(answers, self.of((known or earlier)[-1], version=latest.task.definition_id))
             if answers := self._with_repairs(latest, answers):
@@ -102,10 +102,15 @@ class RequestAnswers:
         form = TaskForm(schema, evaluate=evaluate, today=bangkok_date(read.now)).answered(variables)
         answers = _describe_controls(form.controls, given)
         if is_decision(entry):
+            lists_blanks = self._record.is_sending(entry)
             reason_key = schema.outcome.reason_key if schema.outcome else ""
             is_quoted = bool(entry.details.get(_COMMENT))
             quoted = {reason_key or _COMMENT} if is_quoted else set()
-            answers = (answer for answer in answers if answer.key not in quoted and (answer.text or answer.rows))
+            answers = (
+                answer
+                for answer in answers
+                if answer.key not in quoted and (lists_blanks or answer.text or answer.rows)
+            )
         return [self._with_file(answer, given.get(answer.key)) for answer in answers]
 
     def _answers_before(self, completion: Completion) -> dict[str, object]:

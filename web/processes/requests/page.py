@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Final
+from itertools import chain
 
 from flask_babel import gettext as _
 
@@ -15,7 +15,7 @@ from saanphaen.web.core.text.labels import shown_reason
 from saanphaen.web.core.text.request_results import RequestStatus, describe_expiry, request_status
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.requests.answers import AnswerGroup, RequestAnswers
-from saanphaen.web.processes.requests.record import MAX_ENTRIES, Completion, RequestRecord
+from saanphaen.web.processes.requests.record import MAX_ENTRIES, RequestRecord
 from saanphaen.web.processes.requests.trail import TrailEntry, open_entries, past_entries
 from saanphaen.web.processes.tasks.assignees import MAX_NAMED, describe_task_holders
 from saanphaen.web.processes.tasks.page_sections.timeouts import describe_timeout
@@ -31,8 +31,6 @@ from saanphaen.workflows.organization.requests.readers import (
 from saanphaen.workflows.processes.claiming import can_work_on
 from saanphaen.workflows.processes.requests.results import Ending, RequestResult, request_states
 from saanphaen.workflows.processes.tasks.timeouts import find_timeouts
-
-_RETURN: Final = "return"
 
 
 class RequestView:
@@ -75,18 +73,12 @@ class RequestView:
         return describe_task_holders(self._read, self._record.open_tasks)
 
     @lazy_property
-    def _pending_return(self) -> Completion | None:
-        """The return after which nobody has completed a task."""
-        last = self._record.completions[-1] if self._record.completions else None
-        return last if last and last.entry.details.get("outcome") == _RETURN else None
-
-    @lazy_property
     def status(self) -> RequestStatus:
         """The result, or else who has the request."""
         status = request_status(self._state)
         if status.code != "running" or not self._record.open_tasks:
             return status
-        if self.own_tasks and self._pending_return:
+        if any(task.id in self._record.returns_to_correct for task in self.own_tasks):
             return RequestStatus("returned", _("Returned to you for correction"), "due", "arrow-return-left")
         if self.own_tasks and not self._record.completions and self._user.person_id == self._request.requester:
             return status._replace(label=_("Not sent yet"))
@@ -124,8 +116,7 @@ class RequestView:
         if self._state.is_paused:
             yield _("Nobody can complete a task until the request is resumed.")
             return
-        if self._pending_return:
-            task, entry = self._pending_return
+        for task, entry in chain.from_iterable(self._record.returns_to_correct.values()):
             who = self._record.names.at(entry.actor, entry.at)
             returned = _("%(who)s returned this for correction at “%(step)s”", who=who, step=translated(task.name))
             reason = shown_reason(entry.details.get("comment"))

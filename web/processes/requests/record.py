@@ -15,7 +15,7 @@ from saanphaen.workflows.organization.positions.capacities import split_capacity
 from saanphaen.workflows.organization.requests.readers import Request
 from saanphaen.workflows.organization.safeguards.excluded_people import has_rounds
 from saanphaen.workflows.processes.rounds import is_decision, is_outdated_decision, runs_side_by_side
-from saanphaen.workflows.processes.tasks.return_paths import repeats_after_return
+from saanphaen.workflows.processes.tasks.return_paths import repeats_after_return, returns_to
 
 MAX_ENTRIES: Final = 500
 CREATED: Final = "task_created"
@@ -110,10 +110,43 @@ class RequestRecord:
             opened[key] += 1
         return places
 
+    @lazy_property
+    def first_entry(self) -> HistoryEntry | None:
+        """The entry of the first completion, even if that was withdrawn."""
+        return next((entry for entry in self.entries if entry.kind == COMPLETED), None)
+
+    def is_sending(self, entry: HistoryEntry) -> bool:
+        """Return whether a completion is of the step at which the requester wrote the request."""
+        first = self.first_entry
+        if first is None or first.actor != self.request.requester:
+            return False
+        return (first.instance_id, first.element_id) == (entry.instance_id, entry.element_id)
+
+    def is_verdict(self, entry: HistoryEntry) -> bool:
+        """Return whether a completion decides on the request. The requester's form can have buttons too."""
+        return is_decision(entry) and not self.is_sending(entry)
+
+    @lazy_property
+    def returns_to_correct(self) -> dict[str, list[Completion]]:
+        """The returns that each open task has to answer, by task ID. A task beside a returned one has none."""
+        returns = [done for done in self.completions if _is_return(done.entry)]
+        found = {task.id: [done for done in returns if self._is_answered_by(done, task)] for task in self.open_tasks}
+        return {task_id: pending for task_id, pending in found.items() if pending}
+
+    def _is_answered_by(self, returned: Completion, task: Task) -> bool:
+        """Return whether a task is the first to get returned work. After parallel steps, it opens at their join."""
+        later = self.completions[self.completions.index(returned) + 1 :]
+        if task.instance_id != returned.task.instance_id:
+            return not later and int(task.id) > int(returned.task.id) and task.created_at >= returned.entry.at
+        is_answered = any(self.round_key(done.task) == self.round_key(task) for done in later)
+        process = self.process_of(task.instance_id)
+        has_opened_since = task.created_at >= returned.entry.at
+        return has_opened_since and not is_answered and returns_to(process, returned.task.element_id, task.element_id)
+
     def no_longer_counts(self, decision: Completion) -> bool:
         """Return whether an agreement was given to work that has since been returned or done again."""
         entry = decision.entry
-        if not is_decision(entry) or entry.details.get("outcome") == "return":
+        if not self.is_verdict(entry) or _is_return(entry):
             return False
         process = self.process_of(entry.instance_id)
         later = [
@@ -121,7 +154,11 @@ class RequestRecord:
             for other in self.completions
             if other.entry.instance_id == entry.instance_id and other.entry.seq > entry.seq
         ]
-        returns = (other.element_id or "" for other in later if other.details.get("outcome") == "return")
+        returns = (other.element_id or "" for other in later if _is_return(other))
         return is_outdated_decision(process, entry, later) or any(
             repeats_after_return(process, approval, entry.element_id or "") for approval in returns
         )
+
+
+def _is_return(completion: HistoryEntry) -> bool:
+    return completion.details.get("outcome") == "return"

@@ -30,6 +30,7 @@ from saanphaen.web.processes.text.expressions.instance_data import known_values_
 from saanphaen.web.processes.text.repairs import describe_applied_repair
 from saanphaen.workflows.organization.positions.capacities import split_capacity
 from saanphaen.workflows.processes.rounds import is_decision
+from saanphaen.workflows.processes.tasks.timeouts import other_late_step
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -62,7 +63,7 @@ def past_entries(record: RequestRecord, answers: RequestAnswers) -> Iterator[Tra
             yield _action(record, entry, _("Completion withdrawn"), step)
         elif entry.kind == REPAIRED:
             yield _action(record, entry, history_entry_label(entry.kind, entry.actor), _describe_repair(record, entry))
-        elif entry.kind == CANCELLED and cause is not None and (cause.kind, cause.at) == (TIMER_FIRED, entry.at):
+        elif entry.kind == CANCELLED and cause is not None and _was_late(record, entry, cause):
             task = record.task_of(entry)
             yield TrailEntry(title=_("Not done in time"), at=entry.at, step=translated(task.name), url=_own_url(task))
         if entry.kind != CANCELLED:
@@ -82,6 +83,16 @@ def open_entries(tasks: Sequence[Task], holders: Mapping[str, str], own_ids: Seq
         )
 
 
+def _was_late(record: RequestRecord, cancellation: HistoryEntry, cause: HistoryEntry) -> bool:
+    """Return whether a timer took a task because that task was late, and not because a parallel one was."""
+    if (cause.kind, cause.at) != (TIMER_FIRED, cancellation.at):
+        return False
+    step_id, instance = cancellation.element_id, record.instances.get(cancellation.instance_id)
+    while instance is not None and instance.id != cause.instance_id:
+        step_id, instance = instance.parent_element_id, record.instances.get(instance.parent_id or "")
+    return other_late_step(record.process_of(cause.instance_id), cause.element_id or "", step_id or "") is None
+
+
 def _describe_completion(record: RequestRecord, entry: HistoryEntry) -> TrailEntry:
     task = record.task_of(entry)
     step = translated(task.name)
@@ -90,12 +101,9 @@ def _describe_completion(record: RequestRecord, entry: HistoryEntry) -> TrailEnt
         word = translated(outcome_word(entry.details, task.name))
         comment = shown_reason(entry.details.get("comment"))
         return replace(described, title=word or step, step=step if word else "", comment=comment)
-    first = next(other for other in record.entries if other.kind == COMPLETED)
-    if (first.instance_id, first.element_id) != (entry.instance_id, entry.element_id):
+    if not record.is_sending(entry):
         return described
-    if first.actor != record.request.requester:
-        return described
-    return replace(described, title=_("Request sent") if entry is first else _("Sent again"))
+    return replace(described, title=_("Request sent") if entry is record.first_entry else _("Sent again"))
 
 
 def _with_standing(
@@ -106,7 +114,7 @@ def _with_standing(
     if record.no_longer_counts(completion):
         return replace(described, note=_("no longer counts"), replaced_answers=answers.of(completion))
     if all(completion is not group[-1] for group in record.rounds):
-        note = "" if is_decision(completion.entry) else _("replaced since")
+        note = "" if record.is_verdict(completion.entry) else _("replaced since")
         return replace(described, note=note, replaced_answers=answers.of(completion))
     return described
 

@@ -34,11 +34,11 @@ from saanphaen.workflows.plans.handover.shown_content import (
 )
 from saanphaen.workflows.plans.review.national_review import ensure_agenda_intact
 from saanphaen.workflows.plans.states import PLANS_AT_ONCE
+from saanphaen.workflows.processes.rounds import is_return
 from saanphaen.workflows.processes.tasks.approvers import notify_approvers
 from saanphaen.workflows.processes.tasks.assignment import why_not_work_on
 from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers
 from saanphaen.workflows.processes.tasks.drafts import draft_authors, drop_draft, keep_removed_answers
-from saanphaen.workflows.processes.tasks.return_paths import is_return
 
 AFTER_COMPLETION: Final = Hook[Callable[[UnitOfWork, Task, str | None], None]]("after a task of an office's process")
 """Gets a completed task and its outcome once the process has run on, if that process has approvals."""

@@ -7,20 +7,39 @@ which ends were reached, so nothing is stored, and a request whose last step is 
 from __future__ import annotations
 
 import datetime as dt
-import json
-from collections import defaultdict
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from sqlalchemy import Row, select
 
-from saanphaen.engine import DiagramSteps, Element, ElementKind, EngineTables, EventKind, InstanceState, Process
-from saanphaen.workflows.core.form_values import mapping, text
-from saanphaen.workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
-from saanphaen.workflows.processes.rounds import WITHOUT_DECISION
-from saanphaen.workflows.processes.stances import Stance, stance_of
+from saanphaen.engine import (
+    DiagramSteps,
+    Element,
+    ElementKind,
+    EngineTables,
+    EventKind,
+    InstanceState,
+    Process,
+    walk_from,
+)
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.processes.requests.events import (
+    CALL_FAILED,
+    CALL_RETURNS,
+    CANCELLATIONS,
+    CAUSES,
+    COMPLETED,
+    ENTERED,
+    REOPENED,
+    REPAIRED,
+    TIMER_FIRED,
+    Event,
+    events_of_requests,
+)
+from saanphaen.workflows.processes.rounds import is_return, runs_side_by_side
+from saanphaen.workflows.processes.stances import Stance
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -31,16 +50,6 @@ RESULT_SETTING: Final = "end_result"
 _OLD_REFUSAL_NAME: Final = "ไม่ได้รับความเห็นชอบ"
 _OLD_REFUSAL_CONDITION: Final = '.outcome = "reject"'
 _INSTANCES: Final = EngineTables.instances.c
-_HISTORY: Final = EngineTables.history.c
-_ENTERED: Final = "element_entered"
-_COMPLETED: Final = "task_completed"
-_REOPENED: Final = "task_reopened"
-_TIMER_FIRED: Final = "timer_fired"
-_CALL_COMPLETED: Final = "child_completed"
-_REPAIRED: Final = "instance_repaired"
-_MIGRATED: Final = "instance_migrated"
-_CANCELLATIONS: Final = (WITHDRAWN_AUDIT_KIND, "instance_cancelled")
-_CAUSES: Final = (_COMPLETED, _TIMER_FIRED, _CALL_COMPLETED, _REPAIRED, "message_received", "signal_received")
 
 
 class RequestResult(StrEnum):
@@ -83,56 +92,29 @@ class RequestState:
     is_paused: bool
 
 
-class _Event(NamedTuple):
-    """An audit entry with its element."""
-
-    instance_id: int
-    kind: str
-    at: dt.datetime
-    actor: str
-    details: Mapping[str, object]
-    process: Process
-    element: Element | None
-    is_called: bool
-
-    @property
-    def step(self) -> Element | None:
-        """The element, or the step to which it is attached."""
-        return self.element and self.process.elements.get(self.element.attached_to or self.element.id)
-
-    @property
-    def is_expiry(self) -> bool:
-        """Whether a timer has ended a wait or taken a step. A timer that only reminds does neither."""
-        return self.kind == _TIMER_FIRED and self.element is not None and self.element.interrupting
-
-    @property
-    def word(self) -> str:
-        """The label that the chosen outcome had on the task's page."""
-        return text(mapping(self.details.get("words")), text(self.details, "outcome"))
-
-    @property
-    def stance(self) -> Stance | None:
-        """What a person has decided, or None if the entry is no decision."""
-        outcome = self.details.get("outcome")
-        return None if self.kind != _COMPLETED or outcome in WITHOUT_DECISION else stance_of(str(outcome), self.word)
-
-
 class _ReachedEnd(NamedTuple):
     """An end event that was entered, the entry that moved the request there, and the entries since."""
 
-    event: _Event
+    event: Event
     element: Element
     result: RequestResult
-    cause: _Event | None
-    later: Sequence[_Event]
+    cause: Event | None
+    later: Sequence[Event]
 
     @property
     def is_outer(self) -> bool:
         """Whether the end belongs to the request's own process, and not to a sub-process or a called process."""
-        process = self.event.process
-        scope = process.elements.get(self.element.scope)
-        is_top_level = scope is None or (scope.triggered_by_event and scope.scope == process.id)
-        return is_top_level and not self.event.is_called
+        return all(place.element.triggered_by_event for place in self.event.places[:-1])
+
+    @property
+    def stops_other_paths(self) -> bool:
+        """Whether the end terminates its process, or belongs to an event sub-process that has interrupted it."""
+        starts = (
+            element for element in self.event.process.elements.values() if element.kind is ElementKind.START_EVENT
+        )
+        has_interrupted = any(start.interrupting and start.scope == self.element.scope for start in starts)
+        is_in_handler = any(place.element.triggered_by_event for place in self.event.places)
+        return self.element.event_kind is EventKind.TERMINATE or (is_in_handler and has_interrupted)
 
 
 def read_mark(element: Element) -> RequestResult | None:
@@ -169,11 +151,11 @@ def request_states(read: UnitOfWork, request_ids: Collection[str]) -> dict[str, 
     running = [row for row in instances.values() if row.ended_at is None]
     stuck_ids = {row.root_id for row in running if row.incidents}
     paused_ids = {row.root_id for row in running if row.state == InstanceState.SUSPENDED}
-    events = _read_events(read, [row for row in instances.values() if instances[row.root_id].ended_at])
+    events = events_of_requests(read, [row for row in instances.values() if instances[row.root_id].ended_at])
     return {
         str(root.id): RequestState(
             id=str(root.id),
-            ending=_ending(root, list(_with_called(root.id, events))) if root.ended_at else None,
+            ending=_ending(root, events[root.id]) if root.ended_at else None,
             is_stuck=not root.ended_at and root.id in stuck_ids,
             is_paused=not root.ended_at and root.id in paused_ids,
         )
@@ -181,55 +163,9 @@ def request_states(read: UnitOfWork, request_ids: Collection[str]) -> dict[str, 
     }
 
 
-def _read_events(read: UnitOfWork, instances: Sequence[Row[Any]]) -> dict[int, list[_Event]]:
-    """Return the entries that bear on a result, oldest first, by instance."""
-    events: dict[int, list[_Event]] = defaultdict(list)
-    if not instances:
-        return events
-    by_id = {instance.id: instance for instance in instances}
-    query = (
-        select(*(_HISTORY[name] for name in ("instance_id", "kind", "at", "actor", "element_id", "details")))
-        .where(
-            _HISTORY.instance_id.in_(by_id),
-            _HISTORY.kind.in_((_ENTERED, _REOPENED, _MIGRATED, *_CAUSES, *_CANCELLATIONS)),
-        )
-        .order_by(_HISTORY.instance_id, _HISTORY.seq)
-    )
-    entries = read.session.execute(query).all()
-    migrated_ids = {entry.instance_id for entry in entries if entry.kind == _MIGRATED}
-    processes = {version: read.deployments.process(version) for version in {row.definition_id for row in instances}}
-    old_versions: dict[str, list[Process]] = {}
-    for entry in entries:
-        instance = by_id[entry.instance_id]
-        process = processes[instance.definition_id]
-        if entry.element_id and entry.element_id not in process.elements and instance.id in migrated_ids:
-            if process.id not in old_versions:
-                versions = read.deployments.find(process_id=process.id)
-                old_versions[process.id] = [read.deployments.process(version.id) for version in versions]
-            process = next((old for old in old_versions[process.id] if entry.element_id in old.elements), process)
-        element = process.elements.get(entry.element_id)
-        if entry.kind != _ENTERED or (element is not None and element.kind is ElementKind.END_EVENT):
-            details = json.loads(entry.details)
-            is_called = instance.id != instance.root_id
-            events[instance.id].append(
-                _Event(instance.id, entry.kind, entry.at, entry.actor, details, process, element, is_called)
-            )
-    return events
-
-
-def _with_called(instance_id: int, events: Mapping[int, Sequence[_Event]]) -> Iterator[_Event]:
-    """Yield an instance's entries, with those of each called process at the place where it came back."""
-    own_events = events.get(instance_id, ())
-    last_returns = {event.details.get("child"): event for event in own_events if event.kind == _CALL_COMPLETED}
-    for event in own_events:
-        if event.kind == _CALL_COMPLETED and last_returns[event.details.get("child")] is event:
-            yield from _with_called(int(text(event.details, "child") or 0), events)
-        yield event
-
-
-def _ending(root: Row[Any], events: Sequence[_Event]) -> Ending:
+def _ending(root: Row[Any], events: Sequence[Event]) -> Ending:
     if root.state == InstanceState.CANCELLED:
-        cancellations = (event for event in events if event.kind in _CANCELLATIONS and not event.is_called)
+        cancellations = (event for event in events if event.kind in CANCELLATIONS and not event.callers)
         person_id = next((event.actor for event in cancellations), "")
         return Ending(
             result=RequestResult.CANCELLED, at=root.ended_at, person_id=person_id, reason=root.end_reason or ""
@@ -239,33 +175,67 @@ def _ending(root: Row[Any], events: Sequence[_Event]) -> Ending:
     if end is None or (has_failed and end.result is RequestResult.APPROVED):
         return Ending(result=RequestResult.FINISHED, at=root.ended_at)
     ending = Ending(result=end.result, at=root.ended_at, end_name=" ".join((end.element.name or "").split()))
-    return _with_explanation(ending, events[: len(events) - len(end.later)])
+    return _with_explanation(ending, end, events[: len(events) - len(end.later)])
 
 
-def _reached_ends(events: Sequence[_Event]) -> Iterator[_ReachedEnd]:
-    causes: dict[int, _Event] = {}
+def _reached_ends(events: Sequence[Event]) -> Iterator[_ReachedEnd]:
+    causes: dict[int, Event] = {}
     for index, event in enumerate(events):
-        if event.kind in _CAUSES:
+        if event.kind in CAUSES:
             causes[event.instance_id] = event
-        elif event.kind == _ENTERED and event.element is not None:
+        elif event.kind == ENTERED and event.element is not None and event.element.kind is ElementKind.END_EVENT:
             result = result_of_end(event.process, event.element)
             yield _ReachedEnd(event, event.element, result, causes.get(event.instance_id), events[index + 1 :])
 
 
 def _is_superseded(end: _ReachedEnd) -> bool:
-    """Return whether the step that led to an end was withdrawn or done again, or the request has overcome the end.
+    """Return whether what led to an end was withdrawn or done again, or the request has overcome the end."""
+    if end.cause is not None and any(_replaces(event, end.cause) for event in end.later):
+        return True
+    return not end.is_outer and any(_starts_again(event, end) or _overcomes(event, end) for event in end.later)
 
-    A refusal within a sub-process or a called process is overcome if somebody agrees afterwards, as in an appeal.
+
+def _replaces(event: Event, cause: Event) -> bool:
+    """Return whether an entry withdraws or repeats the step of `cause`. Another item of the same step does neither."""
+    step = cause.step
+    if step is None or event.element is None or event.kind not in {COMPLETED, REOPENED, *CALL_RETURNS}:
+        return False
+    is_same_step = (event.instance_id, event.element.id) == (cause.instance_id, step.id)
+    is_same_item = all(event.details.get(key) == cause.details.get(key) for key in ("task", "child"))
+    return is_same_step and (is_same_item or not runs_side_by_side(cause.process, step.id))
+
+
+def _starts_again(event: Event, end: _ReachedEnd) -> bool:
+    """Return whether a flow has led the request into a sub-process or call around an end again."""
+    flows = event.details.get("flows")
+    if event.kind != ENTERED or event.element is None or not isinstance(flows, list):
+        return False
+    entered, around = ([place.element.id for place in entry.places] for entry in (event, end.event))
+    return entered == around[: len(entered)] and entered != around and not set(flows).isdisjoint(event.element.incoming)
+
+
+def _overcomes(event: Event, end: _ReachedEnd) -> bool:
+    """Return whether an entry is an agreement at a step that follows an inner end, as an appeal does.
+
+    An agreement on a parallel path, or for another item of the same step, overcomes nothing.
     """
-    step = end.cause.step if end.cause else None
-    is_repeated = step is not None and any(
-        event.kind in {_COMPLETED, _REOPENED, _CALL_COMPLETED}
-        and event.instance_id == end.event.instance_id
-        and event.element is not None
-        and event.element.id == step.id
-        for event in end.later
-    )
-    return is_repeated or (not end.is_outer and any(event.stance is Stance.ON for event in end.later))
+    if event.stance is not Stance.ON:
+        return False
+    for (process, before), (_process, after) in zip(end.event.places, event.places, strict=False):
+        if before.id != after.id:
+            return after.triggered_by_event or after.id in _steps_ahead(process, before)
+    return False
+
+
+def _steps_ahead(process: Process, step: Element) -> Iterator[str]:
+    """Yield the elements that can follow a step or one of its boundary events, if nobody returns the work."""
+
+    def following(element_id: str) -> list[str]:
+        element = process.elements[element_id]
+        flows = (process.flows[flow] for flow in element.outgoing)
+        return [*element.boundary, *(flow.target for flow in flows if not is_return(flow))]
+
+    return walk_from([step.id], following)
 
 
 def _decisive_end(ends: Sequence[_ReachedEnd]) -> _ReachedEnd | None:
@@ -282,26 +252,30 @@ def _decisive_end(ends: Sequence[_ReachedEnd]) -> _ReachedEnd | None:
 
 
 def _cuts_short(end: _ReachedEnd) -> bool:
-    """Return whether an end stopped other paths, or follows an expiry or an objection, so that approval is in doubt."""
+    """Return whether an end stopped other paths, or follows a step that was taken or objected to.
+
+    Approval is then in doubt.
+    """
     cause = end.cause
-    has_taken_step = cause is not None and cause.is_expiry and cause.step is not cause.element
-    has_objected = cause is not None and cause.stance in {Stance.NO, Stance.BACK}
-    return end.element.event_kind is EventKind.TERMINATE or has_taken_step or has_objected
+    if cause is None or cause.element is None:
+        return end.stops_other_paths
+    has_taken_step = cause.element.attached_to is not None and cause.element.interrupting
+    has_failed = cause.kind == CALL_FAILED
+    return end.stops_other_paths or has_taken_step or has_failed or cause.stance in {Stance.NO, Stance.BACK}
 
 
-def _with_explanation(ending: Ending, events: Sequence[_Event]) -> Ending:
+def _with_explanation(ending: Ending, end: _ReachedEnd, events: Sequence[Event]) -> Ending:
     """Add the last decision or expiry before the end, unless it would contradict the result."""
-    withdrawn: set[object] = set()
     for event in reversed(events):
-        step = " ".join((event.step.name or "").split()) if event.step else ""
-        has_taken_step = event.step is not event.element
-        if event.kind == _REPAIRED:
+        if event.kind == REPAIRED:
             break
-        if event.kind == _REOPENED:
-            withdrawn.add(event.details.get("task"))
-        elif event.is_expiry and (has_taken_step or ending.result is RequestResult.LAPSED):
-            return replace(ending, step=step if has_taken_step else "", has_expired=True)
-        elif event.stance is not None and event.details.get("task") not in withdrawn:
+        step = " ".join((event.step.name or "").split()) if event.step else ""
+        if event.kind == TIMER_FIRED and event.element is not None:
+            is_at_step = event.element.attached_to is not None
+            is_reminder = not (event.element.interrupting or (event is end.cause and end.stops_other_paths))
+            if not is_reminder and (is_at_step or ending.result is RequestResult.LAPSED):
+                return replace(ending, step=step if is_at_step else "", has_expired=True)
+        elif event.stance is not None:
             if not _explains(event, ending.result):
                 break
             reason = text(event.details, "comment")
@@ -309,7 +283,7 @@ def _with_explanation(ending: Ending, events: Sequence[_Event]) -> Ending:
     return ending
 
 
-def _explains(decision: _Event, result: RequestResult) -> bool:
+def _explains(decision: Event, result: RequestResult) -> bool:
     """Return whether a decision accounts for a result. An agreement is cited only for an approval."""
     if result is RequestResult.APPROVED:
         return decision.stance is Stance.ON

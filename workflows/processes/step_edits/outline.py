@@ -20,8 +20,9 @@ from saanphaen.workflows.processes.deploy_rules.added_steps import repeating_flo
 from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, names_read
 from saanphaen.workflows.processes.deploy_rules.paths import ProcessGraph
 from saanphaen.workflows.processes.parallel_blocks import ParallelBlock, is_join, parallel_blocks
+from saanphaen.workflows.processes.rounds import is_return
 from saanphaen.workflows.processes.step_edits.templates import NEW_ROUND_PREFIX
-from saanphaen.workflows.processes.tasks.return_paths import RETURN_GATEWAY_PREFIX, is_return
+from saanphaen.workflows.processes.tasks.return_paths import RETURN_GATEWAY_PREFIX
 
 CORRECTION: Final = "+"
 """As `return_to`, this adds a correction step that leads back to the approval."""

@@ -14,6 +14,7 @@ from saanphaen.workflows.processes.conditional_steps import SPLIT_PREFIX
 from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
 from saanphaen.workflows.processes.deploy_rules.step_settings.misfit_conditions import find_misfits
 from saanphaen.workflows.processes.lateness import due_timers_of, lapse_of, late_choice_of
+from saanphaen.workflows.processes.rounds import is_return
 from saanphaen.workflows.processes.step_conditions import Condition, read_conditions
 from saanphaen.workflows.processes.step_edits import templates
 from saanphaen.workflows.processes.step_edits.assignees import read_roles
@@ -25,7 +26,6 @@ from saanphaen.workflows.processes.step_edits.outline import CORRECTION, Selecte
 from saanphaen.workflows.processes.step_edits.requesters import requesting_tasks
 from saanphaen.workflows.processes.step_edits.settings import NewStep
 from saanphaen.workflows.processes.step_edits.subjects import condition_subjects
-from saanphaen.workflows.processes.tasks.return_paths import is_return
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,9 +7,9 @@ from collections.abc import Collection, Mapping
 from saanphaen.engine import DiagramSteps, Element, ElementKind, walk_from
 from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.organization.assignees import candidate_groups_of
+from saanphaen.workflows.processes.rounds import is_return
 from saanphaen.workflows.processes.step_edits.outline import SelectedStep
 from saanphaen.workflows.processes.step_edits.templates import result_key
-from saanphaen.workflows.processes.tasks.return_paths import is_return
 
 
 def requesting_tasks(approval: SelectedStep) -> list[Element]:

@@ -9,6 +9,7 @@ from itertools import count
 from saanphaen.engine import DiagramSteps, Step
 from saanphaen.workflows.organization.positions.lane_roles import role_named
 from saanphaen.workflows.organization.positions.role_names import RoleNames
+from saanphaen.workflows.processes.rounds import is_return
 from saanphaen.workflows.processes.step_conditions import Condition
 from saanphaen.workflows.processes.step_edits import templates
 from saanphaen.workflows.processes.step_edits.assignees import candidate_group_of_task, first_role_in
@@ -20,7 +21,6 @@ from saanphaen.workflows.processes.step_edits.removal import remove_guard
 from saanphaen.workflows.processes.step_edits.requesters import requesting_tasks
 from saanphaen.workflows.processes.step_edits.settings import DEFAULT_DUE
 from saanphaen.workflows.processes.step_edits.subjects import TOTAL, condition_subjects
-from saanphaen.workflows.processes.tasks.return_paths import is_return
 
 
 class StepWriter:

@@ -2,20 +2,13 @@
 
 from __future__ import annotations
 
-import re
 from typing import Final
 
 from saanphaen.engine import Process, SequenceFlow, walk_from
+from saanphaen.workflows.processes.rounds import is_return
 
 RETURN_GATEWAY_PREFIX: Final = "after_join"
 """The start of the ID of a gateway behind a join, which returns the work that one of the branches has objected to."""
-_NOT_RETURNED: Final = re.compile(r'!=\s*"return"|^\s*not\s*\(')
-
-
-def is_return(flow: SequenceFlow) -> bool:
-    """Return whether a flow's condition tests for the outcome that returns the work."""
-    condition = flow.condition.text if flow.condition is not None else ""
-    return '"return"' in condition and not _NOT_RETURNED.search(condition)
 
 
 def returns_to(process: Process, approval_id: str, step_id: str) -> bool:

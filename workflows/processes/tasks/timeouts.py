@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from saanphaen.engine import Element, ElementKind, EngineTables, EventKind, JobKind, JobState, Process
+from saanphaen.engine import Element, ElementKind, EngineTables, EventKind, JobKind, JobState, Process, TaskFilter
 from saanphaen.workflows.processes.lateness import waits_until_due
 from saanphaen.workflows.processes.requests.results import RequestResult, result_of_end
 
@@ -41,6 +41,7 @@ class Timeout:
     at: dt.datetime
     result: RequestResult | None
     next_step: str
+    other_step: Element | None  #: The parallel step that must be done in time, if it is not the task itself.
 
 
 def find_timeouts(
@@ -48,10 +49,11 @@ def find_timeouts(
 ) -> dict[str, Timeout]:
     """Return the first timeout of each open task that has one, by task ID. Without such timers, no query is needed.
 
-    The timers of callers count too if `instances` holds the tasks' instances and their callers.
+    The timers of callers count too if `instances` holds the tasks' instances and their callers. The timer of a parallel
+    step counts only for a task without one of its own.
     """
     timers = {
-        (task.id, instance_id, timer.id): (task, process, timer)
+        (task.id, instance_id, timer.id): (task, process, timer, other_late_step(process, timer.id, step_id))
         for task in tasks
         if task.ended_at is None
         for instance_id, process, step_id in _places(read, task, instances or {})
@@ -73,13 +75,41 @@ def find_timeouts(
     for job in read.session.execute(query):
         if (key := (str(job.id), str(job.instance_id), job.element_id)) not in timers:
             continue
-        task, process, timer = timers[key]
+        task, process, timer, other_step = timers[key]
         # Each item of a repeated step has its own timer, in a part of the state that encloses its task.
         is_of_item = not job.part or f"{job.task_part}.".startswith(f"{job.part}.")
-        lacks_due_date = waits_until_due(timer) and task.due_at is None
-        if (is_of_item or str(job.instance_id) != task.instance_id) and not lacks_due_date:
-            timeouts.setdefault(task.id, _describe(process, timer, job.due_at))
+        if not is_of_item and str(job.instance_id) == task.instance_id:
+            continue
+        if waits_until_due(timer) and not _has_due_date(read, task, str(job.instance_id), other_step):
+            continue
+        earlier = timeouts.get(task.id)
+        if earlier is None or (earlier.other_step is not None and other_step is None):
+            timeouts[task.id] = _describe(process, timer, job.due_at, other_step)
     return timeouts
+
+
+def other_late_step(process: Process, timer_id: str, step_id: str) -> Element | None:
+    """Return the step to which a timer is attached, unless that is `step_id` or a sub-process around it."""
+    timer = process.elements.get(timer_id)
+    if timer is None or timer.attached_to is None or timer.attached_to in _with_scopes(process, step_id):
+        return None
+    return process.elements[timer.attached_to]
+
+
+def _has_due_date(read: UnitOfWork, task: Task, instance_id: str, other_step: Element | None) -> bool:
+    """Return whether the task to which a timer is attached has a due date."""
+    if other_step is None:
+        return task.due_at is not None
+    others = read.tasks.find(TaskFilter(instance_id=instance_id, element_id=other_step.id))
+    return any(other.due_at is not None for other in others)
+
+
+def _with_scopes(process: Process, step_id: str) -> list[str]:
+    """Return the IDs of a step, of the sub-processes around it and of its process."""
+    around = [step_id]
+    while around[-1] in process.elements:
+        around.append(process.elements[around[-1]].scope)
+    return around
 
 
 def _places(read: UnitOfWork, task: Task, instances: Mapping[str, Instance]) -> Iterator[tuple[str, Process, str]]:
@@ -92,9 +122,7 @@ def _places(read: UnitOfWork, task: Task, instances: Mapping[str, Instance]) -> 
 
 
 def _taking_timers(process: Process, step_id: str) -> Iterator[Element]:
-    around = [step_id]
-    while around[-1] in process.elements:
-        around.append(process.elements[around[-1]].scope)
+    around = _with_scopes(process, step_id)
     for timer in process.elements.values():
         if timer.event_kind is not EventKind.TIMER:
             continue
@@ -118,8 +146,8 @@ def _next_stop(process: Process, timer: Element) -> Element | None:
     return None
 
 
-def _describe(process: Process, timer: Element, at: dt.datetime) -> Timeout:
+def _describe(process: Process, timer: Element, at: dt.datetime, other_step: Element | None) -> Timeout:
     stop = _next_stop(process, timer)
     result = result_of_end(process, stop) if stop is not None and stop.kind is ElementKind.END_EVENT else None
     next_step = stop.name or "" if stop is not None and stop.user_task is not None else ""
-    return Timeout(at, result, next_step)
+    return Timeout(at, result, next_step, other_step)

@@ -133,6 +133,65 @@ def test_a_callers_timer_is_announced_and_explained_in_the_called_process(produc
     assert (state(page)[0], "ไม่แล้วเสร็จภายในเวลา" in texts(page, "//*[@data-withdrawn]")[0]) == ("lapsed", True)
 
 
+def side_by_side(key):
+    """Begin a process in which the head and the governor decide at the same time. The cursor is at their join."""
+    builder = process(key).start().user_task("ask", groups=PLANNER, form="ask").parallel("fork")
+    builder.user_task("head", name="หัวหน้าตรวจ", groups=HEAD, form="decide", outputs={"head_said": "=outcome"})
+    builder.parallel("join").at("fork").user_task("governor", name="ผู้ว่าฯ พิจารณา", groups=GOVERNOR, form="decide")
+    return builder.to("join").at("join")
+
+
+def test_the_timer_of_a_parallel_step_blames_only_that_step(product):
+    builder = side_by_side("beside").end().boundary("governor", "timer", timer="PT1H").end("late", terminate="yes")
+    deploy(product, builder, late="lapsed")
+    request_id = start(product, "beside")
+    complete(product, request_id, "ask", item="พัดลม")
+    url = f"/tasks/{open_task(product, request_id, 'head').id}"
+    assert re.findall("หาก “(.*?)”", state(browser(product, HEAD).get(url))[1]) == ["ผู้ว่าฯ พิจารณา"]
+
+    let_an_hour_pass(product)
+
+    page = browser(product, HEAD).get(url)
+    assert "“ผู้ว่าฯ พิจารณา” ไม่แล้วเสร็จ" in texts(page, "//*[@data-withdrawn]")[0]
+    (late,) = texts(page, "//*[@data-request-trail]/ol/li[contains(., 'ไม่แล้วเสร็จ')]")
+    assert "ผู้ว่าฯ พิจารณา" in late
+
+
+def test_a_return_from_parallel_steps_is_addressed_only_to_whoever_corrects_it(product):
+    builder = side_by_side("back").exclusive("decided").flow_if('=head_said = "return"').to("ask")
+    deploy(product, builder.at("decided").otherwise().end())
+    request_id = start(product, "back")
+    url = f"/requests/{request_id}"
+    complete(product, request_id, "ask", item="พัดลม")
+
+    complete(product, request_id, "head", "return", "ระบุวงเงิน")
+    assert state(browser(product, GOVERNOR).get(url))[0] == "running"
+
+    complete(product, request_id, "governor", "approve")
+    code, words = state(browser(product, PLANNER).get(url))
+    assert (code, "ระบุวงเงิน" in words) == ("returned", True)
+
+    complete(product, request_id, "ask", item="พัดลม", amount=900)
+    assert "ระบุวงเงิน" not in state(browser(product, GOVERNOR).get(url))[1]
+
+
+def test_a_request_that_was_sent_with_a_button_stays_readable_and_shows_its_changes(product):
+    request_id = start(product, "buy", "ชั้นวาง")
+    url = f"/requests/{request_id}"
+    complete(product, request_id, "ask", "send", item="ชั้นวาง", amount=900)
+    complete(product, request_id, "head", "return")
+    assert answers(browser(product, HEAD).get(url))[1] == "วงเงิน 900"
+
+    complete(product, request_id, "ask", "send", item="<b>ชั้นวาง</b>", amount=0)
+
+    assert answers(browser(product, HEAD).get(url)) == [
+        "รายการ <b>ชั้นวาง</b> แก้ไขแล้ว เดิม: ชั้นวาง",
+        "วงเงิน 0 แก้ไขแล้ว เดิม: 900",
+        "ด่วน ไม่ใช่",
+        "ใบเสนอราคา ไม่ระบุ",
+    ]
+
+
 def test_a_task_outside_a_request_says_when_a_timer_passes_the_work_on(product):
     builder = process("passing").start().user_task("head", groups=HEAD, form="decide").end()
     builder.boundary("head", "timer", timer="PT1H").user_task("next", name="ผู้ว่าฯ ทำแทน", groups=GOVERNOR, form="decide")

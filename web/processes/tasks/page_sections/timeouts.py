@@ -21,8 +21,9 @@ def timeout_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def describe_timeout(task: Task, timeout: Timeout) -> str:
-    """Say by when a task must be done, and what happens otherwise."""
-    facts = {"step": translated(task.name), "date": format_due_date(timeout.at)}
+    """Say by when a task, or a step beside it, must be done, and what happens otherwise."""
+    step = timeout.other_step.name or timeout.other_step.id if timeout.other_step else task.name
+    facts = {"step": translated(step), "date": format_due_date(timeout.at)}
     if timeout.result is RequestResult.LAPSED:
         return str(_("If “%(step)s” is not done by %(date)s, the request lapses.", **facts))
     if timeout.next_step:

@@ -16,12 +16,14 @@ from saanphaen.web.core.composition import Reading, directory
 from saanphaen.web.core.display.instance_history import iter_history_entries
 from saanphaen.web.core.permissions.partner_masking import hidden_office_label, hides_entry_author
 from saanphaen.web.core.text.labels import shown_reason
+from saanphaen.web.core.text.request_results import describe_expiry
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.tasks.assignees import MAX_NAMED, describe_candidate_positions
 from saanphaen.workflows.organization.assignees import PART_OF_A_PLAN
 from saanphaen.workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
 from saanphaen.workflows.plans.editions.task_edition import editions_for_task
 from saanphaen.workflows.plans.queries.skipped_decisions import skips_for_keys
+from saanphaen.workflows.processes.tasks.timeouts import other_late_step
 
 _WITHDRAWN: Final = "task_cancelled"
 _INSTANCE_CANCELLED: Final = "instance_cancelled"
@@ -189,16 +191,26 @@ def _actor_name(read: Reading, entry: HistoryEntry) -> str:
     return directory().names_then(read.session, [entry.actor]).at(entry.actor, entry.at) or entry.actor
 
 
+def _describe_timer(read: Reading, task: Task, fired: HistoryEntry) -> str:
+    """Name the timer that took a task, or else say which step was late."""
+    if name := _step_name(read, task, fired):
+        return str(_("The timer “%(step)s” has expired.", step=name))
+    process = read.deployments.process(task.definition_id)
+    if late_step := other_late_step(process, fired.element_id or "", task.element_id):
+        return describe_expiry(translated(late_step.name))
+    return str(_("A timer took it, because it was not done in time."))
+
+
 def _describe_cause(read: Reading, task: Task, before: HistoryEntry) -> str:
+    if before.kind == "timer_fired":
+        return _describe_timer(read, task, before)
     step = _step_name(read, task, before)
     if not step:
-        return str(_("A timer took it, because it was not done in time.")) if before.kind == "timer_fired" else ""
+        return ""
     if before.kind == "task_completed" and before.details.get("outcome") == "return":
         return str(_("%(who)s returned this for correction at “%(step)s”", who=_actor_name(read, before), step=step))
     if before.kind == "task_completed":
         return str(_("%(name)s has finished “%(step)s”.", name=_actor_name(read, before), step=step))
-    if before.kind == "timer_fired":
-        return str(_("The timer “%(step)s” has expired.", step=step))
     return str(_("The process received: “%(step)s”.", step=step))
 
 
