@@ -1,6 +1,7 @@
 """Steps from the dialog, contracts beside sheets and accepted offers are whole after an upgrade."""
 
-from contextlib import ExitStack
+import re
+from contextlib import ExitStack, closing
 
 import pytest
 from sqlalchemy import select
@@ -10,13 +11,16 @@ from saanphaen.workflows.budget.contracts.commands import withdraw_contract_vers
 from saanphaen.workflows.budget.ledger.models import ContractVersion
 from saanphaen.workflows.install import deploy_definitions
 from saanphaen.workflows.notifications.models import Notification
-from tests.support.processes.request_runs import ending_of
+from tests.support.processes.request_runs import complete, ending_of, start
+from tests.support.product import Product
 from tests.upgrades import dialog_steps, funding, spending
 from tests.upgrades.cases import waits_at
 from tests.upgrades.conftest import MANIFESTS, on_both_databases
-from tests.upgrades.office import Office
+from tests.upgrades.office import UNIT, Office
+from tests.upgrades.schema import upgrade_database
 
 WITH_RULES = [version for version, manifest in MANIFESTS.items() if "steps" in manifest]
+_WITH_REFUSALS = [version for version in WITH_RULES if version != "2fb75b350"]  # That dialog drew no refusals.
 _WITH_EARLIER_MONEY_RULES = {"2fb75b350"}  # The upgrade converts their totals and accepted offers.
 _CORRECTED_BAHT = {
     "2fb75b350": {
@@ -57,7 +61,7 @@ def test_the_dialog_reads_its_earlier_steps_and_their_cases_finish(released, ope
     assert office.engine.incidents() == []
 
 
-@on_both_databases([version for version in WITH_RULES if version != "2fb75b350"])  # That dialog drew no refusals.
+@on_both_databases(_WITH_REFUSALS)
 def test_earlier_requests_are_refused_at_the_dialogs_ends_and_only_finish_at_an_unmarked_one(released, open_office):
     cases = released.manifest["steps"]["cases"]
     office = open_office("steps", dialog_steps.StepsOffice)
@@ -70,6 +74,22 @@ def test_earlier_requests_are_refused_at_the_dialogs_ends_and_only_finish_at_an_
     purchases = [instance.id for instance in office.engine.instances(process_id="purchase")]
     results = {case: ending_of(office.engine, case).result for case in purchases}
     assert results == dict.fromkeys(purchases, "finished") | dict.fromkeys(refused, "refused")
+
+
+@pytest.mark.parametrize("release", _WITH_REFUSALS, indirect=True)
+def test_a_request_on_an_earlier_diagram_shows_its_changes_and_its_refusal(released, tmp_path):
+    moment = released.manifest["steps"]["moment"]
+    url = released.load("steps")
+    upgrade_database(url, moment)
+
+    with closing(Product(url, tmp_path, morning=moment, prepared=True)) as product:
+        request_id = start(product, "purchase", unit=UNIT)
+        for amount, outcome in ((90_000, "return"), (80_000, "reject")):
+            complete(product, request_id, "request", purpose="เครื่องสูบน้ำ", amount=amount)
+            complete(product, request_id, product.engine.tasks(instance_id=request_id)[0].element_id, outcome)
+        page = product.browser("planner").get(f"/requests/{request_id}").text
+
+    assert re.search('data-request-state="refused".*data-changed.*80,000.*90,000', page, re.DOTALL)
 
 
 @on_both_databases(WITH_RULES)

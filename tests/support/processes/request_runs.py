@@ -45,9 +45,9 @@ def deploy(product, builder, names=None, **marks):
     deploy_unchecked(product.engine, {file: diagram.written()} | FORMS)
 
 
-def start(product, process_id, subject=None):
-    with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
-        request = start_case(uow, NewCase(process_id, subject or process_id, "TH-52"))
+def start(product, process_id, subject=None, unit="TH-52"):
+    with product.engine.unit_of_work(product.holder(f"province_strategy@{unit}").actor) as uow:
+        request = start_case(uow, NewCase(process_id, subject or process_id, unit))
     product.engine.run_due()
     return request.id
 

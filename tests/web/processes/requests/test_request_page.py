@@ -6,6 +6,7 @@ import re
 import pytest
 from lxml import html
 
+from saanphaen.web.simulation.demo.sample_requests import add_sample_requests
 from tests.support.engine.bpmn import process
 from tests.support.pages.crawl import traced_statements
 from tests.support.pages.edit_forms import OpenForm
@@ -261,6 +262,19 @@ def test_a_request_that_an_incident_stops_stays_in_the_requesters_list(product):
     (url,) = html.fromstring(planner.get("/tasks?tab=waiting").text).xpath("//*[@aria-labelledby='group-stuck']//@href")
 
     assert (state(planner.get(url))[0], answers(planner.get(url))[0]) == ("stuck", "รายการ เก้าอี้")
+
+
+def test_the_demo_has_an_approved_a_refused_and_a_corrected_request(product):
+    add_sample_requests(product.engine)
+    planner = browser(product, "province_strategy@TH-58")
+
+    pages = [
+        planner.get(url)
+        for url in html.fromstring(planner.get("/start").text).xpath("//@href[contains(., '/requests/')]")
+    ]
+
+    assert [state(page)[0] for page in pages] == ["running", "refused", "approved"]
+    assert "วงเงินที่ขอ (บาท) 58,000 แก้ไขแล้ว เดิม: 64,000" in answers(pages[0])
 
 
 def test_the_page_and_the_lists_need_no_more_statements_as_requests_grow(product):
