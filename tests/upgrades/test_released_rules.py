@@ -2,6 +2,7 @@
 
 import re
 from contextlib import ExitStack, closing
+from dataclasses import asdict
 
 import pytest
 from sqlalchemy import select
@@ -9,6 +10,7 @@ from sqlalchemy import select
 from saanphaen.web.conversions.steps.step_005_changed_amounts.changed_amounts import COMPARED_AMOUNTS
 from saanphaen.workflows.budget.contracts.commands import withdraw_contract_version
 from saanphaen.workflows.budget.ledger.models import ContractVersion
+from saanphaen.workflows.core.calendar.late_choice import FOLLOW_POLICY
 from saanphaen.workflows.install import deploy_definitions
 from saanphaen.workflows.notifications.models import Notification
 from tests.support.processes.request_runs import complete, ending_of, start
@@ -54,8 +56,12 @@ def open_office(released, tmp_path):
 def test_the_dialog_reads_its_earlier_steps_and_their_cases_finish(released, open_office):
     expected = released.manifest["steps"]
     office = open_office("steps", dialog_steps.StepsOffice)
+    settings = {
+        process: {step: {"if_late": asdict(FOLLOW_POLICY), **shown} for step, shown in steps.items()}
+        for process, steps in expected["settings"].items()
+    }  # Steps from before the row "If it is late" follow the escalation policy.
 
-    assert dialog_steps.settings(office, expected["settings"]) == expected["settings"]
+    assert dialog_steps.settings(office, settings) == settings
     assert {name: waits_at(office.engine, case) for name, case in expected["cases"].items()} == expected["waits_at"]
     assert dialog_steps.finish(office, expected["cases"]) == expected["results"]
     assert office.engine.incidents() == []

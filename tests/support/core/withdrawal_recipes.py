@@ -322,7 +322,7 @@ def called_meeting(office):
 @recipe("case")
 def case(office):
     _deploy_request(office)
-    yield Scene("/start", by="agency")
+    yield Scene("/start", by="agency", entry_page="/requests/{}")
     case_id = _start_request(office)
     office.do("agency", "ask")
     office.do("planner", "check")
