@@ -1,5 +1,6 @@
 """The result of a request comes from the ends that it reached."""
 
+import datetime as dt
 import json
 
 import pytest
@@ -265,6 +266,27 @@ def test_a_timer_that_terminates_without_interrupting_is_the_cause_of_a_lapse(pr
     let_an_hour_pass(product)
 
     assert result(product, request_id) == ("lapsed", "head", "")
+
+
+def test_an_announced_timeout_follows_the_due_date_of_its_own_step(product):
+    builder = asking("due").parallel("fork").user_task("head", groups=HEAD, form="decide").end()
+    builder.at("fork").user_task("governor", groups=GOVERNOR, form="decide").end("governor_done")
+    builder.boundary("governor", "timer", timer="P7D").end("late", terminate="yes")
+    deploy(product, builder, due_timer="timer", late="lapsed")
+    request_id = sent(product, "due")
+    head, governor = (open_task(product, request_id, step).id for step in ("head", "governor"))
+
+    def announced_after_moving(task_id, days):
+        with product.engine.unit_of_work() as uow:
+            uow.tasks.set_due(task_id, days and uow.now + dt.timedelta(days=days), reason="คำสั่ง")
+        with product.engine.reading() as read:
+            timeouts = find_timeouts(read, [read.tasks.get(head), read.tasks.get(governor)])
+            return {task: (timeout.at - read.now).days for task, timeout in timeouts.items()}
+
+    assert announced_after_moving(governor, 3) == {head: 3, governor: 3}
+    assert announced_after_moving(head, 1) == {head: 3, governor: 3}
+    assert announced_after_moving(governor, 9) == {head: 9, governor: 9}
+    assert announced_after_moving(governor, None) == {}
 
 
 def test_a_withdrawn_refusal_leaves_no_trace_in_the_result(product):

@@ -34,7 +34,7 @@ FORMS = {
 }
 
 
-def deploy(product, builder, names=None, **marks):
+def deploy(product, builder, names=None, due_timer=None, **marks):
     """Deploy a process with its ends marked, such as `end="approved"`, and its elements named."""
     ((file, content),) = builder.file().items()
     diagram = DiagramSteps(content, file)
@@ -42,6 +42,8 @@ def deploy(product, builder, names=None, **marks):
         mark_end(diagram, end, RequestResult(mark))
     for element, name in (names or {}).items():
         diagram.rename(element, name)
+    if due_timer:
+        diagram.assign(due_timer, "at", "due")
     deploy_unchecked(product.engine, {file: diagram.written()} | FORMS)
 
 
