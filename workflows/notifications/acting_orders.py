@@ -20,7 +20,7 @@ from saanphaen.workflows.notifications.muting import WITHDRAWN, dismiss_notifica
 from saanphaen.workflows.organization.authority import appointing_positions
 from saanphaen.workflows.organization.delegation.absences import orders_for_absences, positions_held_by
 from saanphaen.workflows.organization.delegation.coverage_gaps import shared_period, work_covered_by
-from saanphaen.workflows.organization.models import Absence, ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.models import Absence, ActingOrder, PositionAppointment, overlaps
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
 from saanphaen.workflows.organization.positions.substitutes import holders_at
 from saanphaen.workflows.organization.positions.term_history import TermCut
@@ -69,7 +69,7 @@ def notify_of_absence(session: Session, absence: Absence, *, now: dt.datetime) -
         facts = {"as": "concerned", "also_away": True, "person": absence.person_id}
         facts |= _period_facts(*shared_period(term, start, absence.valid_to))
         facts |= {"absence": term.id} if isinstance(term, Absence) else {"group": term.position}
-        key = f"{_gap_key(absence)}{term.__tablename__}:{term.id}"
+        key = _gap_key(absence, term)
         notices += [
             Notice(person_id=owner, kind=MessageKind.ACTED_FOR, key=key, facts=facts, urgent=True)
             for owner in _owners_of(session, term, now)
@@ -100,18 +100,26 @@ def _owners_of(session: Session, term: Absence | ActingOrder, now: dt.datetime) 
     )
 
 
-def _gap_key(absence: Absence) -> str:
-    return f"also-away:{absence.id}:"
+def _gap_key(absence: Absence, covered: Absence | ActingOrder) -> str:
+    return f"also-away:{absence.id}:{covered.__tablename__}:{covered.id}"
 
 
 def dismiss_gap_notices(session: Session, absence: Absence, *, now: dt.datetime) -> None:
-    """Settle the warnings about an absence that was cancelled or has ended early."""
-    covered = work_covered_by(session, absence.person_id, now, None)
-    owners = {owner for term in covered for owner in _owners_of(session, term, now)}
-    warnings = select(Notification.id).where(
-        Notification.person_id.in_(owners), Notification.key.startswith(_gap_key(absence))
-    )
-    dismiss_notifications(session, warnings, reason=WITHDRAWN, now=now)
+    """Settle the warnings about gaps that have closed, because this absence was cancelled or shortened.
+
+    It may be the absence of the substitute, or that of the person whose work they cover.
+    """
+    pairs = [(absence, covered) for covered in work_covered_by(session, absence.person_id, now, None)]
+    of_substitute = select(Absence).filter_by(person_id=absence.substitute_id).where(overlaps(Absence, now, None))
+    pairs += [(away, absence) for away in session.scalars(of_substitute)]
+    for away, covered in pairs:
+        start, end = shared_period(covered, max(away.valid_from, now), away.valid_to)
+        if end is not None and end <= start:
+            warnings = select(Notification.id).where(
+                Notification.person_id.in_(_owners_of(session, covered, now)),
+                Notification.key == _gap_key(away, covered),
+            )
+            dismiss_notifications(session, warnings, reason=WITHDRAWN, now=now)
 
 
 def notify_of_early_end(session: Session, row: ActingOrder | Absence, *, by: str, now: dt.datetime) -> None:

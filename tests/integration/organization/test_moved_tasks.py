@@ -159,15 +159,16 @@ def test_a_substitute_does_not_get_the_approval_of_his_own_request(office):
 
 @pytest.mark.both_databases
 def test_a_task_waits_in_the_group_after_the_substitute_has_left(office):
+    named = office.start(process("p").start().user_task("t", assignee=office.ann, form="f"))
     office.leave(office.ann, office.bob, 5)
     with office.engine.unit_of_work() as uow:
         end_appointment(
             uow.session, office.appointments[office.bob], end=uow.now, reason="ย้าย", actor=SYSTEM, now=uow.now
         )
     office.wait(1)
-    assert office.holder() is None
+    assert (office.holder(), office.holder(named), office.waiting()) == (None, office.ann, [named])
     office.wait(4)
-    assert office.holder() == office.ann
+    assert (office.holder(), office.waiting()) == (office.ann, [])
 
 
 @pytest.mark.parametrize(("leaver", "afterwards"), [("bob", "ann"), ("ann", None)])

@@ -41,6 +41,13 @@ ACTIONS = (
     ("wait", 3, (1, 2, 4)),
     ("toggle_mail_outage", 1.5),
 )
+# States that chance seldom reaches in a short history, each with the kinds of action that matter from there on.
+_OPENINGS = (
+    ([], ()),
+    ([("complete", "chief", 0), ("type", "chief", 0, "comment")], ("go_away", "come_back")),
+    ([("type", "chief", 0, "comment"), ("complete", "chief", 0), ("type", "deputy", 1, "comment")], ("take_back",)),
+    ([("toggle_mail_outage",), ("wait", 4)], ("give_time",)),
+)
 _LATE = ("overdue", "overdue_below")
 _ADVANCE = ("due_soon", "due_today")
 
@@ -48,9 +55,14 @@ _ADVANCE = ("due_soon", "due_today")
 def draw_history(seed):
     """Draw the actions of a history. Each omits some kinds of action, so that the others meet more often."""
     draw = random.Random(f"kinds {seed}")
-    kinds = [kind for kind in ACTIONS if kind[0] == "type" or draw.random() < 0.6]
-    opening = [Action("complete", ("chief", 0))] if seed % 2 else []
-    return [*opening, *draw_actions(kinds, seed, HISTORY_LENGTH - len(opening))]
+    opening, favoured = _OPENINGS[seed % len(_OPENINGS)]
+    kinds = [
+        (name, weight * 3 if name in favoured else weight, *arguments)
+        for name, weight, *arguments in ACTIONS
+        if name in {"type", *favoured} or draw.random() < 0.5
+    ]
+    first_actions = [Action(name, tuple(arguments)) for name, *arguments in opening]
+    return [*first_actions, *draw_actions(kinds, seed, HISTORY_LENGTH - len(opening))]
 
 
 def _person(who, task):

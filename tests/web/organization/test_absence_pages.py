@@ -1,8 +1,11 @@
 """What the pages say when tasks move with an absence, and when a substitute is away too."""
 
 from lxml import html
+from sqlalchemy import select
 
+from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.organization.positions.capacities import capacities_of
+from saanphaen.workflows.plans.documents.official_letters.context import signature_lines
 from tests.support.core.task_forms import date_fields
 from tests.support.engine.bpmn import process
 from tests.support.organization.appointments import STRATEGY, a_planner, a_task_of, account, name
@@ -26,6 +29,31 @@ def go_away(product, browser, substitute, first, last, *, page="/away"):
     return question
 
 
+def unread_gap_warnings(product):
+    """Return who has an unread warning that their substitute is away too."""
+    warnings = select(Notification.person_id).where(Notification.key.startswith("also-away:"))
+    with product.engine.reading() as read:
+        return read.session.scalars(warnings.where(Notification.read_at.is_(None))).all()
+
+
+def test_a_substitute_of_two_colleagues_sees_for_whom_each_capacity_and_task_is(product):
+    colleague, _held = a_planner(product.engine, "นายบี สมมติ")
+    account(product, colleague)
+    tasks = {person: a_task_of(product.engine, STRATEGY, person) for person in (PLANNER, colleague)}
+    for person in tasks:
+        go_away(product, product.browser(person), HEAD, 0, 3)
+    head = product.browser(HEAD)
+
+    menu = [
+        button.text_content() for button in html.fromstring(head.get("/away").text).xpath("//button[@name='capacity']")
+    ]
+
+    for person, task in tasks.items():
+        assert sum(name(product, person) in entry for entry in menu) == 1
+        page = product.browser(person).get(f"/tasks/{task}")
+        assert f"ปฏิบัติหน้าที่แทน{name(product, person)} (ไปราชการ)" in words(page.text)
+
+
 def test_a_signature_names_the_holder_and_the_order_and_the_open_task_returns_at_once(product):
     signed, waiting = (a_task_of(product.engine, "governor@TH-52", GOVERNOR) for _ in range(2))
     governor = product.browser(GOVERNOR)
@@ -35,6 +63,10 @@ def test_a_signature_names_the_holder_and_the_order_and_the_open_task_returns_at
             held for held in capacities_of(read.session, DEPUTY, read.now) if held.position == "governor@TH-52"
         )
     product.engine.complete(signed, {}, acting.actor)
+    with product.engine.reading() as read:
+        signer, lines = signature_lines(read, acting.actor, read.now)
+    assert signer == name(product, DEPUTY)
+    assert lines.splitlines()[-1] == f"(รักษาราชการแทน {name(product, GOVERNOR)} ตามคำสั่งที่ 999/2569)"
     assert "999/2569" in product.browser(DEPUTY).get("/notifications").text
 
     send_drawn_form(governor, "/away", "/end")
@@ -57,11 +89,13 @@ def test_a_substitute_who_goes_away_is_warned_and_the_owner_names_somebody_else(
     assert f"ท่านปฏิบัติหน้าที่แทน {name(product, PLANNER)}" in go_away(product, substitute, HEAD, 1, 2)
 
     assert ALSO_AWAY in words(planner.get("/notifications").text)
+    assert unread_gap_warnings(product) == [PLANNER]
     page = planner.get("/away")
     assert ALSO_AWAY in words(page.text)
     (link,) = html.fromstring(page.text).xpath("//a[contains(@href, 'instead=')]/@href")
     go_away(product, planner, HEAD, 1, 7, page=link.partition("#")[0])
     assert ALSO_AWAY not in words(planner.get("/away").text)
+    assert unread_gap_warnings(product) == []
     product.clock.advance(days=1)
     product.engine.run_due()
     assert product.engine.task(task).assignee == HEAD

@@ -20,6 +20,7 @@ from saanphaen.web.core.users.former_names import HistoricalNames
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.organization.approvals.authors import authors_of_terms
 from saanphaen.workflows.organization.delegation.absences import absence_at, substitutes_of_absent
+from saanphaen.workflows.organization.delegation.moved_tasks import find_move
 from saanphaen.workflows.organization.models import Absence, ActingOrder
 from saanphaen.workflows.organization.positions.acting_orders import displayed_acting_kind
 from saanphaen.workflows.organization.positions.capacities import Holder, names_of_people
@@ -58,7 +59,9 @@ def describe_acting_assignee(read: Reading, task: Task, eligible_holders: Sequen
     # A person's own positions are listed before those under an acting order.
     if not assignee_holders or assignee_holders[0].kind is None or assignee_holders[0].order is None:
         return ""
-    order = read.session.get_one(ActingOrder, assignee_holders[0].order)
+    orders = [read.session.get_one(ActingOrder, holder.order) for holder in assignee_holders]
+    move = find_move(read, task) if len(orders) > 1 else None  # They cover for several people in this position.
+    order = next((order for order in orders if move and order.absence_id == move.absence_id), orders[0])
     validity = period(order.valid_from, order.valid_to)
     absence = read.session.get(Absence, order.absence_id) if order.absence_id is not None else None
     if absence is None:

@@ -33,11 +33,12 @@ from saanphaen.web.core.users.former_names import HistoricalNames
 from saanphaen.workflows.administration.service_accounts.names import account_names
 from saanphaen.workflows.core.calendar import DaysOff, WorkingDaysBetween, day_of, read_calendar
 from saanphaen.workflows.organization import people_search
+from saanphaen.workflows.organization.delegation.absences import absent_holders_by_order
 from saanphaen.workflows.organization.geography import NATION, areas_or_nation, province_of
 from saanphaen.workflows.organization.models import ActingOrder
 from saanphaen.workflows.organization.people_search import Among, SelectablePerson
 from saanphaen.workflows.organization.positions import capacities
-from saanphaen.workflows.organization.positions.acting_orders import displayed_acting_kind
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, displayed_acting_kind
 from saanphaen.workflows.organization.positions.capacities import Holder
 from saanphaen.workflows.organization.positions.corrections import NameHistory, name_histories
 from saanphaen.workflows.organization.positions.titles import acting_title, position_title, position_titles, unit_name
@@ -55,7 +56,9 @@ class OrganizationDirectory(Directory):
     def capacities_of(self, session: Session, person_id: str, at: dt.datetime) -> Sequence[Capacity]:
         holders = capacities.capacities_of(session, person_id, at)
         titles = position_titles(session, {holder.position for holder in holders}, language=language())
-        return [_capacity(holder, titles[holder.position]) for holder in holders]
+        covering = [holder.order for holder in holders if holder.order and holder.kind is ActingKind.AWAY]
+        absent = absent_holders_by_order(session, covering)
+        return [_capacity(holder, titles[holder.position], absent.get(holder.order or 0, "")) for holder in holders]
 
     @override
     def names_of(self, session: Session, person_ids: Collection[str]) -> dict[str, str]:
@@ -173,12 +176,12 @@ def _title_parts(person: SelectablePerson, titles: Mapping[str, str]) -> Iterato
         )
 
 
-def _capacity(holder: Holder, title: str) -> Capacity:
+def _capacity(holder: Holder, title: str, absent_name: str = "") -> Capacity:
     role, unit = split_group(holder.position)
     # For a substitute, `acting` cites the order and `in_place` is the title "acting for …".
     acting = in_place = ""
     if holder.kind is not None:
-        acting = acting_order_description(holder)
+        acting = acting_order_description(holder, holder=absent_name)
         in_place = acting_title(displayed_acting_kind(holder.kind, holder.position), title, language=language())
     groups = frozenset({holder.position})
     return Capacity(

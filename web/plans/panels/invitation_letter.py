@@ -6,6 +6,8 @@ organisations with limited access to the plan.
 
 from __future__ import annotations
 
+import datetime as dt
+from dataclasses import replace
 from functools import partial
 from typing import Final
 
@@ -32,6 +34,7 @@ from saanphaen.web.plans.plan_page.page import visible_document
 from saanphaen.web.plans.views import blueprint
 from saanphaen.workflows.core.form_values import rows, text
 from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.organization.positions.signature_blocks import printed_signature_lines
 from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
 from saanphaen.workflows.plans.documents.official_letters.context import LetterContext
 from saanphaen.workflows.plans.documents.official_letters.facts import printed_number
@@ -170,9 +173,15 @@ def _signature(read: Reading, task: Task) -> SignatureBlock:
     signed = None
     is_mine = task.ended_at is None and task.assignee in {None, current_user.person_id}
     if step is not None and step.outcome != DecisionOutcome.RETURN:
-        signed = build_signature_block(read.session, step.actor or "", step.capacity or "", step.done_at or read.now)
+        signed = _printed_block(read, step.actor or "", step.capacity or "", step.done_at or read.now)
     elif is_mine and not current_user.actor.groups.isdisjoint(task.candidate_groups):
-        signed = build_signature_block(read.session, current_user.person_id, current_user.actor.capacity, read.now)
+        signed = _printed_block(read, current_user.person_id, current_user.actor.capacity, read.now)
     if signed is not None and signed.posts:
         return signed
     return SignatureBlock("", list(directory().group_titles(read.session, task.candidate_groups[:1]).values()))
+
+
+def _printed_block(read: Reading, person: str, capacity: str, at: dt.datetime) -> SignatureBlock:
+    """Return a signature block with the lines that the letter's PDF has."""
+    block = build_signature_block(read.session, person, capacity, at)
+    return replace(block, posts=printed_signature_lines(read.session, capacity, at))

@@ -8,10 +8,10 @@ until somebody else takes over. `moved_tasks.py` moves the tasks.
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from typing import Final
 
-from sqlalchemy import bindparam, select
+from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM, Actor, PreparedOfSome, UtcDateTime
@@ -264,14 +264,32 @@ def period_cut_from_absence(session: Session, absence: Absence) -> tuple[dt.date
 
 def absence_at(session: Session, person_id: str, at: dt.datetime) -> Absence | None:
     """Return the absence for which a person is away, also if it was cut short because its substitute has left."""
-    may_apply = covers(Absence, at) | ((Absence.ended_by == SYSTEM.id) & (Absence.valid_to <= at))
-    query = select(Absence).where(Absence.person_id == person_id, may_apply).order_by(Absence.valid_to.desc())
-    for absence in session.scalars(query.limit(_MAX_ROWS)).all():
-        if absence.valid_to is None or absence.valid_to > at:
-            return absence
+    return next(_absences_at(session, at, Absence.person_id == person_id), None)
+
+
+def absent_people(session: Session, at: dt.datetime) -> set[str]:
+    """Return everybody who is away, with or without a substitute."""
+    return {absence.person_id for absence in _absences_at(session, at)}
+
+
+def _absences_at(session: Session, at: dt.datetime, *conditions: ColumnElement[bool]) -> Iterator[Absence]:
+    """Yield the absences that are in force, and then those whose planned days continue without the substitute."""
+    yield from session.scalars(select(Absence).where(covers(Absence, at), *conditions)).all()
+    cut_short = select(Absence).where(Absence.ended_by == SYSTEM.id, Absence.valid_to <= at, *conditions)
+    for absence in session.scalars(cut_short.order_by(Absence.valid_to.desc()).limit(_MAX_ROWS)).all():
         if (cut_period := period_cut_from_absence(session, absence)) is not None and at < cut_period[1]:
-            return absence
-    return None
+            yield absence
+
+
+def absent_holders_by_order(session: Session, order_ids: Collection[int]) -> dict[int, str]:
+    """Return the name of the absent person for each of these acting orders that belongs to an absence."""
+    query = (
+        select(ActingOrder.id, Person.name)
+        .join(Absence, Absence.id == ActingOrder.absence_id)
+        .join(Person, Person.id == Absence.person_id)
+        .where(ActingOrder.id.in_(order_ids))
+    )
+    return {row.id: row.name for row in session.execute(query)} if order_ids else {}
 
 
 def first_uncovered_period(

@@ -10,8 +10,9 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen import engine
+from saanphaen.workflows.organization.delegation.absences import absent_people
 from saanphaen.workflows.organization.delegation.moved_tasks import is_personal_task, open_tasks
-from saanphaen.workflows.organization.models import Absence, ActingOrder, covers, overlaps
+from saanphaen.workflows.organization.models import Absence, ActingOrder, overlaps
 from saanphaen.workflows.organization.positions.acting_orders import ActingKind
 from saanphaen.workflows.organization.positions.capacities import capacities_of_any, holders_of_any
 
@@ -51,7 +52,7 @@ def shared_period(
 
 def find_tasks_of_absent_people(read: UnitOfWork) -> list[Task]:
     """Return the open tasks whose assignee, or else all of whose candidates, are away. Personal requests can wait."""
-    absent = set(read.session.scalars(select(Absence.person_id).where(covers(Absence, read.now))))
+    absent = absent_people(read.session, read.now)
     tasks = {task.id: task for task in _tasks_offered_to(read, absent) if not is_personal_task(read.session, task)}
     groups = {group for task in tasks.values() if not task.assignee for group in task.candidate_groups}
     people_by_position: dict[str, set[str]] = {}

@@ -91,14 +91,13 @@ def issue_acting_order(
         ensure_recorded_date(dated, day_of(now), field="dated")
     if not number.strip() and kind is not ActingKind.AWAY:
         raise OrderRefused("Expected the number of the order, but there is none.")
-    # The order of an absence exists beside the person's other orders.
-    for table in (PositionAppointment,) if kind is ActingKind.AWAY else (PositionAppointment, ActingOrder):
-        overlapping = select(table.id).where(
-            table.person_id == person_id, table.position == position, overlaps(table, start, end)
+    conflicts = [select(PositionAppointment.id).where(overlaps(PositionAppointment, start, end))]
+    if kind is not ActingKind.AWAY:  # The order of an absence exists beside the person's other orders.
+        conflicts.append(
+            select(ActingOrder.id).where(ActingOrder.kind != ActingKind.AWAY, overlaps(ActingOrder, start, end))
         )
-        if table is ActingOrder:
-            overlapping = overlapping.where(ActingOrder.kind != ActingKind.AWAY)
-        if session.scalar(overlapping.limit(1)) is not None:
+    for terms in conflicts:
+        if session.scalar(terms.filter_by(person_id=person_id, position=position).limit(1)) is not None:
             raise OrderRefused(
                 f"Expected a person who has no authority in {position} yet, but {person_id} has.",
                 position=position,

@@ -11,11 +11,12 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment, covers
+from saanphaen.workflows.organization.models import Absence, ActingOrder, PositionAppointment, covers
 from saanphaen.workflows.organization.positions.acting_orders import KIND_NAMES, KIND_NAMES_EN, displayed_acting_kind
 from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.organization.positions.corrections import name_histories
 from saanphaen.workflows.organization.positions.role_names import role_names
-from saanphaen.workflows.organization.positions.titles import THAI, position_title
+from saanphaen.workflows.organization.positions.titles import THAI, describe_acting_order, position_title
 from saanphaen.workflows.organization.roles import ROLES, split_group
 
 _MAX_POSTS: Final = 50  # of one person at one moment
@@ -29,6 +30,19 @@ def signature_block_lines(session: Session, capacity: str, at: dt.datetime, *, l
     if order is not None:
         return _acting_signature_lines(session, order, at, language=language)
     return [position_title(session, position, language=language)] if split_group(position)[1] else []
+
+
+def printed_signature_lines(session: Session, capacity: str, at: dt.datetime) -> list[str]:
+    """Return the Thai lines under a name on a document. During an absence, the last names the holder and the order."""
+    lines = signature_block_lines(session, capacity, at)
+    order_id = split_capacity(capacity)[1]
+    order = session.get(ActingOrder, order_id) if order_id is not None else None
+    if order is None or order.absence_id is None:
+        return lines
+    holder = session.get_one(Absence, order.absence_id).person_id
+    name = name_histories(session, [holder])[holder].at(at)
+    kind = displayed_acting_kind(order.kind, order.position)
+    return [*lines, f"({describe_acting_order(kind, order.number, '', holder=name)})"]
 
 
 def _acting_signature_lines(

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import Actor
 from saanphaen.workflows.organization.bodies import DecisionOutcome
 from saanphaen.workflows.organization.positions.corrections import name_histories
-from saanphaen.workflows.organization.positions.signature_blocks import signature_block_lines
+from saanphaen.workflows.organization.positions.signature_blocks import printed_signature_lines
 from saanphaen.workflows.plans.editions.edition_status import signature_on
 from saanphaen.workflows.plans.models import Decision, Document, Edition
 from saanphaen.workflows.plans.seals.statement import SealStatement
@@ -35,7 +35,7 @@ def build_seal_statement(
         unit=document.unit,
         title=document.title,
         signer=person.at(at) if person else "",
-        capacity=" ".join(signature_block_lines(session, actor.capacity, at)),
+        capacity=" ".join(printed_signature_lines(session, actor.capacity, at)),
         signed_at=at,
         edition=edition.number if edition else None,
         edition_hash=edition.hash if edition else "",

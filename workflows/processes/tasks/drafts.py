@@ -38,6 +38,7 @@ _INSERT_BY_DIALECT = {
     "sqlite": sqlite.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
     "postgresql": postgresql.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
 }
+MAX_INPUTS_SET_ASIDE = 50  # of one person on one task
 MAX_DRAFT_LENGTH = 6_000_000  # characters of one draft
 _ROW_KEY_PREFIX: Final = "row of "  # Marks the keys under which a draft identifies its rows.
 
@@ -151,7 +152,8 @@ def save_draft(
 def save_unsent_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers, *, page_token: str) -> bool:
     """Keep the actor's input that came after a colleague's answers or the task's end. Return whether it was saved.
 
-    It replaces only the earlier input of the same page, which `page_token` identifies.
+    It replaces only the earlier input of the same page, which `page_token` identifies. The input of a further page is
+    not saved once the person has `MAX_INPUTS_SET_ASIDE` on this task.
 
     Raises:
         NotAuthorized: The actor can only view the task, and somebody else has begun it.
@@ -166,7 +168,11 @@ def save_unsent_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers, *, pa
     if not inputs or not has_part:
         return False
     content = _serialise(inputs, own.rows if own else {})
-    _set_aside(uow.session, (task.id, person_id, _aside_name("late", page_token or content)), content, uow.now)
+    name = _aside_name("late", page_token or content)
+    kept = select(func.count()).select_from(TaskDraft).filter_by(task_id=task.id, person_id=person_id)
+    if (uow.session.scalar(kept.where(~FILLS_FORM, TaskDraft.aside != name)) or 0) >= MAX_INPUTS_SET_ASIDE:
+        return False
+    _set_aside(uow.session, (task.id, person_id, name), content, uow.now)
     return True
 
 

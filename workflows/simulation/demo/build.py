@@ -30,6 +30,7 @@ from saanphaen.workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
 from saanphaen.workflows.plans.states import CycleKind
 from saanphaen.workflows.processes.calendar_steps import CALENDAR
 from saanphaen.workflows.simulation.demo import data_catalogue, plan_book
+from saanphaen.workflows.simulation.demo.absence import add_past_absence
 from saanphaen.workflows.simulation.demo.action_plan import add_action_plan
 from saanphaen.workflows.simulation.demo.budget import add_budget_year
 from saanphaen.workflows.simulation.demo.conversation import add_conversation
@@ -164,6 +165,7 @@ def load(
         add_meeting(engine, "TH-52", now)
         add_planned_meeting(engine, "TH-51", now)
         add_conversation(engine, "TH-58", until=_workday(today, 8))
+        add_past_absence(engine, "TH-51", day=_workday(today, -44))
         engine.run_due()  # computes the early warnings
         _finish_loading(engine, now)
     finally:

@@ -199,7 +199,10 @@ def test_the_planner_prints_the_invitation_that_a_deputy_has_signed(product: Pro
 
     for page in (before, hers.get(f"/tasks/{task}").text, printed):
         block = html.fromstring(page).xpath('//*[@class="letter-sheet"]/p[last()]/text()')
-        assert " ".join(" ".join(block).split()) == f"ขอแสดงความนับถือ ({deputy.name}) {IN_HIS_PLACE}"
+        assert " ".join(" ".join(block).split()) == (
+            f"ขอแสดงความนับถือ ({deputy.name}) {IN_HIS_PLACE} "
+            f"(รักษาราชการแทน {product.holder(GOVERNOR).name} ตามคำสั่งที่ 12/2569)"
+        )
         (order,) = texts_in(page, "//*[@class='letter-sheet']/following-sibling::*[@data-order]")
         assert "ตามคำสั่งที่ 12/2569 บันทึกคำสั่งโดย" in order
     assert texts_in(printed, "//*[@class='letter-sheet']//dd")[:2] == ["ลพ 0017.2/1", "2 มีนาคม 2569"]

@@ -331,6 +331,20 @@ def test_each_page_keeps_its_own_late_text(product, ann, ben):
     assert sorted(ben.kept(task)) == ["First", "Second"]
 
 
+def test_late_text_beyond_the_limit_is_refused_and_replaces_nothing(product, ann, ben, monkeypatch):
+    monkeypatch.setattr("saanphaen.workflows.processes.tasks.drafts.MAX_INPUTS_SET_ASIDE", 1)
+    task = TripRequest(product).task
+    first, second = ben.form(task), ben.form(task)
+    ann.types(task, comment="By Ann")
+    ben.types(task, first, comment="Mistyped")
+
+    refused = second.send({"v:comment": "Second"})
+    ben.types(task, first, comment="First")
+
+    assert (refused.status_code, "Second" in refused.text) == (409, True)
+    assert ben.kept(task) == ["First"]
+
+
 @pytest.mark.parametrize("route", ["draft", "complete"])
 def test_text_that_conflicts_with_a_colleagues_is_kept_before_the_choice(product, ann, ben, route):
     task = TripRequest(product).task

@@ -11,7 +11,7 @@ from saanphaen.engine import Actor, Task
 from saanphaen.workflows.core.form_values import number, text
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
 from saanphaen.workflows.organization.positions.corrections import name_histories
-from saanphaen.workflows.organization.positions.signature_blocks import signature_block_lines
+from saanphaen.workflows.organization.positions.signature_blocks import printed_signature_lines
 from saanphaen.workflows.plans.consultation import consultations
 from saanphaen.workflows.plans.documents.rendering.letter_kinds import INVITATION_ATTACHMENTS, FieldValues, LetterKind
 from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle
@@ -118,7 +118,7 @@ def signature_lines(read: UnitOfWork, signer: Actor | None, at: dt.datetime) -> 
     if signer is None:
         return BLANK, ""
     person = name_histories(read.session, [signer.id]).get(signer.id)
-    return person.at(at) if person else BLANK, "\n".join(signature_block_lines(read.session, signer.capacity, at))
+    return person.at(at) if person else BLANK, "\n".join(printed_signature_lines(read.session, signer.capacity, at))
 
 
 def committee_of(document: Document) -> DecisionBody:
