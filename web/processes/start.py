@@ -39,6 +39,7 @@ from saanphaen.workflows.organization.custom_cases import (
     starters_area,
 )
 from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.requests.readers import may_cancel_request
 from saanphaen.workflows.organization.translations.catalogue import is_generated_subject
 from saanphaen.workflows.processes.requests.listing import own_requests
 
@@ -198,12 +199,14 @@ def _selected_process_and_area(
 
 
 def _render_list(read: Reading, available: Sequence[StartableProcess]) -> str:
+    person, groups = current_user.person_id, current_user.actor.groups
     return render_template(
         "processes/matters.html",
         startable_processes=available,
-        running=own_requests(read, current_user.person_id, current_user.actor.groups, ended=False),
-        ended=own_requests(read, current_user.person_id, current_user.actor.groups, ended=True),
+        running=own_requests(read, person, groups, ended=False),
+        ended=own_requests(read, person, groups, ended=True),
         request_status=request_status,
+        may_cancel=lambda request: may_cancel_request(read.session, request, person, groups, read.now),
     )
 
 

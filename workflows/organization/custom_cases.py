@@ -26,7 +26,6 @@ from saanphaen.workflows.organization.instance_trees import cancel_tree, lock_ac
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.positions.capacities import Directory
 from saanphaen.workflows.organization.requests.readers import find_request, may_cancel_request
-from saanphaen.workflows.organization.requests.recording import SUBJECT_SEPARATOR
 from saanphaen.workflows.organization.roles import UnitKind, group, role_of, split_group
 
 if TYPE_CHECKING:
@@ -37,6 +36,7 @@ if TYPE_CHECKING:
 MAX_SUBJECT_LENGTH: Final = 120
 MAX_OFFICES: Final = 2_000  # of one kind in one province
 _MAX_UNIT_NAME_LENGTH: Final = 120  # The subject and the unit's name form the business key.
+_KEY_SEPARATOR: Final = " · "
 
 
 @dataclass(frozen=True, slots=True)
@@ -190,7 +190,7 @@ def withdraw_case(uow: UnitOfWork, instance_id: str, reason: str) -> None:
 def case_business_key(subject: str, unit_name: str) -> str:
     """Return the business key under which lists show a subject with the name of its unit."""
     short_name = unit_name if len(unit_name) <= _MAX_UNIT_NAME_LENGTH else f"{unit_name[:_MAX_UNIT_NAME_LENGTH]}…"
-    return f"{subject}{SUBJECT_SEPARATOR}{short_name}"
+    return f"{subject}{_KEY_SEPARATOR}{short_name}"
 
 
 def is_custom_case(process_id: str, business_key: str | None) -> bool:
@@ -208,8 +208,13 @@ def is_multi_instance_step(process: Process, step: str) -> bool:
 
 def parse_case_key(business_key: str) -> tuple[str, str] | None:
     """Return the subject and the unit's name from a case's business key, or None for any other key."""
-    subject, separator, unit = business_key.rpartition(SUBJECT_SEPARATOR)
+    subject, separator, unit = business_key.rpartition(_KEY_SEPARATOR)
     return (subject, unit) if separator else None
+
+
+def subject_and_unit(business_key: str | None, process_name: str) -> tuple[str, str]:
+    """Return what a request is called. One that was started without a subject has the name of its process."""
+    return parse_case_key(business_key or "") or (business_key or process_name, "")
 
 
 def _kind_of_open_unit(session: Session, code: object) -> str | None:

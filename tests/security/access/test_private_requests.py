@@ -15,7 +15,7 @@ from types import SimpleNamespace
 import pytest
 from sqlalchemy import select
 
-from saanphaen.engine import Actor, EngineTables
+from saanphaen.engine import Actor, DiagramSteps, EngineTables
 from saanphaen.web.notifications.calendar_feeds import FEED, lookup_hash
 from saanphaen.workflows.deadlines.conversation.commands import add_comment
 from saanphaen.workflows.deadlines.conversation.models import CaseFile, CaseNote
@@ -24,11 +24,15 @@ from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
 from saanphaen.workflows.deadlines.overview import Cause
 from saanphaen.workflows.notifications.preference_commands import add_address
 from saanphaen.workflows.organization.custom_cases import withdraw_case
+from saanphaen.workflows.processes.requests.results import RequestResult, mark_end, request_states
 from saanphaen.workflows.simulation.replay.people import people
+from tests.support.engine.bpmn import process
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.organization.demo_people import ADMIN, AUDITOR, DEPUTY, GOVERNOR, HEAD, PLANNER
 from tests.support.processes.private_requests import (
     AGENCY,
     COLLEAGUE,
+    FORM_FILES,
     PLANNERS,
     PlannersRequest,
     notified_facts,
@@ -42,6 +46,9 @@ READERS = {
     "waiting": {PLANNER, HEAD},
     "returned": {PLANNER, HEAD},
     "cancelled": {PLANNER, HEAD},
+    "refused": {PLANNER, HEAD},
+    "lapsed": {PLANNER, HEAD},
+    "stuck": {PLANNER, HEAD},
     "called": {PLANNER, HEAD, AGENCY},
     "approved": {PLANNER, HEAD, AGENCY},
     "escalated": {PLANNER, HEAD, GOVERNOR, DEPUTY},  # The deputy acts for the governor under a standing order.
@@ -58,7 +65,7 @@ ALL = 1_000
 _FILES = "/task-files/<int:upload_id>"
 _FEED = "/feeds/<secret>.ics"
 _WORD = re.compile(rb"zq([a-z]+)qz")
-_ANALYTICS = [f"process={key}" for key in ("leave", "purchase", "countersign")]
+_ANALYTICS = [f"process={key}" for key in ("leave", "purchase", "countersign", "brief")]
 QUERIES = {
     "/tasks": ["tab=waiting", "tab=done", "q=Request", "tab=waiting&q=Request"],
     "/tasks/<task_id>": ["detail=all"],
@@ -71,10 +78,25 @@ QUERIES = {
 """The queries with which a route shows more than it does without one."""
 
 
+def _deploy_brief_request(product):
+    """Deploy a request that lapses after an hour. The outcome "return" refuses it, and an approval fails."""
+    diagram = process("brief").start().user_task("ask", groups=PLANNERS, form="ask")
+    diagram.user_task("decide", groups=HEADS, form="decide", due='="working-days:1"')
+    diagram.exclusive("result").flow_if('=outcome = "return"').end("refused")
+    diagram.at("result").flow_if('=outcome = "approve" and 1 / 0 > 1').end("approved")
+    diagram.boundary("decide", "late", timer="PT1H").end("lapsed")
+    ((name, xml),) = diagram.file().items()
+    steps = DiagramSteps(xml, name)
+    for result in (RequestResult.APPROVED, RequestResult.REFUSED, RequestResult.LAPSED):
+        mark_end(steps, result.value, result)
+    deploy_unchecked(product.engine, {name: steps.written(), **FORM_FILES})
+
+
 @pytest.fixture(scope="module")
 def office(shared_product):
     product = shared_product
     prepare_office(product)
+    _deploy_brief_request(product)
 
     def commented(state, key="leave"):
         request = PlannersRequest(product, f"zq{state}qz", key).send()
@@ -84,12 +106,17 @@ def office(shared_product):
         return request
 
     commented("escalated")
+    lapsed = commented("lapsed", "brief")
+    product.clock.advance(hours=2)
+    product.engine.work()
     for _day in range(3):
         product.clock.advance(days=1)
         product.engine.work()
     PlannersRequest(product, "zqunsentqz")
     commented("waiting")
     commented("returned").complete("return")
+    refused = commented("refused", "brief").complete("return")
+    stuck = commented("stuck", "brief").complete()
     commented("called").complete()
     commented("approved").complete().complete()
     commented("shared", "purchase")
@@ -98,6 +125,9 @@ def office(shared_product):
         withdraw_case(uow, cancelled.id, f"No more {cancelled.word}")
     product.engine.work()
     with product.engine.unit_of_work() as uow:
+        states = request_states(uow, [lapsed.id, refused.id, stuck.id])
+        assert [states[request.id].ending.result for request in (lapsed, refused)] == ["lapsed", "refused"]
+        assert states[stuck.id].is_stuck
         for person in EVERYBODY:
             add_address(uow.session, person, FEED, lookup=lookup_hash(person), address="", now=uow.now)
         return SimpleNamespace(product=product, arguments=_arguments(uow))

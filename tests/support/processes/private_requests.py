@@ -26,7 +26,7 @@ _FORMS = {
     "ask": [_COMMENT, {"type": "filepicker", "key": "proof", "label": "Proof"}],
     "decide": [_COMMENT, {"type": "radio", "key": "outcome", "label": "Result", "values": _OUTCOMES}],
 }
-_FORM_FILES = {
+FORM_FILES = {
     f"{form}.form": json.dumps({"id": form, "components": fields}).encode() for form, fields in _FORMS.items()
 }
 
@@ -47,14 +47,14 @@ def request_files(key, *, of_position=False, returns_to="ask"):
     if of_position:
         declaration = b' xmlns:own="https://saanphaen.org/schema/1.0" own:belongsTo="position" isExecutable='
         xml = xml.replace(b" isExecutable=", declaration)
-    return {name: xml, **_FORM_FILES}
+    return {name: xml, **FORM_FILES}
 
 
 def prepare_office(product):
     """Deploy the personal process "leave" and the position's process "purchase", and give the planner a colleague."""
     called = process("countersign").start()
     called.user_task("sign", groups="agency@TH-52-AGRI", form="decide", due='="working-days:1"').end()
-    for files in (called.file() | _FORM_FILES, request_files("leave"), request_files("purchase", of_position=True)):
+    for files in (called.file() | FORM_FILES, request_files("leave"), request_files("purchase", of_position=True)):
         deploy_unchecked(product.engine, files)
     employ(product, COLLEAGUE, PLANNERS)
 

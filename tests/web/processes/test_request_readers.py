@@ -13,7 +13,7 @@ from saanphaen.workflows.deadlines.overview import Cause
 from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.organization.custom_cases import NewCase, start_case
 from saanphaen.workflows.organization.delegation.absences import record_absence
-from saanphaen.workflows.organization.positions.appointments import record_departure
+from saanphaen.workflows.organization.positions.appointments import appoint, record_departure
 from saanphaen.workflows.organization.requests import recording
 from saanphaen.workflows.organization.requests.models import RequestReader, RequestRow, RequestTask
 from saanphaen.workflows.organization.roles import CYCLE_MANAGER
@@ -155,6 +155,26 @@ def test_a_request_of_the_position_passes_to_the_successor(office):
     assert f"/take-back/case/{unwanted.id}" in office.browser("successor").get("/start").text
     assert office.browser(ADMIN).get(f"/take-back/case/{unwanted.id}").status_code == 404
     cancel(office, "successor", unwanted)
+
+
+def test_a_requester_in_another_position_is_not_offered_to_cancel_the_old_positions_request(office):
+    purchase = PlannersRequest(office, "desk", "purchase").send()
+    employ(office, "successor", PLANNERS)
+    with office.engine.unit_of_work() as uow:
+        appoint(uow.session, PLANNER, "agency@TH-52-AGRI", start=uow.now, actor=SYSTEM, now=uow.now)
+
+    page = office.browser(PLANNER, "agency@TH-52-AGRI").get("/start").text
+
+    assert f"/requests/{purchase.id}" in page
+    assert "/take-back/case/" not in page
+
+
+def test_a_case_that_a_person_starts_without_a_subject_is_a_request(office):
+    case = office.engine.start("leave", {"unit": "TH-52"}, actor=Actor(PLANNER, PLANNERS))
+
+    assert "leave" in office.browser(PLANNER).get(f"/requests/{case.id}").text
+    assert f'/requests/{case.id}">leave<' in office.browser(PLANNER).get("/start").text
+    assert office.browser(COLLEAGUE).get(f"/requests/{case.id}").status_code == 404
 
 
 def test_an_administrator_cancels_a_leavers_personal_request(office):

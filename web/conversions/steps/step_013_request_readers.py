@@ -47,7 +47,7 @@ def _unrecorded_cases(read: UnitOfWork) -> Iterable[int]:
 def _record_case(uow: UnitOfWork, case_id: int, _installation: Installation) -> None:
     case = uow.instances.get_many([str(case_id)])[str(case_id)]
     starts = uow.history.of_instance(case.id, limit=1, kinds=("instance_started",))
-    start = Start(case.id, case.business_key, case.started_by, starts[0].capacity if starts else "", case.started_at)
+    start = Start(case.id, case.started_by, starts[0].capacity if starts else "", case.started_at)
     record_start(uow.session, uow.deployments.process(case.definition_id), start)
     if request := find_request(uow.session, case.id):
         _record_tasks(uow, request)

@@ -20,7 +20,7 @@ from saanphaen.web.processes.requests.trail import TrailEntry, open_entries, pas
 from saanphaen.web.processes.tasks.assignees import MAX_NAMED, describe_task_holders
 from saanphaen.web.processes.tasks.page_sections.timeouts import describe_timeout
 from saanphaen.workflows.core.lazy_property import lazy_property
-from saanphaen.workflows.organization.custom_cases import parse_case_key
+from saanphaen.workflows.organization.custom_cases import subject_and_unit
 from saanphaen.workflows.organization.requests.readers import (
     Request,
     may_cancel_request,
@@ -45,9 +45,9 @@ class RequestView:
         self.id = request.id
         self.now = read.now
         root = self._record.root
-        self.subject, unit = parse_case_key(root.business_key or "") or (root.business_key or "", "")
-        self.unit = translated(unit)
         self.process_name = translated(self._record.process_of(root.id).name)
+        self.subject, unit = subject_and_unit(root.business_key, self.process_name or root.process_id)
+        self.unit = translated(unit)
         self.is_cut = len(self._record.entries) >= MAX_ENTRIES
         self._state = request_states(read, [request.id])[request.id]
 

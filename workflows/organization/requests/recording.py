@@ -31,9 +31,6 @@ from saanphaen.workflows.organization.requests.readers import (
 if TYPE_CHECKING:
     from saanphaen.engine import Process, Task, UnitOfWork
 
-SUBJECT_SEPARATOR: Final = " · "
-"""Stands between the subject and the unit's name in the business key of a case."""
-
 _TASK: Final = EngineTables.tasks.c
 _HISTORY: Final = EngineTables.history.c
 
@@ -43,7 +40,6 @@ class Start:
     """Who started a case, in which capacity and when."""
 
     instance_id: str
-    business_key: str | None
     actor: str
     capacity: str
     at: dt.datetime
@@ -58,7 +54,7 @@ class RequestTracker:
             return
         process = engine.process_of(session, event)
         if isinstance(event, engine.events.InstanceStarted) and event.parent_id is None:
-            start = Start(event.instance_id, event.business_key, event.actor, event.capacity, now)
+            start = Start(event.instance_id, event.actor, event.capacity, now)
             record_start(session, process, start)
         elif isinstance(event, engine.events.InstanceMigrated):
             row = update(RequestRow).filter_by(id=int(event.instance_id))
@@ -87,9 +83,8 @@ def _record_task_event(session: Session, request: Request, event: engine.events.
 
 
 def record_start(session: Session, process: Process, start: Start) -> None:
-    """Record a case as a request, if a person started it with a subject in an office's own process."""
-    is_case = SUBJECT_SEPARATOR in (start.business_key or "") and is_standalone(process)
-    if not is_case or not names_of_people(session, [start.actor]):
+    """Record a case as a request, if a person started it in an office's own process."""
+    if not is_standalone(process) or not names_of_people(session, [start.actor]):
         return
     position = split_capacity(start.capacity)[0] or next(
         (holder.position for holder in capacities_of(session, start.actor, start.at)), ""

@@ -9,7 +9,7 @@ from sqlalchemy import Select, and_, or_, select
 
 from saanphaen.engine import EngineTables
 from saanphaen.workflows.core.process_ids import SHIPPED
-from saanphaen.workflows.organization.custom_cases import parse_case_key
+from saanphaen.workflows.organization.custom_cases import subject_and_unit
 from saanphaen.workflows.organization.requests.models import RequestRow
 from saanphaen.workflows.organization.requests.readers import Request
 from saanphaen.workflows.processes.requests.results import RequestState, request_states
@@ -21,7 +21,10 @@ MAX_LISTED: Final = 200
 _REQUEST: Final = RequestRow.__table__.c
 _ROOT: Final = EngineTables.instances
 _PART: Final = EngineTables.instances.alias("part")
-_REQUESTS: Final = select(RequestRow.__table__, _ROOT.c.business_key).where(_ROOT.c.id == _REQUEST.id)
+_VERSION: Final = EngineTables.definitions.c
+_REQUESTS: Final = select(
+    RequestRow.__table__, _ROOT.c.business_key, _VERSION.name, _VERSION.key.label("process_id")
+).where(_ROOT.c.id == _REQUEST.id, _VERSION.id == _ROOT.c.definition_id)
 
 
 class ListedRequest(NamedTuple):
@@ -65,7 +68,7 @@ def _load(read: UnitOfWork, query: Select[Any]) -> dict[str, ListedRequest]:
     return {
         str(row.key): ListedRequest(
             Request(str(row.id), row.requester, row.position, bool(row.is_personal)),
-            (parse_case_key(row.business_key or "") or (row.business_key or "",))[0],
+            subject_and_unit(row.business_key, row.name or row.process_id)[0],
             states[str(row.id)],
         )
         for row in rows
