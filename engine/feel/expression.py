@@ -18,6 +18,7 @@ from saanphaen.engine.feel.checked.null_uses import paths_needing_value, paths_t
 from saanphaen.engine.feel.compiler import compile_tree
 from saanphaen.engine.feel.environment import Closure, Evaluation, HostFunctions, Scope
 from saanphaen.engine.feel.errors import FeelSyntaxError, LimitReached
+from saanphaen.engine.feel.expectations import Expectation, expectations_in
 from saanphaen.engine.feel.free_names import SPECIAL_FORMS, free_names, read_names
 from saanphaen.engine.feel.limits import (
     CACHE_SIZE,
@@ -106,6 +107,11 @@ class CompiledExpression:
     def needing_value(self) -> frozenset[str]:
         """The variables and paths that are used in a way for which null is an error, and not tested for it."""
         return paths_needing_value(self.tree)
+
+    @property
+    def expectations(self) -> list[Expectation]:
+        """What the expression takes for granted about its variables, such as that `amount` is a number."""
+        return expectations_in(self.tree)
 
     def evaluate(
         self,

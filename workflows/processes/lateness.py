@@ -39,6 +39,12 @@ def lapse_of(process: Process, task: Element) -> Lapse | None:
     return None
 
 
+def drawn_due_timers_of(process: Process, task: Element) -> list[Element]:
+    """Return the timers that wait until a task is due, and do something else than let the request lapse."""
+    lapse = lapse_of(process, task)
+    return [timer for timer in due_timers_of(process, task) if lapse is None or timer.id != lapse.timer]
+
+
 def late_choice_of(process: Process, task: Element) -> LateChoice:
     """Return what happens if a task is late."""
     return LAPSE if lapse_of(process, task) else read_late_choice(task.properties.get(IF_LATE, ""))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Final
 
@@ -23,16 +24,6 @@ class ParallelBlock:
         """Return whether a flow is part of one of the branches."""
         return flow.source in self.inside | {self.split.id} and flow.target in self.inside | {self.join.id}
 
-    def last_flows(self, process: Process, flow: SequenceFlow) -> list[SequenceFlow]:
-        """Return the flows by which the branch of a flow arrives at the join."""
-
-        def following(flow_id: str) -> list[str]:
-            target = process.flows[flow_id].target
-            return list(process.elements[target].outgoing) if target in self.inside else []
-
-        reached = set(walk_from([flow.id], following))
-        return [process.flows[last] for last in self.join.incoming if last in reached]
-
 
 def is_join(element: Element) -> bool:
     """Return whether an element waits for several parallel paths."""
@@ -48,6 +39,35 @@ def parallel_blocks(process: Process) -> dict[str, ParallelBlock]:
         if block := min(candidates, key=lambda candidate: len(candidate.inside), default=None):
             blocks[join.id] = block
     return blocks
+
+
+def flows_into_joins(
+    process: Process, block: ParallelBlock, flow: SequenceFlow, blocks: Iterable[ParallelBlock]
+) -> list[SequenceFlow]:
+    """Return the flow by which a flow's branch arrives at each join that waits for it, ending with the block's own.
+
+    Any of `blocks` that begins further along the branch is passed as a whole. The list is empty if the branch divides.
+    """
+    joins_by_split = {inner.split.id: inner.join for inner in blocks}
+
+    def following(flow_id: str) -> list[str]:
+        step = process.elements[process.flows[flow_id].target]
+        if step.id not in block.inside or is_join(step):
+            return []
+        return [key for key in joins_by_split.get(step.id, step).outgoing if not is_return(process.flows[key])]
+
+    arrivals = list[SequenceFlow]()
+    onward = [flow.id]
+    while not arrivals or arrivals[-1].target != block.join.id:
+        reached = (process.flows[key] for key in walk_from(onward, following))
+        found = [last for last in reached if block.holds(last) and is_join(process.elements[last.target])]
+        if len(found) != 1 or found[0] in arrivals:
+            return []
+        arrivals += found
+        onward = list(process.elements[found[0].target].outgoing)
+        if len(onward) != 1:
+            return []
+    return arrivals
 
 
 def _block_between(process: Process, split: Element, join: Element) -> ParallelBlock | None:

@@ -33,19 +33,6 @@ _COMPARISONS: Final = (
     re.compile(rf"(?P<sign>not)\({_NAME} in {_LIST}\)"),
     _CHECKLIST,
 )
-_ANY_LITERAL: Final = rf"(?:{_LITERAL}|false)"
-_ANY_LIST: Final = rf"[\[(]\s*(?P<values>{_ANY_LITERAL}(?:\s*,\s*{_ANY_LITERAL})*)\s*[\])]"
-_START: Final = r"(?:^|[(,]|\b(?:if|and|or)\s)\s*"
-_END: Final = r"(?=\s*(?:$|[),]|(?:and|or|then)\b))"
-# These find comparisons in any expression, with whether they expect a list.
-_LOOSE_COMPARISONS: Final = (
-    (re.compile(rf"{_START}{_NAME}\s*(?P<sign>[<>!]?=|[<>])\s*(?P<values>{_ANY_LITERAL}){_END}"), False),  # a > 5
-    (re.compile(rf"{_START}{_NAME}\s+(?P<sign>in)\s*{_ANY_LIST}{_END}"), False),  # a in ["x", "y"]
-    (re.compile(rf"{_START}not\(\s*{_NAME}\s*\)(?P<sign>)(?P<values>)"), False),  # not(a)
-    (re.compile(rf"(?:^|\b(?:if|and|or)\s)\s*{_NAME}{_END}(?P<sign>)(?P<values>)"), False),  # a
-    (re.compile(rf"some choice in {_NAME} satisfies choice (?P<sign>in) {_ANY_LIST}"), True),
-    (re.compile(rf"list contains\(\s*{_NAME}\s*(?P<sign>,)\s*(?P<values>{_ANY_LITERAL})\s*\)"), True),
-)
 _OPERATOR_BY_SIGN: Final = {"=": "in", "!=": "not in", "not": "not in"}
 _DATE: Final = re.compile(r"\d{4}-\d\d-\d\d")
 _SMALLEST_DIFFERENCE: Final = Fraction(1, 10**40)
@@ -67,33 +54,6 @@ class Clause(NamedTuple):
     condition: Condition
     is_met_by_missing_value: bool
     is_about_checklist: bool
-
-
-class Comparison(NamedTuple):
-    """A variable that an expression compares with literals. Their `kind` is text, number, date or boolean."""
-
-    subject: str
-    kind: str
-    values: tuple[str, ...]
-    is_ordering: bool
-    is_about_checklist: bool
-
-
-def comparisons_in(text: str) -> Iterator[Comparison]:
-    """Yield the plain comparisons in an expression of any shape, whether the dialog or a person has written it."""
-    for pattern, is_about_checklist in _LOOSE_COMPARISONS:
-        for match in pattern.finditer(text.strip()):
-            literals = re.findall(_ANY_LITERAL, match["values"]) or ["true"]
-            values = tuple(map(_read_literal, literals))
-            yield Comparison(
-                match["name"], _kind_of(literals[0]), values, match["sign"] in ORDERINGS, is_about_checklist
-            )
-
-
-def _kind_of(literal: str) -> str:
-    if literal in {"true", "false"}:
-        return "boolean"
-    return {'"': "text", "d": "date"}.get(literal[0], "number")
 
 
 def read_conditions(text: str) -> tuple[Condition, ...] | None:

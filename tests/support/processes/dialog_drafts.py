@@ -3,6 +3,7 @@
 import datetime as dt
 import json
 from dataclasses import replace
+from itertools import pairwise
 
 from saanphaen.workflows.core.calendar.late_choice import LateAction
 from saanphaen.workflows.processes.step_edits import (
@@ -60,18 +61,43 @@ HOLDS = {
 ROLES = ("governor", "deputy_governor", "province_office_head", "nesdc")
 
 
-def with_parallel_steps(files):
-    """Return the request with the steps `hotel` and `car` side by side, between the gateways `split` and `join`."""
+# Each shape lists its paths from the gateway `split` to the gateway `join`.
+SHAPES = {
+    "plain": ("split hotel join", "split car join"),
+    "nested": ("split car join", "split inner_split hotel inner_join join", "inner_split meal inner_join"),
+    "two joins": ("split car join", "split hotel inner_join join", "split meal inner_join"),
+    "two splits": ("split car join", "split inner_split hotel join", "inner_split meal join"),
+    "shared gateway": (
+        "split car inner_split hotel join",
+        "split seat inner_split meal join",
+    ),
+}
+
+
+def tasks_of(shape):
+    return sorted({key for path in SHAPES[shape] for key in path.split() if not key.endswith(("split", "join"))})
+
+
+def with_parallel_steps(files, shape="plain"):
+    """Return the request with steps side by side. Each step has a text field with the step's ID as its key."""
     task = """<userTask id="{0}" name="{0}"><extensionElements><zeebe:userTask/><zeebe:formDefinition formId="{0}"/>
-    <zeebe:assignmentDefinition candidateGroups='="province_office_head@" + unit'/></extensionElements></userTask>
-    <sequenceFlow id="to_{0}" sourceRef="split" targetRef="{0}"/><sequenceFlow id="of_{0}" sourceRef="{0}" targetRef="join"/>"""
-    block = f"""targetRef="split"/><parallelGateway id="split"/><parallelGateway id="join"/>
-    {task.format("hotel")}{task.format("car")}<sequenceFlow id="c" sourceRef="join" targetRef="end"/>"""
+    <zeebe:assignmentDefinition candidateGroups='="province_office_head@" + unit'/></extensionElements></userTask>"""
+    flows = [pair for path in (*SHAPES[shape], "join end") for pair in pairwise(path.split())]
+    gateways = sorted({source for source, _target in flows} - set(tasks_of(shape)))
+    block = [
+        'targetRef="split"/>',
+        *(f'<parallelGateway id="{key}"/>' for key in gateways),
+        *map(task.format, tasks_of(shape)),
+        *(
+            f'<sequenceFlow id="{source}_{target}" sourceRef="{source}" targetRef="{target}"/>'
+            for source, target in flows
+        ),
+    ]
     forms = {
         f"{key}.form": json.dumps({"id": key, "type": "default", "components": [{"type": "textfield", "key": key}]})
-        for key in ("hotel", "car")
+        for key in tasks_of(shape)
     }
-    diagram = files[FILE].replace(b'targetRef="end"/>', block.encode())
+    diagram = files[FILE].replace(b'targetRef="end"/>', "".join(block).encode())
     return {**files, FILE: diagram, **{name: form.encode() for name, form in forms.items()}}
 
 
@@ -102,7 +128,7 @@ def random_step(random, kind, conditions, return_targets, late_choices):
         everyone=bool(others) and random.random() < 0.6,
         approval=kind == "approval",
         allow_requester=kind == "approval" and random.random() < 0.3,
-        return_to=random.choice(list(return_targets)) if kind == "approval" else "",
+        return_to=random.choice(list(return_targets) or [""]) if kind == "approval" else "",
     )
     # A national office's task lies in no province, and a task is not passed to those who have it.
     is_national = "nesdc" in (step.roles if step.everyone else step.roles[:1])

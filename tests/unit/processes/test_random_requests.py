@@ -10,7 +10,7 @@ from random import Random
 import pytest
 from sqlalchemy import select
 
-from saanphaen.engine import SYSTEM, Actor, DiagramSteps, EngineError
+from saanphaen.engine import SYSTEM, Actor, DiagramSteps, EngineError, EventKind
 from saanphaen.workflows import install
 from saanphaen.workflows.core.calendar.late_choice import FOLLOW_POLICY, LAPSE, LateAction, LateChoice
 from saanphaen.workflows.core.errors import DomainError
@@ -43,8 +43,10 @@ from tests.support.processes.dialog_drafts import (
     HOLDS,
     OPTIONS,
     ROLES,
+    SHAPES,
     TRIP,
     random_draft,
+    tasks_of,
     with_field,
     with_parallel_steps,
 )
@@ -52,7 +54,6 @@ from tests.support.speedups.sampling import SEED, rounds
 
 PARALLEL = with_parallel_steps(TRIP)
 PLACES = [("after", "ask"), ("before", "end")]
-PARALLEL_PLACES = [*PLACES, ("after", "join"), ("before", "hotel"), ("after", "hotel"), ("after", "car")]
 TO_DEPUTY = LateChoice(LateAction.PASS, "deputy_governor")
 LATE_CHOICES = [
     FOLLOW_POLICY,
@@ -75,6 +76,8 @@ FIELD_EDITS = [
     ("leaves", {}, None),
     ("tickets", {}, None),
 ]
+GATEWAY = b"""targetRef="choice"/><exclusiveGateway id="choice" default="no"/><endEvent id="other_end"/>
+<sequenceFlow id="yes" sourceRef="choice" targetRef="other_end"/><sequenceFlow id="no" sourceRef="choice" targetRef="end"/>"""
 MISFITS = {"condition_misfits_field", "condition_without_field"}
 
 
@@ -171,7 +174,10 @@ def wait_until_late(engine, clock, case, steps):
 @pytest.mark.parametrize("number", range(rounds(6, 150)))
 def test_a_random_request_does_what_its_settings_say(engine, clock, number):
     random = Random(f"{SEED} {number}")
-    base, places = (PARALLEL, PARALLEL_PLACES) if number % 3 else (TRIP, PLACES)
+    shape = ("", *SHAPES)[number % (len(SHAPES) + 1)]
+    base, branch_steps = (with_parallel_steps(TRIP, shape), tasks_of(shape)) if shape else (TRIP, [])
+    places = [*PLACES, *((side, key) for key in branch_steps for side in ("before", "after"))]
+    places += [("after", "join")] if shape else []
     files, steps = random_draft(random, base, FILE, places, list(HOLDS), late_choices=LATE_CHOICES)
     assert errors(engine, files) == []
     files, answers = with_edited_field(random, engine, files, steps)
@@ -191,39 +197,66 @@ def test_a_random_request_does_what_its_settings_say(engine, clock, number):
             assert len(tasks) == 1
             done.clear()
             answer(engine, task, values=answers)
-        elif step and step.approval and returns and random.random() < 0.4:
+        elif step and step.return_to and returns and random.random() < 0.4:
             returns -= 1
             done[step.return_to] = 0
             done["ask"] -= step.return_to == "ask"
             answer(engine, task, "return")
-            assert step.return_to in open_steps(engine, case) or base is PARALLEL
+            assert step.return_to in open_steps(engine, case) or shape
         else:
             done[task.element_id] += 1
             answer(engine, task, "approve" if step and step.approval else None)
 
     assert (engine.instance(case).state, engine.incidents(), done["ask"]) == ("completed", [], 0)
-    assert base is TRIP or (done["hotel"] and done["car"])
+    assert all(done[key] for key in branch_steps)
     targets = {step.return_to for step in steps.values()}
     for key, step in steps.items():
         applies = not step.notice and all(HOLDS[condition] for condition in step.only_if)
         assert bool(done[key]) == applies or (key in targets and not applies)
 
 
-@pytest.mark.parametrize("place", ["join", "hotel"])
-def test_a_return_repeats_all_parallel_steps_and_its_removal_leaves_nothing(engine, place):
-    edit = insert_step(PARALLEL, FILE, replace(REVIEW, if_late=LAPSE), after=place)
-    case = start(engine, edit.files, f"return-after-{place}")
+@pytest.mark.parametrize(
+    ("shape", "place"),
+    [
+        *((shape, "join") for shape in SHAPES),
+        *((shape, "hotel") for shape in ("plain", "nested", "two joins", "two splits")),
+        ("nested", "inner_join"),
+        ("two joins", "inner_join"),
+    ],
+)
+def test_a_return_repeats_all_parallel_steps_and_its_removal_leaves_nothing(engine, shape, place):
+    files = with_parallel_steps(TRIP, shape)
+    edit = insert_step(files, FILE, replace(REVIEW, if_late=LAPSE), after=place)
+    case = start(engine, edit.files, f"return-{shape.replace(' ', '-')}-{place}")
     order = []
 
     while tasks := engine.tasks(instance_id=case):
-        task = min(tasks, key=lambda task: task.element_id == "car")
+        task = min(tasks, key=lambda task: task.element_id in {"car", "meal"})
         outcome = None if task.element_id != edit.step else "approve" if edit.step in order else "return"
         answer(engine, task, outcome)
         order.append(task.element_id)
 
-    assert Counter(order) == dict.fromkeys(("ask", "hotel", "car", edit.step), 2)
-    assert errors(engine, edit.files) == []
-    assert structure(remove_step(edit.files, FILE, edit.step).files) == structure(PARALLEL)
+    assert Counter(order) == dict.fromkeys(("ask", *tasks_of(shape), edit.step), 2)
+    assert (engine.instance(case).state, errors(engine, edit.files)) == ("completed", [])
+    assert structure(remove_step(edit.files, FILE, edit.step).files) == structure(files)
+
+
+def test_a_branch_cannot_return_work_past_a_gateway_that_also_joins():
+    with pytest.raises(StepEditRefused):
+        insert_step(with_parallel_steps(TRIP, "shared gateway"), FILE, REVIEW, after="hotel")
+
+
+def test_work_that_two_branches_return_goes_back_furthest(engine):
+    quote = insert_step(PARALLEL, FILE, NewStep("Quote", "province_office_head"), after="ask")
+    files = insert_step(quote.files, FILE, REVIEW, after="hotel").files
+    files = insert_step(files, FILE, replace(REVIEW, return_to=quote.step), after="car").files
+    case = start(engine, files, "returned-twice")
+
+    for outcome in (None, None, None, "return"):
+        for task in engine.tasks(instance_id=case):
+            answer(engine, task, outcome)
+
+    assert open_steps(engine, case) == {"ask"}
 
 
 def test_a_requester_gets_the_request_back_from_parallel_approvals(engine):
@@ -324,6 +357,54 @@ def test_a_condition_that_an_uploaded_form_breaks_is_refused_until_it_is_mended(
 
     assert (problem.rule in MISFITS, problem.facts.get("key")) == (True, "vehicle" if changes else None)
     assert written or errors(engine, change_step(files, FILE, edit.step, REVIEW).files) == []
+
+
+@pytest.mark.parametrize(
+    ("written", "key", "changes"),
+    [
+        ("5000 < amount", "amount", {"type": "textfield", "validate": {}}),
+        ("amount * 1.07 > 5000", "amount", {"type": "textfield", "validate": {}}),
+        ("amount between 1 and 5", "amount", {"type": "checkbox", "validate": {}}),
+        ("get or else(amount, 0) in [1..5]", "amount", {"type": "textfield", "validate": {}}),
+        ("leaves < today()", "leaves", {"type": "textfield"}),
+        ('starts with(vehicle, "a")', "vehicle", {"type": "checklist"}),
+        ('"air" in tickets', "tickets", {"values": OPTIONS[:2]}),
+        ('every ticket in tickets satisfies ticket != "air"', "tickets", {"type": "radio"}),
+        ("(abroad)", "abroad", {"type": "textfield"}),
+    ],
+)
+def test_a_gateway_drawn_by_hand_is_refused_when_its_field_changes(engine, written, key, changes):
+    diagram = DiagramSteps(TRIP[FILE].replace(b'targetRef="end"/>', GATEWAY))
+    diagram.decide("yes", f"={written}")
+    files = {**TRIP, FILE: diagram.written()}
+
+    assert errors(engine, files) == []
+    assert [problem.rule in MISFITS for problem in errors(engine, with_field(files, key, **changes))] == [True]
+
+
+def test_a_field_that_a_drawn_gateway_reads_cannot_be_removed(engine):
+    diagram = DiagramSteps(TRIP[FILE].replace(b'targetRef="end"/>', GATEWAY).replace(b'"trip"', b'"counted"'))
+    diagram.decide("yes", "=count(tickets) > 1")
+    files = {**TRIP, FILE: diagram.written()}
+    engine.deploy(files)
+
+    assert [problem.facts["value"] for problem in errors(engine, with_field(files, "tickets"))] == ["tickets"]
+
+
+@pytest.mark.parametrize("interrupts", [True, False])
+def test_a_due_date_stays_while_a_drawn_timer_waits_for_it(interrupts):
+    edit = insert_step(TRIP, FILE, REVIEW, after="ask")
+    diagram = DiagramSteps(edit.files[FILE])
+    timer = diagram.attach(edit.step, EventKind.TIMER, interrupts=interrupts)
+    diagram.assign(timer, "at", "due")
+    files = {**edit.files, FILE: diagram.written()}
+
+    with pytest.raises(StepEditRefused) as refused:
+        change_step(files, FILE, edit.step, replace(REVIEW, due=""))
+
+    assert refused.value.facts["field"] == "due_kind"
+    changed = change_step(remove_step(files, FILE, timer).files, FILE, edit.step, replace(REVIEW, due="")).files
+    assert not read_step(changed, FILE, edit.step).step.due
 
 
 def test_the_end_of_a_new_process_approves_only_while_an_approval_leads_to_it():

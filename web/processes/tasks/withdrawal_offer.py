@@ -55,7 +55,7 @@ from saanphaen.workflows.plans.process.take_back import try_take_back, why_not_t
 from saanphaen.workflows.plans.rules.correction_notes import OriginalKind
 from saanphaen.workflows.plans.rules.paper_source import is_from_paper
 from saanphaen.workflows.processes.final_steps import Dependent, FinalReason
-from saanphaen.workflows.processes.tasks.approvals import open_approvals_of
+from saanphaen.workflows.processes.tasks.approvals import is_with_approvers
 
 _MAX_LINKS: Final = 5
 # The obstacles that the holder of the next task can remove.
@@ -93,7 +93,7 @@ def find_withdrawal_offer(task: Task) -> WithdrawalOffer | None:
         return None
     with reading(hand_on=True) as read:
         error: EngineError | DomainError | None = why_not_take_back(read, task, current_user.actor)
-        is_being_approved = bool(open_approvals_of(read, task))
+        is_being_approved = is_with_approvers(read, task)
     if error is None:
         with trying() as trial:
             error = try_take_back(trial, task.id)
@@ -137,7 +137,7 @@ def _describe_special_case(read: Reading, task: Task, error: EngineError | Domai
         return Refusal(str(REASONS["instance_ended"]))
     if isinstance(error, NotAuthorized):
         return Refusal(_describe_missing_permission(read, task))
-    if open_approvals_of(read, task) and why_not_ask_approvers(read, task, current_user.actor) is None:
+    if is_with_approvers(read, task) and why_not_ask_approvers(read, task, current_user.actor) is None:
         refusal = _describe_open_approval(read, task)
         is_paused = state is InstanceState.SUSPENDED
         return Refusal(str(REASONS["instance_suspended"]), refusal.links) if is_paused else refusal
@@ -154,7 +154,7 @@ def _describe_open_approval(read: Reading, request: Task) -> Refusal:
         reason = _("You have asked the approvers to give this request back: “%(text)s”", text=asked.text)
         return Refusal(reason, [(_("Withdraw the request to have it back"), take_back_url(ENTRY_KIND, asked.id))])
     url = url_for("corrections.add", original_kind=OriginalKind.TASK, original_key=request.id)
-    reason = _("This request is with its approvers, and only they can give it back now.")
+    reason = _("This request has moved on, and only an approver can give it back now.")
     return Refusal(reason, [(_("Ask to have it back"), url)])
 
 

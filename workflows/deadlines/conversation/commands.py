@@ -38,7 +38,7 @@ from saanphaen.workflows.deadlines.conversation.queries import (
 from saanphaen.workflows.notifications.kinds import RequestChange
 from saanphaen.workflows.organization.approvals.commands import Attachment
 from saanphaen.workflows.organization.positions.capacities import Directory, capacities_of
-from saanphaen.workflows.processes.tasks.approvals import takes_return_path
+from saanphaen.workflows.processes.tasks.approvals import is_own_request, takes_return_path
 from saanphaen.workflows.processes.tasks.approvers import notify_approvers
 
 if TYPE_CHECKING:
@@ -123,7 +123,7 @@ def withdraw_note(uow: UnitOfWork, note_id: int, reason: str) -> None:
         raise NothingToWithdraw
     task = uow.tasks.get(str(note.task_id))
     notes = [note]
-    if is_return_request and takes_return_path(uow, task, note.author):
+    if is_return_request and (takes_return_path(uow, task, note.author) or is_own_request(uow, task, note.author)):
         notes = copies_of_return_request(uow.session, note)
         if any(copy.awaits_answer for copy in notes):
             notify_approvers(uow, task, RequestChange.KEPT)

@@ -23,6 +23,7 @@ from saanphaen.workflows.deadlines.conversation.permissions import (
     TASKS,
     Participant,
     office_of,
+    participant_in,
 )
 from saanphaen.workflows.deadlines.conversation.queries import task_notes, unanswered_return_requests
 from saanphaen.workflows.notifications.kinds import MessageKind, RequestChange
@@ -37,6 +38,8 @@ from saanphaen.workflows.plans.rules.correction_notes import OriginalKind
 from saanphaen.workflows.processes.tasks.approvals import (
     RETURN,
     approval_may_follow,
+    is_own_request,
+    is_with_approvers,
     open_approvals_of,
     request_before,
     return_answers,
@@ -54,17 +57,21 @@ def why_not_ask_approvers(read: UnitOfWork, request: Task, actor: Actor) -> Doma
         correctable_original(read, actor, OriginalKind.TASK, request.id)
     except OriginalNotFound as refusal:
         return refusal
-    return None if open_approvals_of(read, request) else ConversationClosed()
+    return None if is_with_approvers(read, request) else ConversationClosed()
 
 
 def ask_approvers_for_return(uow: UnitOfWork, request_task_id: str, text: str) -> list[CaseNote]:
-    """Ask every open approval for a request back, or raise what `why_not_ask_approvers` returns."""
+    """Ask every open approval for a request back, or raise what `why_not_ask_approvers` returns.
+
+    While no approval is open, the note waits at the request itself, and `pass_on_return_requests` moves it on.
+    """
     uow.instances.hold(uow.tasks.get(request_task_id).instance_id)
     request = uow.tasks.get(request_task_id)
     if refusal := why_not_ask_approvers(uow, request, uow.actor):
         raise refusal
-    approvals = open_approvals_of(uow, request)
-    return [_save_request(uow, *lock_conversation(uow, approval.id), text) for approval in approvals]
+    if approvals := open_approvals_of(uow, request):
+        return [_save_request(uow, *lock_conversation(uow, approval.id), text) for approval in approvals]
+    return [_save_request(uow, request, participant_in(uow, request, uow.actor.id, uow.actor.groups), text)]
 
 
 def request_return(uow: UnitOfWork, task_id: str, text: str) -> CaseNote:
@@ -101,6 +108,8 @@ def find_unreturnable_task(read: UnitOfWork, task: Task, request: CaseNote) -> s
     A parallel step counts too, because restoring the case's earlier state would undo that step.
     """
     if takes_return_path(read, task, request.author) and (task.ended_at is None or not request.awaits_answer):
+        return ""
+    if is_own_request(read, task, request.author):
         return ""
     sent_id = _sent_task_id(read, task, request.author)
     refusal = read.reopenings.refusal(sent_id, SYSTEM, ignore_claims=True) if sent_id else None
@@ -170,13 +179,14 @@ def pass_on_return_requests(uow: UnitOfWork, completed: Task, outcome: str | Non
         if outcome in {DecisionOutcome.RETURN, DecisionOutcome.REJECT} and not is_still_asked:
             settle_note(uow, asked, request)
         elif asked.ended_at is not None and takes_return_path(uow, asked, request.author):
-            _pass_on(uow, request, asked, completed)
+            _pass_on(uow, request, asked, request_before(uow, asked), completed)
+        elif is_own_request(uow, asked, request.author):
+            _pass_on(uow, request, asked, None if completed.element_id == asked.element_id else asked, completed)
 
 
-def _pass_on(uow: UnitOfWork, request: CaseNote, asked: Task, completed: Task) -> None:
-    """Move a request from an approval that has ended to those that are open. It waits if one may still open."""
-    sent = request_before(uow, asked)
-    if sent is None:  # The sender has withdrawn their task since.
+def _pass_on(uow: UnitOfWork, request: CaseNote, asked: Task, sent: Task | None, completed: Task) -> None:
+    """Move a request for `sent` from a task that has ended to the open approvals. It waits if one may still open."""
+    if sent is None:  # The sender has withdrawn their task since, or has sent it again.
         settle_note(uow, asked, request)
     elif approvals := open_approvals_of(uow, sent):
         settle_note(uow, asked, request)

@@ -89,6 +89,16 @@ class LapseRefused(StepEditRefused):
     user_message = N_("A late step cannot end this process. Choose whom to tell instead.")
 
 
+class DueDateNeeded(StepEditRefused):
+    """Expected a due date, because a timer that was drawn in the diagram waits for it."""
+
+    code = "step_due_date_needed"
+    user_message = N_(
+        "A timer in the diagram waits until this step is due. Keep a due date, or first remove that timer "
+        "or give it a time of its own."
+    )
+
+
 @dataclass(frozen=True, slots=True)
 class Edit:
     """An edit that is not saved yet. Pass `changes` to `drafts.save`."""

@@ -11,12 +11,13 @@ from saanphaen.workflows.core.calendar.late_choice import (
     LateChoice,
 )
 from saanphaen.workflows.processes.deploy_rules.step_settings.late_steps import LateFault, find_late_fault
-from saanphaen.workflows.processes.lateness import due_timers_of, lapse_of
+from saanphaen.workflows.processes.lateness import drawn_due_timers_of, lapse_of
 from saanphaen.workflows.processes.requests.results import RequestResult
 from saanphaen.workflows.processes.step_edits import templates
 from saanphaen.workflows.processes.step_edits.assignees import read_roles, require_readers
 from saanphaen.workflows.processes.step_edits.edit import (
     ApproverMayNotRead,
+    DueDateNeeded,
     LapseRefused,
     LateRoleRefused,
     PassedToOwnRole,
@@ -46,10 +47,14 @@ def write_late_choice(diagram: DiagramSteps, selected: SelectedStep, choice: Lat
 
 
 def remove_late_choice(diagram: DiagramSteps, selected: SelectedStep) -> None:
-    """Remove all that waits for the due date of the selected task, which no longer has one."""
-    diagram.assign(selected.step.id, "if_late", str(FOLLOW_POLICY))
-    for timer in due_timers_of(selected.process, selected.step):
-        _remove_timer(diagram, timer.id)
+    """Remove the choice of the selected task, which no longer has a due date.
+
+    Raises:
+        DueDateNeeded: Another timer waits for that date. The dialog does not show what would be lost with it.
+    """
+    if drawn_due_timers_of(selected.process, selected.step):
+        raise DueDateNeeded(field="due_kind")
+    write_late_choice(diagram, selected, FOLLOW_POLICY)
 
 
 def _check_role(selected: SelectedStep, choice: LateChoice) -> None:

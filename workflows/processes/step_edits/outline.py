@@ -7,7 +7,7 @@ completes it, and a return is the outcome that sends work back to an earlier tas
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -19,7 +19,7 @@ from saanphaen.workflows.processes.conditional_steps import SPLIT_PREFIX, guards
 from saanphaen.workflows.processes.deploy_rules.added_steps import repeating_flows
 from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, names_read
 from saanphaen.workflows.processes.deploy_rules.paths import ProcessGraph
-from saanphaen.workflows.processes.parallel_blocks import ParallelBlock, is_join, parallel_blocks
+from saanphaen.workflows.processes.parallel_blocks import ParallelBlock, flows_into_joins, is_join, parallel_blocks
 from saanphaen.workflows.processes.rounds import is_return
 from saanphaen.workflows.processes.step_edits.templates import NEW_ROUND_PREFIX
 from saanphaen.workflows.processes.tasks.return_paths import RETURN_GATEWAY_PREFIX
@@ -133,18 +133,18 @@ class SelectedStep:
         elements = self.process.elements
 
         flows = self.insertion_flows(before=before, approval=True)
-        block = self.block_to_repeat(flows[0]) if flows else None
+        around = self._blocks_to_repeat(flows[0]) if flows else []
 
-        def can_repeat(step: str) -> bool:
-            return (block is not None and step == block.split.id) or self._can_repeat(step)
+        def repeatable(steps: Iterable[str]) -> list[str]:
+            return list(filter(None, (self._repeat_from(step, around) for step in steps)))
 
         def preceding(step: str) -> list[str]:
             first = self.blocks[step].split if step in self.blocks else elements[step]
             if first.id != step and is_join(first):  # One gateway both joins a block and starts the next one.
                 return list(filter(self._can_repeat, [first.id]))
-            return list(filter(can_repeat, (self.process.flows[flow_id].source for flow_id in first.incoming)))
+            return repeatable(self.process.flows[flow_id].source for flow_id in first.incoming)
 
-        sources = list(filter(can_repeat, [flow.source for flow in flows] or [self.step.id]))
+        sources = repeatable([flow.source for flow in flows] or [self.step.id])
         # Walk backwards to collect the user tasks from which the work can safely be repeated.
         tasks = [step_id for step_id in walk_from(sources, preceding) if elements[step_id].user_task is not None]
         tasks = [step_id for step_id in tasks if step_id not in {flow.target for flow in flows}]
@@ -175,17 +175,33 @@ class SelectedStep:
         recommended = [step_id for step_id in existing_targets if step_id in tasks]
         return list(dict.fromkeys((*recommended, *direct, *self._with_correction(earlier))))
 
-    def block_to_repeat(self, flow: SequenceFlow) -> ParallelBlock | None:
-        """Return the parallel block around a flow, if an approval there can return the work to before its split.
+    def block_left_by_return(self, flow: SequenceFlow, target: str) -> ParallelBlock | None:
+        """Return the outermost parallel block that work leaves if an approval on a flow returns it to a target."""
+        left = [block for block in self._blocks_to_repeat(flow) if target not in block.inside]
+        return left[-1] if left and self.is_earlier(target) else None
+
+    def _blocks_to_repeat(self, flow: SequenceFlow) -> list[ParallelBlock]:
+        """Return the blocks around a flow that an approval there can have repeated, the innermost first.
 
         A plan's records are corrected within the branch, so this is only for an office's own process.
         """
-        around = (block for block in self.blocks.values() if block.holds(flow))
-        block = min(around, key=lambda block: len(block.inside), default=None)
-        if block is None or self.process.id in SHIPPED or not self._can_repeat(block.join.id):
-            return None
-        ways = (block.split.incoming, block.join.outgoing, block.last_flows(self.process, flow))
-        return block if all(len(flows) == 1 for flows in ways) else None
+        blocks = () if self.process.id in SHIPPED else self.blocks.values()
+        around = (
+            block
+            for block in blocks
+            if block.holds(flow) and len(block.split.incoming) == 1 and self._can_repeat(block.join.id)
+            if flows_into_joins(self.process, block, flow, blocks)
+        )
+        return sorted(around, key=lambda block: len(block.inside))
+
+    def _repeat_from(self, step: str, around: Sequence[ParallelBlock]) -> str:
+        """Return the step, or the split of a block `around` it if only that whole block can be repeated, or ""."""
+        element = self.process.elements[step]
+        is_parallel = element.kind in _JOINS
+        if self._can_repeat(step) and not (is_parallel and len(element.outgoing) > 1):
+            return step
+        splits = (block.split.id for block in around if step == block.split.id or step in block.inside)
+        return next(splits, "") if is_parallel else ""
 
     def _with_correction(self, earlier: list[str]) -> list[str]:
         """Add a new correction step where it can be of use. It has only remarks, so it cannot change any form.

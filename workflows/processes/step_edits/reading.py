@@ -13,7 +13,7 @@ from saanphaen.workflows.organization.safeguards.excluded_people import excluded
 from saanphaen.workflows.processes.conditional_steps import SPLIT_PREFIX
 from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
 from saanphaen.workflows.processes.deploy_rules.step_settings.misfit_conditions import find_misfits
-from saanphaen.workflows.processes.lateness import due_timers_of, lapse_of, late_choice_of
+from saanphaen.workflows.processes.lateness import drawn_due_timers_of, late_choice_of
 from saanphaen.workflows.processes.rounds import is_return
 from saanphaen.workflows.processes.step_conditions import Condition, read_conditions
 from saanphaen.workflows.processes.step_edits import templates
@@ -81,7 +81,7 @@ def read_selected(selected: SelectedStep) -> StepSettings | None:
         has_requester = is_approval and (excludes_requester or bool(requesting_tasks(selected)))
         editable |= {
             "due": True,
-            "if_late": not is_taken_by_drawn_timer(selected),
+            "if_late": not any(timer.interrupting for timer in drawn_due_timers_of(selected.process, task)),
             "role": has_known_roles,
             "everyone": has_known_roles and _can_collect_answers(selected),
             "allow_requester": has_requester and _is_own_step(selected),
@@ -109,13 +109,6 @@ def return_flow_of(selected: SelectedStep) -> SequenceFlow | None:
 def has_refusal(selected: SelectedStep) -> bool:
     """Return whether the selected step is an approval that can refuse the request."""
     return templates.REFUSAL_OUTCOME in objection_flows(selected)
-
-
-def is_taken_by_drawn_timer(selected: SelectedStep) -> bool:
-    """Return whether a timer takes the selected task when it is due, and does not simply let the request lapse."""
-    lapse = lapse_of(selected.process, selected.step)
-    timers = due_timers_of(selected.process, selected.step)
-    return any(timer.interrupting and (lapse is None or timer.id != lapse.timer) for timer in timers)
 
 
 def _is_own_step(selected: SelectedStep) -> bool:

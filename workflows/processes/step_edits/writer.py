@@ -9,6 +9,7 @@ from itertools import count
 from saanphaen.engine import DiagramSteps, Step
 from saanphaen.workflows.organization.positions.lane_roles import role_named
 from saanphaen.workflows.organization.positions.role_names import RoleNames
+from saanphaen.workflows.processes.parallel_blocks import flows_into_joins
 from saanphaen.workflows.processes.rounds import is_return
 from saanphaen.workflows.processes.step_conditions import Condition
 from saanphaen.workflows.processes.step_edits import templates
@@ -87,15 +88,11 @@ class StepWriter:
         selected = self.select(approval)
         decision = selected.outcome_branching(selected.step)
         returned = return_flow_of(selected)
-        block = selected.block_to_repeat(decision.approved_flow) if decision else None
-        if (
-            decision
-            and returned
-            and block
-            and returned.target not in block.inside
-            and selected.is_earlier(returned.target)
-        ):
-            defer_return(self.diagram, selected.process, block, (decision.approved_flow, returned))
+        if decision is None or returned is None:
+            return
+        if block := selected.block_left_by_return(decision.approved_flow, returned.target):
+            arrivals = flows_into_joins(selected.process, block, decision.approved_flow, selected.blocks.values())
+            defer_return(self.diagram, selected.process, block, returned, arrivals)
 
     def set_roles(self, step: str, group: str, *, everyone: bool) -> None:
         """Give a step to a candidate group or a list of them. With `everyone`, each gets its own task."""

@@ -7,10 +7,10 @@ an approval too.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
 
-from saanphaen.engine import Task, TaskFilter, TaskState, UnitOfWork
+from saanphaen.engine import SYSTEM, Task, TaskFilter, TaskState, UnitOfWork
 from saanphaen.workflows.core.form_values import mapping, rows, text
 from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.processes.deploy_rules.form_rules import is_outcome_field
@@ -22,11 +22,27 @@ _MAX_TASKS: Final = 100
 
 def open_approvals_of(read: UnitOfWork, request: Task) -> list[Task]:
     """Return the open approvals that can give a completed request back to its sender."""
-    if request.process_id in SHIPPED or request.state is not TaskState.COMPLETED or _is_approval(read, request):
-        return []
-    open_tasks = read.tasks.open_in(request.instance_id, limit=_MAX_TASKS)
-    later_tasks = (task for task in open_tasks if request.ended_at and task.created_at >= request.ended_at)
-    return [task for task in later_tasks if _gives_back(read, task, request)]
+    return [task for task in _open_tasks_after(read, request) if _gives_back(read, task, request)]
+
+
+def is_with_approvers(read: UnitOfWork, request: Task) -> bool:
+    """Return whether only an approver can give a completed request back, now or when the next approval opens."""
+    later_tasks = _open_tasks_after(read, request)
+    if any(_gives_back(read, task, request) for task in later_tasks):
+        return True
+    is_back = any(task.element_id == request.element_id for task in later_tasks)
+    if is_back or not _leads_to_approval(read, later_tasks, request):
+        return False
+    refusal = read.reopenings.refusal(request.id, SYSTEM, ignore_claims=True)
+    return refusal is not None and refusal.facts.get("kind") != "instance_suspended"
+
+
+def is_own_request(read: UnitOfWork, task: Task, person_id: str) -> bool:
+    """Return whether a task is a request that a person, or a colleague in their position, has completed."""
+    if not _may_be_request(read, task) or not _leads_to_approval(read, [task], task):
+        return False
+    by_person = TaskFilter(instance_id=task.instance_id, completed_by=person_id)
+    return task.completed_by == person_id or not read.tasks.find(by_person, limit=1)
 
 
 def takes_return_path(read: UnitOfWork, task: Task, asker_id: str) -> bool:
@@ -54,10 +70,7 @@ def approval_may_follow(read: UnitOfWork, completed: Task, request: Task) -> boo
     """Return whether a case can still reach an approval that gives a request back, after a task that was just done."""
     if read.instances.get_many([completed.instance_id])[completed.instance_id].ended_at is not None:
         return False
-    process = read.deployments.process(completed.definition_id)
-    return any(
-        returns_to(process, step_id, request.element_id) for step_id in tasks_ahead(process, completed.element_id)
-    )
+    return _leads_to_approval(read, [completed, *_open_tasks_after(read, request)], request)
 
 
 def return_answers(read: UnitOfWork, approval: Task) -> tuple[dict[str, object], dict[str, str]]:
@@ -65,6 +78,25 @@ def return_answers(read: UnitOfWork, approval: Task) -> tuple[dict[str, object],
     field = _returning_field(read, approval)
     reason_key = text(mapping(field.get("saanphaen")), "reason") or "comment"
     return {text(field, "key"): RETURN, reason_key: None}, {RETURN: _labels_by_outcome(field)[RETURN]}
+
+
+def _may_be_request(read: UnitOfWork, task: Task) -> bool:
+    return task.process_id not in SHIPPED and task.state is TaskState.COMPLETED and not _is_approval(read, task)
+
+
+def _open_tasks_after(read: UnitOfWork, request: Task) -> list[Task]:
+    open_tasks = read.tasks.open_in(request.instance_id, limit=_MAX_TASKS) if _may_be_request(read, request) else ()
+    return [task for task in open_tasks if request.ended_at and task.created_at >= request.ended_at]
+
+
+def _leads_to_approval(read: UnitOfWork, tasks: Iterable[Task], request: Task) -> bool:
+    """Return whether a step that returns the work to a request can follow one of the tasks."""
+    places = ((read.deployments.process(task.definition_id), task.element_id) for task in tasks)
+    return any(
+        returns_to(process, ahead, request.element_id)
+        for process, step in places
+        for ahead in tasks_ahead(process, step)
+    )
 
 
 def _is_approval(read: UnitOfWork, task: Task) -> bool:

@@ -8,6 +8,7 @@ from lxml import html
 from saanphaen.web.processes.changes.drafts import describe_draft_changes
 from saanphaen.workflows.core.calendar.late_choice import LAPSE
 from saanphaen.workflows.organization.custom_cases import NewCase, start_case
+from saanphaen.workflows.plans.rules.correction_notes import OriginalKind
 from saanphaen.workflows.processes.step_edits import Condition, NewStep, change_step, insert_step
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.processes.dialog_drafts import FILE, TRIP, with_parallel_steps
@@ -15,6 +16,7 @@ from tests.support.processes.drafts import ADMIN
 from tests.support.processes.statutory_step import FIRST
 
 REVIEW = NewStep("ตรวจ", "governor", approval=True, return_to="ask")
+ONLY_APPROVERS = "ต้องให้ผู้พิจารณาส่งเรื่องคืน"
 PLANNER = "province_strategy@TH-52"
 
 
@@ -53,6 +55,38 @@ def test_steps_that_a_return_repeats_keep_their_answers(product, place):
         product.engine.run_due()
 
     assert kept == dict.fromkeys(typed, "7")
+
+
+def test_a_request_is_asked_back_after_one_of_its_parallel_steps(product):
+    product.engine.deploy(insert_step(with_parallel_steps(TRIP), FILE, REVIEW, after="join").files)
+    with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
+        case = start_case(uow, NewCase("trip", "ไปงาว", "TH-52")).id
+
+    def complete_next():
+        task = product.engine.tasks(instance_id=case)[0]
+        assert browser_of(product, task).post(f"/tasks/{task.id}/complete", {}).status_code == 303
+        return task
+
+    request = complete_next()
+    planner = browser_of(product, request)
+    url = f"/corrections/{OriginalKind.TASK}/{request.id}"
+
+    def shown():
+        return planner.get(f"/tasks/{request.id}", follow_redirects=True).text
+
+    assert ONLY_APPROVERS not in shown()
+    complete_next()
+    assert ONLY_APPROVERS in shown()
+    assert OpenForm(planner, url, "v:correction").send({"v:correction": "ค่ารถผิด"}).status_code == 303
+    assert "ค่ารถผิด" in shown()
+    assert ONLY_APPROVERS not in shown()
+    complete_next()
+
+    (approval,) = product.engine.tasks(instance_id=case)
+    governor = browser_of(product, approval)
+    page = html.fromstring(governor.get(f"/tasks/{approval.id}", follow_redirects=True).text)
+    assert governor.post(page.xpath("//form[contains(@action, 'give')]/@action")[0], {}).status_code == 303
+    assert [task.element_id for task in product.engine.tasks(instance_id=case)] == ["ask"]
 
 
 @pytest.mark.parametrize(("operator", "problems"), [("in", []), ("not in", ["condition_misfits_field"])])

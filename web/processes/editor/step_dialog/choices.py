@@ -123,8 +123,7 @@ class StepChoices:
         if target not in self._process.elements:
             return False
         flows = self._selected.insertion_flows(before=self.is_before, approval=True) if self._selected.blocks else []
-        block = self._selected.block_to_repeat(flows[0]) if flows else None
-        return block is not None and target not in block.inside and self._selected.is_earlier(target)
+        return bool(flows) and self._selected.block_left_by_return(flows[0], target) is not None
 
     def repeats_parallel_steps(self, target: str) -> bool:
         """Return whether work that is returned to a target passes through parallel steps again."""

@@ -25,7 +25,7 @@ from saanphaen.workflows.plans.process.correction_notes.originals import (
 )
 from saanphaen.workflows.plans.rules.correction_notes import CORRECTION_ADDED, OriginalKind, corrections_for
 from saanphaen.workflows.plans.tracking.decision_notifications import notify_correction_note
-from saanphaen.workflows.processes.tasks.approvals import open_approvals_of
+from saanphaen.workflows.processes.tasks.approvals import is_with_approvers
 from saanphaen.workflows.processes.tasks.approvers import notify_approvers
 
 MAX_CORRECTION_LENGTH: Final = 500
@@ -34,7 +34,7 @@ MAX_NUMBER_LENGTH: Final = 100
 
 def why_not_correct(read: UnitOfWork, original: Original) -> ApprovalIsOpen | None:
     """Return why a record that the actor made cannot get a note now, or None if it can."""
-    return ApprovalIsOpen() if isinstance(original.record, Task) and open_approvals_of(read, original.record) else None
+    return ApprovalIsOpen() if isinstance(original.record, Task) and is_with_approvers(read, original.record) else None
 
 
 def add_correction(uow: UnitOfWork, kind: str, key: str, text: str, *, letter_number: str = "") -> bool:

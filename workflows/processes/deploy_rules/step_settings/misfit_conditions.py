@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from saanphaen.engine import Problem, Rule, Severity, expressions_in
+from saanphaen.engine import FeelError, Problem, Rule, Severity, compile_expression, expressions_in
 from saanphaen.workflows.core.form_values import mapping
 from saanphaen.workflows.core.job_types import PLAN_TOTAL
 from saanphaen.workflows.organization.assignees import UNIT_VARIABLE
@@ -25,7 +25,7 @@ from saanphaen.workflows.processes.deploy_rules.step_settings.answer_variables i
     passed_on_by,
     variables_of,
 )
-from saanphaen.workflows.processes.step_conditions import Comparison, comparisons_in, read_clauses
+from saanphaen.workflows.processes.step_conditions import read_clauses
 
 if TYPE_CHECKING:
     from saanphaen.engine import Definitions, Process
@@ -42,7 +42,7 @@ CONDITION_WITHOUT_FIELD: Final = Rule(
     "Edit or remove that condition, or put the question back into the form.",
     Severity.WARNING,
 )
-_VALUE_KINDS: Final = {"choice": "text", "choices": "text", "long text": "text"}
+_FEEL_TYPES: Final = dict.fromkeys(("text", "long text", "choice", "choices"), "string")  # The others are named alike.
 _CHOSEN_SETTINGS: Final = frozenset({"candidate groups", "due date"})  # An answer can choose their values.
 _NOT_COMPARABLE: Final = frozenset({"datetime", "filepicker"})
 
@@ -108,8 +108,12 @@ class _Answers:
     def misfits(self, step: str, text: str, *, is_guard: bool) -> Iterator[Misfit]:
         """Yield the misfits in an expression. Only the step dialog writes a guard, and only about fields."""
         dialog_subjects = {clause.condition.subject for clause in read_clauses(text)} if is_guard else set()
-        for comparison in comparisons_in(text):
-            variable = comparison.subject
+        try:
+            uses = compile_expression(text).expectations
+        except FeelError:  # Another rule reports that.
+            return
+        for use in uses:
+            variable = use.variable
             fields = self._fields.get(variable, [])
             if not self._computed.isdisjoint({variable, variable.partition(".")[0]}):
                 continue
@@ -118,22 +122,23 @@ class _Answers:
                     yield Misfit(step, variable, self._emptied.get(variable, ""))
             # The rules about outcomes check the flows that branch on one.
             elif is_guard or not any(is_outcome_field(field) for _form_id, field in fields):
-                unsuited = [pair for pair in fields if not _has_kind(pair[1], comparison)]
+                unsuited = [pair for pair in fields if not _has_kind(pair[1], use.kind, is_list=use.is_list)]
                 is_of_other_kind = len(unsuited) == len(fields) or (is_guard and bool(unsuited))
-                if is_of_other_kind or not any(_has_options(field, comparison) for _form_id, field in fields):
+                if is_of_other_kind or not any(_has_options(field, use.texts) for _form_id, field in fields):
                     yield Misfit(step, variable, *(unsuited or fields)[0])
 
 
-def _has_kind(field: Form, comparison: Comparison) -> bool:
+def _has_kind(field: Form, expected: str, *, is_list: bool | None) -> bool:
+    """Return whether a field's answer, or each item of a list, has a FEEL type. An empty one stands for any."""
     kind = kind_of(field)
     refers_to_record = bool(mapping(field.get("saanphaen")).get("reference"))
     if not kind or refers_to_record:  # The type of such a field, or of a calculated one, says nothing about its value.
-        return str(field.get("type")) not in _NOT_COMPARABLE
-    if kind in {"choice", "choices"} and not options_of(field):  # Its values may be numbers, or come from the case.
-        return (kind == "choices") == comparison.is_about_checklist
-    return _VALUE_KINDS.get(kind, kind) == comparison.kind and (kind == "choices") == comparison.is_about_checklist
+        return not expected or str(field.get("type")) not in _NOT_COMPARABLE
+    has_open_values = kind in {"choice", "choices"} and not options_of(field)  # They may be numbers, too.
+    has_type = has_open_values or expected in {"", _FEEL_TYPES.get(kind, kind)}
+    return has_type and is_list in {None, kind == "choices"}
 
 
-def _has_options(field: Form, comparison: Comparison) -> bool:
+def _has_options(field: Form, texts: Sequence[str]) -> bool:
     options = options_of(field) if kind_of(field) in {"choice", "choices"} else {}
-    return not options or comparison.is_ordering or options.keys() | {""} >= set(comparison.values)
+    return not options or options.keys() | {""} >= set(texts)
