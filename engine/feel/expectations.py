@@ -59,8 +59,8 @@ def _of_comparison(node: Node) -> Iterator[Expectation]:
             yield from _compared(value, [low, high], is_equality=False)
         case tree.In(value, tests):
             yield from _compared(value, tests, is_equality=True)
-            for listed in tests:  # as in `"air" in tickets`, which also accepts a single value
-                yield from (use._replace(is_list=None) for use in _compared(listed, [value], is_equality=True))
+            for test in tests:  # as in `"air" in tickets`, which also accepts a single value
+                yield from (use._replace(is_list=None) for use in _compared(test, [value], is_equality=True))
 
 
 def _of_operands(node: Node) -> Iterator[Expectation]:

@@ -77,7 +77,7 @@ def test_a_request_is_asked_back_after_one_of_its_parallel_steps(product):
     assert ONLY_APPROVERS not in shown()
     complete_next()
     assert ONLY_APPROVERS in shown()
-    assert OpenForm(planner, url, "v:correction").send({"v:correction": "ค่ารถผิด"}).status_code == 303
+    assert OpenForm(planner, url, "correction").send({"correction": "ค่ารถผิด"}).status_code == 303
     assert "ค่ารถผิด" in shown()
     assert ONLY_APPROVERS not in shown()
     complete_next()
@@ -85,7 +85,7 @@ def test_a_request_is_asked_back_after_one_of_its_parallel_steps(product):
     (approval,) = product.engine.tasks(instance_id=case)
     governor = browser_of(product, approval)
     page = html.fromstring(governor.get(f"/tasks/{approval.id}", follow_redirects=True).text)
-    assert governor.post(page.xpath("//form[contains(@action, 'give')]/@action")[0], {}).status_code == 303
+    assert governor.post(page.xpath("//form[contains(@action, '/return')]/@action")[0], {}).status_code == 303
     assert [task.element_id for task in product.engine.tasks(instance_id=case)] == ["ask"]
 
 
