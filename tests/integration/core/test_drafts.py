@@ -13,9 +13,7 @@ from tests.support.engine.driver import Driver
 
 def keep(engine: ProcessEngine, typed: str) -> drafts.Draft:
     with engine.unit_of_work() as uow:
-        return drafts.save_draft(
-            uow.session, "1", {"v:note": [typed]}, person_id="ann", version=0, force=False, now=uow.now
-        )
+        return drafts.save_draft(uow.session, "1", {"v:note": [typed]}, person_id="ann", now=uow.now)
 
 
 @pytest.mark.both_databases
@@ -31,7 +29,7 @@ def test_the_first_draft_of_two_windows_at_once_is_kept_by_both(driver: Driver) 
 
     started = threading.Event()
     with driver.engine.unit_of_work() as uow:
-        drafts.save_draft(uow.session, "1", {"v:note": ["same"]}, person_id="ann", version=0, force=False, now=uow.now)
+        drafts.save_draft(uow.session, "1", {"v:note": ["same"]}, person_id="ann", now=uow.now)
         window = threading.Thread(target=other)
         window.start()
         started.wait(0.3)  # let it arrive where it has to wait

@@ -63,7 +63,7 @@ def plant(permission_site: PermissionSite, unit: str) -> None:
             )
         )
         typed = {"v:note": [f"ร่าง {word}"]}
-        save_draft(session, drafting.id, typed, person_id=planner.id, version=0, force=True, now=now)
+        save_draft(session, drafting.id, typed, person_id=planner.id, now=now)
     with permission_site.product.engine.unit_of_work(permission_site.product.holder("nesdc@TH").actor) as uow:
         commands.reissue_due(
             uow,

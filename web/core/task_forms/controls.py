@@ -60,7 +60,7 @@ def _summarize_errors(bound: BoundForm, *, is_search: bool) -> Iterator[FormErro
 
 
 def _build_controls(parsed: ParsedForm, feedback: Feedback) -> tuple[Control, ...]:
-    has_read_only_fields = any(node.field.readonly or node.field.shown for node in parsed.tree.walk())
+    has_read_only_fields = any(node.field.is_read_only for node in parsed.tree.walk())
     initial_inputs = parsed.tree.initial_inputs() if has_read_only_fields else {}
     return tuple(_build_control(node, parsed, feedback, initial_inputs) for node in parsed.tree.nodes)
 
@@ -75,7 +75,7 @@ def _build_control(node: FieldNode, parsed: ParsedForm, feedback: Feedback, init
     control = Control(
         form_field,
         options=parsed.options(form_field),
-        shown=initial_inputs if form_field.readonly or form_field.shown else parsed.inputs,
+        shown=initial_inputs if form_field.is_read_only else parsed.inputs,
         hidden=node.id in parsed.hidden,
         error="" if node.row else feedback.messages.get(node.id, ""),
         row=node.row,

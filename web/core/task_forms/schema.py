@@ -157,7 +157,12 @@ class Field:
     @property
     def has_value(self) -> bool:
         """Whether the field contributes a variable."""
-        return self.type not in WITHOUT_VALUE and not self.readonly and not self.shown
+        return self.type not in WITHOUT_VALUE and not self.is_read_only
+
+    @property
+    def is_read_only(self) -> bool:
+        """Whether the field shows a value of the process, which the user cannot change."""
+        return self.readonly or self.shown
 
     @property
     def is_signed(self) -> bool:

@@ -98,17 +98,7 @@ def save_answers(
     latest = drafts.latest
     if latest and latest.version != version and not force and not are_same_answers(latest.typed, answers):
         raise StaleDraft(latest)
-    return save_draft(
-        uow.session,
-        task.id,
-        answers,
-        person_id=uow.actor.id,
-        version=version,
-        force=True,
-        now=uow.now,
-        rows=rows,
-        seen=drafts.newer,
-    )
+    return save_draft(uow.session, task.id, answers, person_id=uow.actor.id, now=uow.now, rows=rows, seen=drafts.newer)
 
 
 def is_left_to_others(read: UnitOfWork, person_id: str) -> ColumnElement[bool]:

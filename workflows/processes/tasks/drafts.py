@@ -100,8 +100,6 @@ def save_draft(
     answers: DraftAnswers,
     *,
     person_id: str,
-    version: int,
-    force: bool,
     now: dt.datetime,
     rows: DraftAnswers | None = None,
     seen: Draft | None = None,
@@ -112,7 +110,6 @@ def save_draft(
     the person wrote, their earlier draft is set aside.
 
     Raises:
-        StaleDraft: The person has saved a different draft since `version`, and `force` is not set.
         DraftTooLarge: The draft exceeds the size limit.
     """
     key = (task_id, person_id, "")
@@ -130,14 +127,10 @@ def save_draft(
         if added is not None:
             return _draft_from_row(row)
     before = _draft_from_row(row)
-    # Unchanged answers keep their version and cannot conflict.
+    # Unchanged answers keep their version and do not make another window stale.
     if before.typed == _parse_inputs(content) and seen is None:
         row.typed = content
         return _draft_from_row(row)
-    if row.version > version:
-        if not force:
-            raise StaleDraft(before)
-        row.previous = row.typed
     if seen:
         if gives_way(before.inherited, before.typed, answers, seen.typed):
             _set_aside(session, (task_id, person_id, _aside_name("replaced", row.typed)), row.typed, now)
@@ -196,9 +189,9 @@ def restore_submitted_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers)
     """
     session = uow.session
     author = task.completed_by or uow.actor.id
-    draft = save_draft(session, task.id, inputs, person_id=author, version=0, force=True, now=uow.now)
+    draft = save_draft(session, task.id, inputs, person_id=author, now=uow.now)
     if author != uow.actor.id and find_draft(session, task.id, uow.actor.id) is None:
-        save_draft(session, task.id, inputs, person_id=uow.actor.id, version=0, force=True, now=uow.now, seen=draft)
+        save_draft(session, task.id, inputs, person_id=uow.actor.id, now=uow.now, seen=draft)
 
 
 def _aside_name(cause: str, source: str) -> str:

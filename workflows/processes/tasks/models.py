@@ -22,7 +22,8 @@ class TaskDraft(Base):
     version: Mapped[int] = mapped_column(Integer())
     typed: Mapped[str] = mapped_column(Text())  # JSON: input name → texts
     updated_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
-    previous: Mapped[str | None] = mapped_column(Text())  # The answers of another window that these overwrote.
+    # The answers, of an unknown author, that a draft of release 1.1.0 or earlier overwrote. It gets no new text.
+    previous: Mapped[str | None] = mapped_column(Text())
     # Empty for the draft that fills the form. Otherwise it has the cause for setting the input aside, and a hash.
     aside: Mapped[str] = mapped_column(String(32), primary_key=True, default="", server_default="")
     # The merge base of the answers that came from colleagues.

@@ -184,6 +184,27 @@ def test_somebody_who_has_moved_reads_only_their_own_text(product, ann, ben):
 
 
 @pytest.mark.parametrize("ending", ["withdrawn", "completed"])
+@pytest.mark.parametrize("change", [{"readonly": True}, {"saanphaen": {"shown": True}}], ids=["readonly", "shown"])
+def test_the_answer_to_a_field_that_becomes_read_only_stays_readable(product, ann, change, ending):
+    trip = TripRequest(product, SUPPLIER)
+    task = trip.task
+    ann.types(task, supplier="Acme")
+    migrate(trip, SUPPLIER | change | {"defaultValue": "State store"})
+
+    ann.types(task, comment="Later")
+
+    assert ann.kept(task) == ["Acme"]
+    if ending == "withdrawn":
+        window = ann.form(task)
+        product.engine.undo_migration(trip.id)
+        ann.types(task, window, comment="Still later")
+        assert (answers(ann.form(task)), ann.kept(task)) == (("Still later", "Acme"), [])
+    else:
+        assert ann.form(task).send().status_code == 303
+        assert (ann.kept(task), trip.variables.get("supplier")) == (["Acme"], None)
+
+
+@pytest.mark.parametrize("ending", ["withdrawn", "completed"])
 def test_the_answer_to_a_removed_field_stays_readable(product, ann, ending):
     trip = TripRequest(product, SUPPLIER)
     task, engine = trip.task, product.engine
@@ -248,7 +269,8 @@ def test_the_choice_of_a_removed_option_stays_readable(product, ann, kind, endin
     assert ann.kept(task) == ["Van"]
 
 
-def test_the_answers_of_a_removed_column_outlast_the_completion(product, ann):
+@pytest.mark.parametrize("left", [[], [SUPPLIER | {"readonly": True}]], ids=["removed", "read-only"])
+def test_the_answers_of_a_removed_column_outlast_the_completion(product, ann, left):
     def offers(*columns):
         return {"type": "dynamiclist", "key": "offers", "path": "offers", "label": "Offers", "components": columns}
 
@@ -257,7 +279,7 @@ def test_the_answers_of_a_removed_column_outlast_the_completion(product, ann):
     task = trip.task
     cells = {"v:offers:n0:place": "Ngao", "v:offers:n1:place": "Thoen", "v:offers:n1:supplier": "Acme"}
     ann.browser.post(f"/tasks/{task.id}/draft", {"v:offers:row": ["n0", "n1"], **cells})
-    migrate(trip, offers(place))
+    migrate(trip, offers(place, *left))
 
     assert ann.form(task).send().status_code == 303
 

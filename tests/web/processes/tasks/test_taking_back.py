@@ -129,7 +129,7 @@ def test_the_holder_gives_started_work_back_only_on_request(product, sent_list):
     with product.engine.unit_of_work(product.holder(SECRETARY).actor) as uow:
         uow.tasks.claim(following.id)
         typed = {"v:meeting_no": ["77/2570"]}
-        save_draft(uow.session, following.id, typed, person_id=uow.actor.id, version=0, force=True, now=uow.now)
+        save_draft(uow.session, following.id, typed, person_id=uow.actor.id, now=uow.now)
     secretary.post(give_back)
     (link,) = html.fromstring(take_back(planner, sent_list).text).xpath("//a[@data-instead]/@href")
     assert planner.get(link).status_code == 200

@@ -10,7 +10,7 @@ from saanphaen.workflows.processes.tasks.draft_merging import merge_base_of
 
 def merge_base_of_form(form: BoundForm | None) -> str:
     """Return the merge base for the answers that a form shows."""
-    controls = (control for control in (form.walk() if form else ()) if not (control.row or control.field.shown))
+    controls = (control for control in (form.walk() if form else ()) if not (control.row or control.field.is_read_only))
     inputs: dict[str, Sequence[str]] = {}
     for control in controls:
         if control.widget:

@@ -1,4 +1,7 @@
-"""Finds and describes the answers whose field or option a migration, or its withdrawal, has removed from the form."""
+"""Finds and describes the answers whose field or option a migration, or its withdrawal, has removed from the form.
+
+A field that has become read-only counts as removed.
+"""
 
 from __future__ import annotations
 
@@ -24,12 +27,13 @@ _CELL_NAME_PARTS: Final = 4  # A cell of a list is named "v:list:row:key".
 
 
 def removed_inputs(form: TaskForm | None, answers: DraftAnswers) -> Inputs:
-    """Return the inputs for which a form has no field, its list no column or its choice no option."""
+    """Return the inputs for which a form has no writable field, its list no such column or its choice no option."""
     inputs = {name: list(texts) for name, texts in answers.items() if name.startswith("v:") and any(texts)}
     if form is None or not inputs:
         return inputs
     declared = form.keep_declared(inputs)
     fields = {field.name: field for field in form.schema.walk() if field.key}
+    read_only_names = _read_only_names(form)
     columns = {
         name: {column.key: column for column in replace(form.schema, fields=field.children).walk()}
         for name, field in fields.items()
@@ -38,16 +42,22 @@ def removed_inputs(form: TaskForm | None, answers: DraftAnswers) -> Inputs:
 
     def removed_texts(name: str, texts: list[str]) -> list[str]:
         """Check `v:KEY` or `v:LIST:ROW:KEY`, each of which can have a suffix."""
-        if name not in declared:
+        if name not in declared or name in read_only_names:
             return texts
         parts = name.split(":")
         list_columns = columns.get(":".join(parts[:2]))
         if list_columns is None or len(parts) < _CELL_NAME_PARTS:
             return _unknown_options(fields.get(name), texts)
         column = list_columns.get(unquote(parts[3]))
-        return texts if column is None else _unknown_options(column, texts)
+        return texts if column is None or column.is_read_only else _unknown_options(column, texts)
 
     return {name: removed for name, texts in inputs.items() if (removed := removed_texts(name, texts))}
+
+
+def _read_only_names(form: TaskForm) -> set[str]:
+    """Return the names of the inputs outside lists that a form only displays. A list's row IDs are no answers."""
+    fields = (field for field in form.schema.walk() if field.is_read_only and field.type is not FieldType.LIST)
+    return {name for field in fields for name in field.names()}
 
 
 def _unknown_options(field: Field | None, codes: Sequence[str]) -> list[str]:
@@ -88,12 +98,13 @@ def texts_missing_from_page(
 ) -> dict[str, list[str]]:
     """Return a draft's texts for fields that a page lacks, because a migration has brought them back since it opened.
 
-    A page sends each of its text fields, even an empty one.
+    A page sends each of its writable text fields, even an empty one.
     """
-    unsent = {field.name for field in form.schema.walk() if field.type in _TEXT_TYPES} - sent.keys()
+    text_names = {field.name for field in form.schema.walk() if field.type in _TEXT_TYPES and field.has_value}
+    unsent = text_names - sent.keys()
     texts = {name: texts for name, texts in draft.typed.items() if name in unsent} if draft else {}
     other_forms = _forms_of_other_versions(read, task) if texts else ()
-    return {name: texts[name] for other in other_forms for name in texts if name not in other.schema.names}
+    return {name: texts[name] for other in other_forms for name in removed_inputs(other, texts)}
 
 
 def describe_removed_answers(read: Reading, task: Task, form: TaskForm | None, draft: Draft) -> list[tuple[str, str]]:
