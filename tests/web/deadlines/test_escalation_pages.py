@@ -6,14 +6,17 @@ import re
 
 import pytest
 from lxml.html import fromstring
+from sqlalchemy import select
 
 from saanphaen.web.deadlines.escalation.page import step_titles
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.deadlines.due_dates import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
 from saanphaen.workflows.organization.roles import ADMIN, ROLES
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value, send_edit_form
+from tests.support.processes.trip_requests import trip_files
 from tests.support.product import NESDC, Product
 
 HEAD, STRATEGY, GOVERNOR = "province_office_head@TH-52", "province_strategy@TH-52", "governor@TH-52"
@@ -94,11 +97,13 @@ def test_a_head_lets_somebody_act_and_ends_it(product: Product) -> None:
     refused = head.post(address, {**order, "v:number": "", **day("start", 2)})
     saved = head.post(address, {**order, **day("start", 2)})
     listed = head.get("/positions").text
+    html_ids = re.findall(r' id="([^"]+)"', head.get(address).text)
     number = head.get(address).text.split('name="which" value="order:')[1].split('"')[0]
     ended = head.post(address, {"act": "end", "which": f"order:{number}", "v:reason": "กลับมาแล้ว"})
 
     assert (refused.status_code, saved.status_code, ended.status_code) == (422, 303, 303)
     assert "ลป 1/2569" in listed
+    assert len(html_ids) == len(set(html_ids)), "a label would belong to the wrong form"
     assert "ลป 1/2569" not in head.get("/positions").text
     assert head.post("/positions/governor@TH-52", {**order, **day("start", 2)}).status_code == 403
 
@@ -193,3 +198,20 @@ def test_a_policy_offers_every_role_and_is_assigned_to_a_unit(drafting):
     assert saved.status_code == 303
     with drafting.engine.reading() as read:
         assert read_escalation_policies(read.session).policy_for("consultation", "", "", unit="TH-52").name == "local"
+
+
+def test_the_history_omits_a_reminder_that_the_tasks_announcement_replaced(drafting: Product) -> None:
+    diagram = process("brief").start().user_task("ask", groups=STRATEGY, due="working-days:3", form="ask").end()
+    drafting.engine.deploy(diagram.file() | {"ask.form": trip_files("unused", ())["ask.form"]})
+    planner = drafting.holder(STRATEGY).actor
+    with drafting.engine.unit_of_work(planner) as uow:
+        case = uow.instances.start("brief", {"unit": "TH-52"}, "Brief · Lampang")
+    (task,) = drafting.engine.tasks(instance_id=case.id)
+    drafting.engine.run_due()
+
+    history = drafting.browser(planner.id).get(f"/tasks/{task.id}?detail=history").text
+
+    with drafting.engine.reading() as read:
+        fired = select(DeadlineEvent.told).join(TaskDeadline).where(TaskDeadline.task_id == int(task.id))
+        assert read.session.scalar(fired.where(DeadlineEvent.rung == -5)) == "{}"
+    assert "ไม่ได้แจ้งผู้ใด" not in history

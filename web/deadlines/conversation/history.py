@@ -55,8 +55,15 @@ def describe_deadline_history(read: Reading, deadline: DeadlineView) -> list[His
     }
     names = directory().names_then(read.session, people)
     return [
-        _describe_entry(entry, names, directory().capacity_title(read.session, entry.capacity)) for entry in entries
+        _describe_entry(entry, names, directory().capacity_title(read.session, entry.capacity))
+        for entry in entries
+        if not _is_reminder_without_recipients(entry)
     ]
+
+
+def _is_reminder_without_recipients(entry: DeadlineHistoryEntry) -> bool:
+    """Return whether a level before the due date sent nothing, as when the task's own announcement replaced it."""
+    return entry.kind is DeadlineEventKind.RUNG and (entry.level or 0) < 0 and not entry.notified_people
 
 
 def with_take_back_reasons(
@@ -104,7 +111,7 @@ def _describe_entry(entry: DeadlineHistoryEntry, names: HistoricalNames, title: 
 def _describe_escalation(entry: DeadlineHistoryEntry, names: HistoricalNames) -> str:
     when = describe_timing(entry.level or 0)
     if not entry.notified_people:
-        return str(_("%(when)s: there was nobody to notify.", when=when))
+        return str(_("%(when)s: nobody was notified.", when=when))
     people = ", ".join(names.shown(person, entry.at) for person in entry.notified_people)
     return str(_("%(when)s: notified %(people)s.", when=when, people=people))
 

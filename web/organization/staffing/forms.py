@@ -161,7 +161,7 @@ class EndTermForm(StaffingForm):
     reason = Text(_l("Reason"), limit=MAX_REASON_LENGTH, attributes={"required": ""})
 
     def __init__(self, term_kind: str, term_id: int, reason: str = "") -> None:
-        super().__init__({"reason": reason}, instance=f"{term_kind}-{term_id}")
+        super().__init__({"reason": reason}, instance=f"end-{term_kind}-{term_id}")
         self.term_id = term_id
         self.is_order = term_kind != "holding"
 
