@@ -308,6 +308,11 @@ def _translate_phrase(name: str, value: str) -> str:
     return f"{_VALIDATOR_PHRASES[mapping]} “{variable}”" if variable and mapping in _VALIDATOR_PHRASES else value
 
 
+def _with_quotation_marks(text: str) -> str:
+    """Replace backticks with quotation marks, except around the names of elements, which already have them."""
+    return _QUOTED.sub(lambda quoted: quoted[1] if quoted[1].startswith("“") else f"“{quoted[1]}”", text)
+
+
 def describe_problem(problem: Problem, names: Mapping[str, str]) -> DescribedProblem:
     """Describe one problem. `names` are the names of the elements, by ID."""
     message = problem.message
@@ -329,8 +334,8 @@ def describe_problem(problem: Problem, names: Mapping[str, str]) -> DescribedPro
         element_id=problem.element_id or "",
         place=names.get(problem.element_id or "", ""),
         line=None if "at_line" in problem.facts else problem.line,  # The message already names the line.
-        message=_QUOTED.sub(r"“\1”", message),
-        remedy=_QUOTED.sub(r"“\1”", remedy),
+        message=_with_quotation_marks(message),
+        remedy=_with_quotation_marks(remedy),
         facts=problem.facts,
         path=stuck_path(problem, names),
     )

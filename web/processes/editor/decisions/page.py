@@ -239,7 +239,7 @@ def open_table_page(
     name, grids, grid = find_table(files, decision) or abort(404)
     problems_by_cell: dict[tuple[str, str], list[DescribedProblem]] = {}
     for problem in describe_problems(
-        problem for problem in read.deployments.check_proposed(files) if problem.file == name
+        (problem for problem in read.deployments.check_proposed(files) if problem.file == name), files
     ):
         problems_by_cell.setdefault(grids.place_of(problem.element_id), []).append(problem)
     variables = {value.name: value for value in known_values_of_draft(read, draft_id).before_decision(grid.id)}

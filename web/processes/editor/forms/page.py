@@ -234,11 +234,11 @@ def open_form_page(read: Reading, draft_id: int, form: str, field: str = "") -> 
     parts = document.parts()
     field_keys = {answer_key_of(part.component) for part in parts}
     problems_by_key: dict[str, list[Problem]] = {}
-    for problem in read.deployments.check(files):
+    for problem in read.deployments.check_proposed(files):
         if problem.facts.get("form") == name or problem.file == names[name]:
             key = str(problem.facts.get("key") or "")
             problems_by_key.setdefault(key if key in field_keys else "", []).append(problem)
-    form_problems = describe_problems(problems_by_key.pop("", ()))
+    described = {key: describe_problems(problems, files) for key, problems in problems_by_key.items()}
     return FormPage(
         read=read,
         draft=draft,
@@ -247,12 +247,12 @@ def open_form_page(read: Reading, draft_id: int, form: str, field: str = "") -> 
         files=files,
         open_component=document.part(field) if field else None,
         steps=step_names_by_setting(files, "form").get(name, ()),
-        lines=[_build_field_row(part, problems_by_key) for part in parts],
-        problems=form_problems,
+        lines=[_build_field_row(part, described) for part in parts],
+        problems=described.get("", ()),
     )
 
 
-def _build_field_row(part: PlacedComponent, problems_by_key: Mapping[str, Sequence[Problem]]) -> FieldListRow:
+def _build_field_row(part: PlacedComponent, problems_by_key: Mapping[str, Sequence[DescribedProblem]]) -> FieldListRow:
     component = part.component
     kind = component_kind(component)
     name = answer_key_of(component)
@@ -262,7 +262,7 @@ def _build_field_row(part: PlacedComponent, problems_by_key: Mapping[str, Sequen
         component_label(component) or kind_label,
         kind_label,
         name,
-        describe_problems(problems_by_key.get(name, ()) if name else ()),
+        problems_by_key.get(name, ()) if name else (),
     )
 
 
