@@ -354,7 +354,7 @@ def _explain_recipient(read: Reading, message: NotificationMessage) -> str:
             "You are receiving this because your office publishes the progress of projects."
         ),
         MessageKind.PROCESS_NOTICE: _("You are receiving this because this process notifies your position."),
-        MessageKind.OWN_MATTER: _("You are receiving this because you have started this case."),
+        MessageKind.OWN_MATTER: _("You are receiving this because the request is yours or belongs to your position."),
         MessageKind.TAKEN_BACK: _("You are receiving this because this task was yours."),
         **dict.fromkeys(
             DELEGATION_KINDS, _("You are receiving this because this lets somebody else act in your name.")

@@ -409,8 +409,8 @@ _CASE_UPDATES: dict[str, LazyString] = {
     RequestResult.LAPSED: _l("The request has lapsed, and was not approved."),
     RequestResult.CANCELLED: _l("The request was cancelled."),
     RequestResult.FINISHED: _l("The request has finished."),
-    "returned": _l("The case you started was sent back."),
-    "reopened": _l("The last step of the case you started was withdrawn, so its result no longer stands."),
+    "returned": _l("The request was returned for correction."),
+    "reopened": _l("The last step of the request was withdrawn, so its result no longer stands."),
     "applied": _l("Your change request was approved and applied."),
     "rejected": _l("Your change request was rejected."),
 }
