@@ -31,7 +31,8 @@ def change_step(
 ) -> Edit:
     """Write those settings of a step that are editable and differ from what `read_step` returns.
 
-    Conditions in an older form are always written anew, so that the step does what the dialog says about it.
+    Conditions in an older form, and a return that leaves parallel steps without waiting for them, are always written
+    anew, so that the step does what the dialog says about it.
 
     Raises:
         ChangeRefused: The step does not exist, or is neither a user task nor a notify step.
@@ -41,9 +42,8 @@ def change_step(
     current = read_selected(selected)
     if current is None:
         raise ChangeRefused(why="unknown")
-    changed = _changed_settings(current, new)
-    if "only_if" in current.editable - changed and _has_older_conditions(selected, current.step):
-        changed.add("only_if")
+    new = replace(new, return_to=new.return_to or current.step.return_to)
+    changed = _changed_settings(current, new) | _outdated_settings(selected, current)
     if not changed:
         return Edit(files, {file: files[file]}, step)
     writer = StepWriter(files, file, names)
@@ -80,10 +80,20 @@ def _changed_settings(current: StepSettings, new: NewStep) -> set[str]:
         "only_if": new.only_if != old.only_if,
         "due": (new.due, new.unit_dues) != (old.due, old.unit_dues),
         "if_late": new.if_late != old.if_late,
-        "return_to": new.return_to not in ("", old.return_to),
+        "return_to": new.return_to != old.return_to,
         "notice": new.notice != old.notice,
     }
     return {name for name in current.editable if differs[name]}
+
+
+def _outdated_settings(selected: SelectedStep, current: StepSettings) -> set[str]:
+    """Return the settings that the diagram holds in another way than the dialog writes them."""
+    outdated = set()
+    if "only_if" in current.editable and _has_older_conditions(selected, current.step):
+        outdated.add("only_if")
+    if "return_to" in current.editable and _returns_before_join(selected, current.step.return_to):
+        outdated.add("return_to")
+    return outdated
 
 
 def _has_older_conditions(selected: SelectedStep, step: NewStep) -> bool:
@@ -91,6 +101,16 @@ def _has_older_conditions(selected: SelectedStep, step: NewStep) -> bool:
         return False
     stored = setting_text(selected.guard.applying_flow.condition)
     return stored != f"={write_conditions(step.only_if, condition_subjects(selected))}"
+
+
+def _returns_before_join(selected: SelectedStep, target: str) -> bool:
+    """Return whether a return runs straight out of a parallel block, as after drawing one around an approval."""
+    decision = selected.outcome_branching(selected.step)
+    flow = return_flow_of(selected)
+    if decision is None or flow is None or flow.target != target:
+        return False
+    block = selected.block_left_by_return(decision.approved_flow, target)
+    return block is not None and target in returns_for_existing_approval(selected)
 
 
 def _change_texts(writer: StepWriter, selected: SelectedStep, new: NewStep, changed: set[str]) -> None:

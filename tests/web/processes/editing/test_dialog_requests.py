@@ -5,11 +5,15 @@ from dataclasses import replace
 import pytest
 from lxml import html
 
+from saanphaen.engine import DiagramSteps
 from saanphaen.web.processes.changes.drafts import describe_draft_changes
 from saanphaen.workflows.core.calendar.late_choice import LAPSE
 from saanphaen.workflows.organization.custom_cases import NewCase, start_case
 from saanphaen.workflows.plans.rules.correction_notes import OriginalKind
 from saanphaen.workflows.processes.step_edits import Condition, NewStep, change_step, insert_step
+from saanphaen.workflows.processes.step_edits.branch_returns import undo_branch_return
+from saanphaen.workflows.processes.step_edits.outline import SelectedStep
+from saanphaen.workflows.processes.step_edits.reading import return_flow_of
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.processes.dialog_drafts import FILE, TRIP, with_parallel_steps
 from tests.support.processes.drafts import ADMIN
@@ -55,6 +59,20 @@ def test_steps_that_a_return_repeats_keep_their_answers(product, place):
         product.engine.run_due()
 
     assert kept == dict.fromkeys(typed, "7")
+
+
+def test_saving_an_approval_mends_a_return_that_was_drawn_out_of_its_branch(product):
+    edit = insert_step(with_parallel_steps(TRIP), FILE, REVIEW, after="hotel")
+    selected, diagram = SelectedStep(edit.files, FILE, edit.step), DiagramSteps(edit.files[FILE])
+    undo_branch_return(diagram, selected.process, return_flow_of(selected))
+    drawn = {**edit.files, FILE: diagram.written()}
+
+    mended = change_step(drawn, FILE, edit.step, REVIEW).files
+
+    with product.engine.reading() as read:
+        checked = [read.deployments.check_proposed(files) for files in (drawn, mended)]
+    assert [any(problem.severity == "error" for problem in problems) for problems in checked] == [True, False]
+    assert change_step(mended, FILE, edit.step, REVIEW).files == mended
 
 
 def test_a_request_is_asked_back_after_one_of_its_parallel_steps(product):
@@ -104,7 +122,16 @@ def test_a_condition_follows_the_kind_of_its_field_or_is_refused_there(product, 
 
     with product.engine.reading() as read:
         assert [problem.rule for problem in read.drafts.problems(draft) if problem.severity == "error"] == problems
-    assert ("เพราะคำถามเป็นชนิดอื่น" in admin.get(url).text) == bool(problems)
+    findings = [" ".join(notice.text_content().split()) for notice in _findings_at_fields(admin.get(url).text)]
+    assert len(findings) == len(problems)
+    for finding in findings:
+        assert finding.startswith("ต้องแก้ไข")
+        assert "เพราะคำถามเป็นชนิดอื่น" in finding
+        assert ("“ตรวจ”" in finding, "““" in finding) == (True, False)
+
+
+def _findings_at_fields(page):
+    return html.fromstring(page).xpath("//li[starts-with(@id, 'part-')]//*[contains(@class, 'notice')][.//strong]")
 
 
 def test_the_dialog_names_the_local_policy_and_a_lapse_is_one_change(product):
