@@ -43,3 +43,14 @@ def test_the_link_of_an_email_about_several_tasks_opens_the_inbox(office: Office
     message = tell(office, kind=NEW)
 
     assert office.browser("somchai").get(f"/notifications/{message}?all=1").location == "/tasks?tab=todo"
+
+
+@pytest.mark.parametrize("how", ["returned", "reopened"])
+def test_news_of_a_request_does_not_say_that_its_reader_started_it(office: Office, how: str) -> None:
+    """The colleagues and successors in a position hear of its requests too."""
+    tell(office, kind=MessageKind.OWN_MATTER, how=how, word="", reason="")
+
+    with office.app.test_request_context(), office.engine.reading() as read:
+        view = describe_message(list_notifications(read.session, "somchai")[0], None)
+
+    assert ("คำขอ" in view.text, "ท่าน" in view.text) == (True, False)
