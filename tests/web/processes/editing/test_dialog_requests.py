@@ -131,7 +131,7 @@ def test_a_condition_follows_the_kind_of_its_field_or_is_refused_there(product, 
 
 
 def _findings_at_fields(page):
-    return html.fromstring(page).xpath("//li[starts-with(@id, 'part-')]//*[contains(@class, 'notice')][.//strong]")
+    return html.fromstring(page).xpath("//li[starts-with(@id, 'part-')]//strong[contains(., ':')]/..")
 
 
 def test_the_dialog_names_the_local_policy_and_a_lapse_is_one_change(product):
