@@ -203,10 +203,9 @@ def test_the_answers_are_those_of_the_table(permission_site: PermissionSite, rou
         if permission_site.has_changed():
             permission_site.restore()
             if (route.method == "GET" and route.trace is None) or got not in LET_IN:
-                allowed = (
-                    got is ExpectedResponse.CONFLICT and route.endpoint == "tasks.complete"
-                )  # keeps what was typed
-                if not allowed:
+                takes_answers = route.endpoint in {"tasks.complete", "tasks.draft"}
+                keeps_what_was_typed = takes_answers and got is ExpectedResponse.CONFLICT
+                if not keeps_what_was_typed:
                     wrong.append(f"{line.target} as {who.name}: {got}, and yet something was written")
         if got is ExpectedResponse.UNKNOWN and line.target in NOT_THERE:
             unknown[who.name] = told(answer)

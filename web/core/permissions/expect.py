@@ -128,7 +128,7 @@ _FOREIGN_TASKS: Final = (AccessTarget.OTHER_OFFICES_TASK, AccessTarget.FAR_TASK)
 TASK_VIEWERS: Final = shown_to(IN_OFFICE, *_VISIBLE_TASKS) + hidden(*_FOREIGN_TASKS) + _UNKNOWN
 TASK_WORKERS: Final = task(colleague=ExpectedResponse.CONFLICT)
 # An autosave that arrives after the user has submitted the task is not a conflict.
-TASK_AUTOSAVE: Final = task(finished=ExpectedResponse.YES)
+TASK_AUTOSAVE: Final = task(colleague=ExpectedResponse.CONFLICT, finished=ExpectedResponse.YES)
 TASK_RELEASE: Final = task(
     unclaimed=ExpectedResponse.CONFLICT,
     administrators={

@@ -118,7 +118,7 @@ def _held_by_colleague(uow: UnitOfWork, task: Task) -> Response:
     is_saved = keep_late_input(uow, task, answers)
     holder = directory().names_of(uow.session, [task.assignee or ""]).get(task.assignee or "", "")
     response = make_response(
-        render_template("tasks/_draft_state.html", taken_by=holder, is_saved=is_saved, task=task), 403
+        render_template("tasks/_draft_state.html", taken_by=holder, is_saved=is_saved, task=task), 409
     )
     response.headers["HX-Reswap"] = "innerHTML"
     return _announcing(response, {_HOLDER_CHANGED: {}})

@@ -308,8 +308,8 @@ def test_an_older_database_that_it_did_not_make_is_not_upgraded(sqlite_url: str,
 
 def test_it_keeps_the_identity_that_the_data_folder_records(sqlite_url: str, tmp_path: Path, monkeypatch) -> None:
     monkeypatch.setattr("saanphaen.workflows.simulation.demo.build.load", lambda *_arguments, **_options: True)
-    for sample in ("sample_import.add_sample_import", "sample_proposal.add_sample_proposal"):
-        monkeypatch.setattr(f"saanphaen.web.simulation.demo.{sample}", lambda _engine: None)
+    for sample in ("sample_import", "sample_proposal", "sample_requests"):
+        monkeypatch.setattr(f"saanphaen.web.simulation.demo.{sample}.add_{sample}", lambda _engine: None)
     assert Command(sqlite_url, tmp_path)("db", "upgrade").exit_code == 0
     recorded = DataFolder(tmp_path).owner()
     assert recorded not in {"", DEMO_IDENTITY}

@@ -47,7 +47,7 @@ def test_the_first_edit_claims_and_the_slower_colleague_keeps_their_text(office,
     first(*WAYS[way])
 
     saved = second("draft", {})
-    assert (saved.status_code, NAMES["first"] in saved.text) == (403, True)
+    assert (saved.status_code, NAMES["first"] in saved.text) == (409, True)
     for typed in ({"v:budget": "5"}, {"v:budget": "many"}, {"effects_leave": "1"}, {"draft_keep": "look"}):
         sent = second("complete", typed)
         assert (sent.status_code, NAMES["first"] in sent.text, "Text of second" in sent.text) == (409, True, True)
@@ -70,7 +70,7 @@ def test_of_two_simultaneous_edits_exactly_one_claims(office, way):
 
         winner, draft = holder_and_draft(office, task)
         won, (lost,) = answers.pop(winner), answers.values()
-        assert (won.status_code, lost.status_code) == ((200, 403) if way == "autosave" else (422, 409))
+        assert (won.status_code, lost.status_code) == (200 if way == "autosave" else 422, 409)
         assert draft == [f"Text of {winner}"]
         assert NAMES[winner] in lost.text
 

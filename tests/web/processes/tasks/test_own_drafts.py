@@ -165,7 +165,7 @@ def test_what_is_typed_while_a_colleague_holds_the_task_is_kept_out_of_their_for
     late = ben.form(task)
     assert "holder-changed" in json.loads(ann.types(task, comment="By Ann").headers["HX-Trigger"])
 
-    assert ben.types(task, late, comment="By Ben").status_code == 403
+    assert ben.types(task, late, comment="By Ben").status_code == 409
 
     assert ben.kept(task) == ["By Ben"]
     assert "By Ben" not in ann.page(task)
