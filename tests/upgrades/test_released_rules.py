@@ -7,7 +7,7 @@ from dataclasses import asdict
 import pytest
 from sqlalchemy import select
 
-from saanphaen.web.conversions.steps.step_005_changed_amounts.changed_amounts import COMPARED_AMOUNTS
+from saanphaen.web.conversions.changed_figures import COMPARED_AMOUNTS
 from saanphaen.workflows.budget.contracts.commands import withdraw_contract_version
 from saanphaen.workflows.budget.ledger.models import ContractVersion
 from saanphaen.workflows.core.calendar.late_choice import FOLLOW_POLICY
@@ -114,7 +114,7 @@ def test_contracts_beside_sheets_keep_their_amounts_or_get_a_task(released, open
     }
     assert listed == {
         f"โครงการ {uid}": tuple(
-            {name: amounts[name] for name in COMPARED_AMOUNTS} for amounts in (stored[uid], stored[uid] | changed)
+            {name: amounts[name] or 0 for name in COMPARED_AMOUNTS} for amounts in (stored[uid], stored[uid] | changed)
         )
         for uid, changed in changes.items()
     }

@@ -9,9 +9,9 @@ The process cannot go back to a step whose result is withdrawn, so the process `
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
-from typing import Final
+from typing import Any, Final
 
 from sqlalchemy import select
 
@@ -79,6 +79,7 @@ _RECORD_AGAIN: Final = Action("year.record_again", "record_again")
 EVALUATE_AGAIN: Final = Action("year.evaluate_again", "evaluate_again")
 _YEAR_END_DUE: Final = "working-days:15"  # For a step that the year's process never opened.
 _RECORDED_AGAIN: Final = "บันทึกรายการอีกครั้งแล้ว"  # "The entry has been recorded again."
+_UPGRADED: Final = "ปรับรุ่นระบบ"  # "The system has been upgraded."
 REENTRY: Final[Binding[ReentryRequest]] = Binding(
     Contract(
         BUDGET_REENTRY,
@@ -198,10 +199,20 @@ def ask_for_review(uow: UnitOfWork, year: BudgetYear) -> None:
         _start_reentry(uow, year, REVIEW_YEAR_END, "ทบทวนรายการสิ้นปี", variables)
 
 
-def ask_to_review_amounts(uow: UnitOfWork, year: BudgetYear, changes: Sequence[Mapping[str, object]]) -> None:
-    """Give the planners a task that lists the amounts that an upgrade has changed."""
+def amounts_to_review(read: UnitOfWork, year: BudgetYear) -> list[dict[str, Any]]:
+    """Return the changed amounts that the year's open task after an upgrade lists."""
+    for request in _running_reentries(read, year, {REVIEW_AMOUNTS.name}):
+        return list(read.instances.get(str(request.process_instance_id)).variables["changes"])
+    return []
+
+
+def ask_to_review_amounts(uow: UnitOfWork, year: BudgetYear, lists: Mapping[str, object]) -> None:
+    """Give the planners a task that lists what an upgrade has changed, or update the lists of their open task."""
+    if requests := _running_reentries(uow, year, {REVIEW_AMOUNTS.name}):
+        uow.instances.set_variables(str(requests[0].process_instance_id), lists, reason=_UPGRADED)
+        return
     variables = {"is_evaluation": False, "is_upgrade": True, "opens_at": uow.now.isoformat(), "due": None}
-    _start_reentry(uow, year, REVIEW_AMOUNTS, "งบประมาณ", variables | {"changes": list(changes)})
+    _start_reentry(uow, year, REVIEW_AMOUNTS, "งบประมาณ", {**variables, **lists})
 
 
 def _start_reentry(

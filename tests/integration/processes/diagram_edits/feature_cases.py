@@ -365,7 +365,7 @@ class ReentryCase(Case):
             if self.route == "act":
                 withdraw_statement(uow, self.office.year_id, act.id, COMMENT)
             elif self.route == "upgrade":
-                ask_to_review_amounts(uow, uow.session.get_one(BudgetYear, self.office.year_id), [])
+                ask_to_review_amounts(uow, uow.session.get_one(BudgetYear, self.office.year_id), {"changes": []})
             else:
                 reopen_evaluation(uow, scope, COMMENT)
 

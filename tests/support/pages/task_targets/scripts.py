@@ -227,7 +227,7 @@ def _withdrawn_entries(run):
             variables = {"is_evaluation": action == "year.evaluate", "opens_at": uow.now.isoformat(), "due": None}
             REENTRY.start(uow, ReentryRequest(year_id=year.id, action=action), "TH-52", "งบประมาณ พ.ศ. 2589", variables)
         change = {"project": year.projects["water"], "name": "ฝาย", "old": {"lapsed": 100}, "new": {"lapsed": 0}}
-        ask_to_review_amounts(uow, uow.session.get_one(BudgetYear, year.id), [change])
+        ask_to_review_amounts(uow, uow.session.get_one(BudgetYear, year.id), {"changes": [change]})
     run.engine.run_due()
     run.show("record_again")
     run.show("review_amounts")

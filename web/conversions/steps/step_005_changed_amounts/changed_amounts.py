@@ -3,24 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Final
 
 from sqlalchemy import select
 
 from saanphaen.engine import UnitOfWork
+from saanphaen.web.conversions.changed_figures import ask_to_review, changed_figures
 from saanphaen.web.conversions.conversion import Installation
 from saanphaen.web.conversions.steps.step_005_changed_amounts.former_rule import former_position
-from saanphaen.workflows.budget.ledger.balances import BudgetPosition, load_year_position
+from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.command_support import lock_year
-from saanphaen.workflows.budget.ledger.follow_up import ask_to_review_amounts, lock_year_process
-from saanphaen.workflows.budget.ledger.models import BudgetYear, CheckSchedule, YearProject
-from saanphaen.workflows.budget.ledger.notifications import announce_correction
-from saanphaen.workflows.organization.assignees import BUDGET_REENTRY
-from saanphaen.workflows.processes.definitions import bundle
-from saanphaen.workflows.processes.shipped.commands import upgrade
-from saanphaen.workflows.processes.shipped.history import find_update_drafts, version_in_force
-
-COMPARED_AMOUNTS: Final = ("committed", "carried", "returned", "lapsed", "lapsed_contract")
+from saanphaen.workflows.budget.ledger.follow_up import lock_year_process
+from saanphaen.workflows.budget.ledger.models import BudgetYear, CheckSchedule
 
 
 def years_to_compare(read: UnitOfWork) -> Iterable[int]:
@@ -51,27 +44,6 @@ def _announce_changed_amounts(uow: UnitOfWork, year: BudgetYear, *, last_report:
         for activity_id, reports in current.reported.items()
         if any((report.report_id or 0) > last_report for report in reports)
     }
-    changes = {
-        project_id: {"old": _amounts(former.projects[project_id]), "new": _amounts(money)}
-        for project_id, money in current.projects.items()
-        if project_id not in reported_since and _amounts(former.projects[project_id]) != _amounts(money)
-    }
-    if changes:
-        rows = [
-            {"project": key, "name": uow.session.get_one(YearProject, key).name, **amounts}
-            for key, amounts in changes.items()
-        ]
-        _deploy_review_step(uow)
-        ask_to_review_amounts(uow, year, rows)
-        announce_correction(uow, year.id, changes)
-
-
-def _deploy_review_step(uow: UnitOfWork) -> None:
-    """Deploy the shipped process with the planners' task, which 1.0.0 lacked. Operators deploy only later."""
-    in_force = version_in_force(uow, BUDGET_REENTRY, find_update_drafts(uow, BUDGET_REENTRY))
-    if in_force is None or not in_force.is_customised:
-        upgrade(uow, BUDGET_REENTRY, bundle(BUDGET_REENTRY))
-
-
-def _amounts(money: BudgetPosition) -> dict[str, int]:
-    return {name: getattr(money, name) or 0 for name in COMPARED_AMOUNTS}
+    changes = changed_figures(former.projects, current.projects)
+    if changes := {key: figures for key, figures in changes.items() if key not in reported_since}:
+        ask_to_review(uow, year, changes)
