@@ -41,6 +41,7 @@ OVERWRITE_NOTHING = {
     "agency_objection_letter": "It adds an objection, and is refused while another one is open.",
     "agency_objection_withdrawal": "It ends one open objection, and expires once that objection is settled.",
     "change_decision": "It adds a decision to one task, and is refused once that task has ended.",
+    "change_signed_order": "It adds a decision to one task, and is refused once that task has ended.",
     "cluster_letter": "It adds an input to one task, and is refused once that task has ended.",
     "external_decision": "It adds decisions on a sealed edition, and is refused once its task has ended.",
     "register_plan": "It adds a plan. The plan that it supersedes is sealed, and can be superseded only once.",

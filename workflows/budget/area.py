@@ -33,7 +33,7 @@ from saanphaen.workflows.budget.monitoring.undo_progress import UndoProgressImpo
 from saanphaen.workflows.budget.monitoring.undo_spending import UndoSpendingImport
 from saanphaen.workflows.budget.monitoring.visits.tasks import CHECK_REQUEST, VISIT, CheckTasks
 from saanphaen.workflows.budget.project_changes.decisions import CHANGE
-from saanphaen.workflows.budget.project_changes.paper_resolution import RecordChangeDecision
+from saanphaen.workflows.budget.project_changes.paper_resolution import RecordChangeDecision, RecordSignedOrder
 from saanphaen.workflows.budget.search import PROJECTS
 from saanphaen.workflows.core.ordering import Ordered
 from saanphaen.workflows.organization.authority import Authority
@@ -97,6 +97,7 @@ AREA: Final = PlanningArea(
         RecordAnswer,
         *OBJECTION_COMMANDS,
         RecordChangeDecision,
+        RecordSignedOrder,
         UndoBudgetImport,
         UndoProgressImport,
         UndoScreeningImport,

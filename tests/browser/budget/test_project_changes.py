@@ -28,7 +28,7 @@ def fill_letter(page, number):
 
 
 def test_a_saving_funds_the_first_y2_project(desk, sqlite_url, tmp_path):
-    with closing(ChangeOffice(sqlite_url, tmp_path)) as office, served(office.app) as address:
+    with closing(ChangeOffice(sqlite_url, tmp_path, fiscal_year=2570)) as office, served(office.app) as address:
         open_as(desk, office, "planner", f"{address}/budget/{office.year_id}/projects/{office.year.projects['road']}")
         desk.locator("[data-more-actions] > summary").click()
         press(desk, "[data-more-actions] a[href*='/changes/new']")

@@ -151,7 +151,7 @@ def test_only_the_right_people_request_and_decide(office):
 
 
 def test_a_body_that_works_here_decides_online(sqlite_url, tmp_path):
-    with closing(ChangeOffice(sqlite_url, tmp_path, serves="TH")) as office:
+    with closing(ChangeOffice(sqlite_url, tmp_path, serves="TH", fiscal_year=2570)) as office:
         office.employ("region", position_for_change_step(ProjectChangeStep.REGIONAL, "TH-55"))
         change = office.send(CUT_FLAGSHIP)
         office.approve(change, ProjectChangeStep.REGIONAL)

@@ -32,7 +32,7 @@ from saanphaen.workflows.budget.monitoring.year_end.commands import (
     settle_year,
 )
 from saanphaen.workflows.budget.monitoring.year_end.settlement import SettlementDecision
-from saanphaen.workflows.budget.project_changes.errors import NotCompensable
+from saanphaen.workflows.budget.project_changes.errors import NotCompensable, YearOver
 from saanphaen.workflows.budget.project_changes.proposals import ProjectEdit
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.year_end import SPENT, YearEndOffice
@@ -71,11 +71,12 @@ def test_only_free_money_is_released_and_its_use_is_case_5(office):
     office.run(release_leftover, {PAVING: MILLION}, "แจ้งผิด")
     office.run(settle_year)
     assert office.money("lapsed") == {"paving": MILLION, "weir": MILLION}
-    office.approve(change)
-    assert office.money("lapsed")["fair"] == MILLION
+    with pytest.raises(YearOver):
+        office.approve(change)
     with pytest.raises(errors.YearEndRecorded):
         office.run(release_leftover, {PAVING: 0}, "แจ้งผิด")
     office.run(reverse_year_end, "บันทึกผิด")
+    office.approve(change)
     office.spend({uid: (budget, 0) for uid, budget in office.money().items()})
     with pytest.raises(errors.BudgetUsedUp):
         office.run(release_leftover, {PAVING: 0}, "แจ้งผิด")

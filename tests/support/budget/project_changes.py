@@ -4,8 +4,11 @@ from dataclasses import replace
 
 from saanphaen.engine import TaskFilter
 from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.follow_up import last_day
+from saanphaen.workflows.budget.ledger.models import BudgetYear
 from saanphaen.workflows.budget.ledger.years import activities_of
 from saanphaen.workflows.budget.project_changes import commands
+from saanphaen.workflows.budget.project_changes.decisions import CHANGE
 from saanphaen.workflows.budget.project_changes.models import ProjectChange
 from saanphaen.workflows.budget.project_changes.paper_resolution import RecordChangeDecision
 from saanphaen.workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
@@ -21,11 +24,16 @@ CUT = ProjectEdit("road", budgets={"paving": 5 * MILLION})
 ANSWERS = {"document_number": "21/2569", "document_date": ADOPTED, "comment": "ตามที่เสนอ"}
 
 
+def last_day_of(session, year_id):
+    return last_day(session.get_one(BudgetYear, year_id))
+
+
 def change_at_committee(uow, year_id):
     """Send a change in a `funded_year`, and record the Budget Bureau's opinion."""
     change = commands.send_change(uow, ChangeRequest(year_id, [CUT], "ราคากลางลดลง"))
     (task,) = uow.tasks.find(TaskFilter(instance_id=change.instance_id))
-    uow.tasks.complete(task.id, ANSWERS | {"outcome": "approve", "document_date": day_of(uow.now)})
+    dated = min(day_of(uow.now), last_day_of(uow.session, year_id))
+    uow.tasks.complete(task.id, ANSWERS | {"outcome": "approve", "document_date": dated})
     return change.id
 
 
@@ -49,17 +57,20 @@ class ChangeOffice(ActionOffice):
     def task_of(self, change):
         return next(iter(self.engine.tasks(instance_id=change.instance_id)), None)
 
-    def decision_day(self):
-        """Return the day of adoption, or the start of the present fiscal year once the clock is in a later one."""
-        return max(ADOPTED, fiscal_year_start(fiscal_year_of(day_of(self.clock.now()))))
+    def decision_day(self, task):
+        """Return the day of adoption or the start of a later present fiscal year, but no day after the change's year."""
+        day = max(ADOPTED, fiscal_year_start(fiscal_year_of(day_of(self.clock.now()))))
+        with self.engine.reading() as read:
+            change = CHANGE.record_of_task(read.session, task)
+            return min(day, last_day_of(read.session, change.year_id)) if change else day
 
     def answer(self, task, by, outcome="approve", **answers):
-        answers = {"document_date": self.decision_day()} | answers
+        answers = {"document_date": self.decision_day(task)} | answers
         self.engine.complete(task.id, ANSWERS | {"outcome": outcome} | answers, self.actor(by), outcome=outcome)
 
-    def on_paper(self, task, outcome="approve"):
-        letter = replace(self.letter(), dated=self.decision_day())
-        return RecordChangeDecision(task.id, letter, {"outcome": outcome, "comment": "ตามหนังสือ"})
+    def on_paper(self, task, outcome="approve", kind=RecordChangeDecision):
+        letter = replace(self.letter(), dated=self.decision_day(task))
+        return kind(task.id, letter, {"outcome": outcome, "comment": "ตามหนังสือ"})
 
     def decide(self, change, outcome="approve"):
         """Complete a change's open step in the usual way, and return that step."""

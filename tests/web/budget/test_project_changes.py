@@ -15,17 +15,16 @@ from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
 from tests.acceptance.story import A_PDF
-from tests.support.budget.ledger import DAY, MILLION
+from tests.support.budget.ledger import MILLION
 from tests.support.budget.project_changes import CUT, ChangeOffice
 from tests.support.budget.summary import record_spending
 from tests.support.pages.form_users import send_drawn_form
 from tests.support.plans.data_requests import texts_at_xpath
-from tests.support.plans.paper_records import ADOPTED
 
 
 @pytest.fixture
 def office(sqlite_url, tmp_path):
-    with closing(ChangeOffice(sqlite_url, tmp_path)) as opened:
+    with closing(ChangeOffice(sqlite_url, tmp_path, fiscal_year=2570)) as opened:
         yield opened
 
 
@@ -137,18 +136,26 @@ def test_both_confirmations_show_the_amount(office):
     assert "8,000,000 → 7,000,000" in " ".join(texts_at_xpath(page, "//*[@data-facts]"))
 
 
-@pytest.mark.parametrize(("committed", "warnings"), [(4 * MILLION, 0), (4 * MILLION + 30_000_000, 1)])
-def test_the_transfer_warns_if_the_reserved_money_was_used_after_the_request(office, committed, warnings):
-    change = office.send(CUT)
+def test_a_blocked_request_says_why_and_a_signed_order_shows_its_shortfall(office):
+    change, planner = office.send(CUT), office.browser("planner")
     office.approve(change, until=ProjectChangeStep.TRANSFER)
+    task, change_url = office.task_of(change), f"/project-changes/{change.id}"
     shares = {office.year.activities["paving"]: 6 * MILLION}
-    line = NewLine("ถนน", 6 * MILLION, committed=committed, paid=MILLION, shares=shares)
+    line = NewLine("ถนน", 6 * MILLION, committed=4 * MILLION + 30_000_000, paid=MILLION, shares=shares)
     with office.engine.unit_of_work(SYSTEM) as uow:
-        record_statement(uow, office.year_id, NewStatement(StatementKind.SPENDING, DAY, [line]))
+        record_statement(uow, office.year_id, NewStatement(StatementKind.SPENDING, day_of(office.clock.now()), [line]))
 
-    page = office.browser("planner").get(f"/tasks/{office.task_of(change).id}")
+    for url in (f"/tasks/{task.id}", change_url):
+        page = planner.get(url)
+        assert " 300,000 บาท" in texts_at_xpath(page, "//*[@data-money-obstacle]")[0]
+    (url,) = texts_at_xpath(page, "//*[@data-signed-order]/@href")
+    letter = {"document_number": "นน 0017/9", "document_date": office.decision_day(task), "scan": (A_PDF, "คำสั่ง.pdf")}
+    sent = send_drawn_form(planner, url, "/from-paper", **letter)
+    assert " 300,000 บาท" in office.browser("secretary").get(sent.location).text
+    office.confirm(office.rows(ApprovalRequest)[-1].id)
 
-    assert [" 300,000 บาท" in text for text in texts_at_xpath(page, "//*[@data-used-reservation]")] == [True] * warnings
+    assert (office.state(change), office.money("shortfall")) == ("applied", {"paving": 30_000_000})
+    assert " 300,000 บาท" in texts_at_xpath(planner.get(change_url), "//*[@data-shortfall]")[0]
 
 
 def test_the_order_form_shows_the_whole_condition_of_the_committee(office):
@@ -196,7 +203,7 @@ def test_a_resolution_is_recorded_from_paper_and_confirmed(office):
     office.approve(change, until=ProjectChangeStep.COMMITTEE)
     task, page = office.task_of(change), planner.get(f"/project-changes/{change.id}")
     (url,) = texts_at_xpath(page, "//@href[contains(., '/from-paper')]")
-    letter = {"document_number": "21/2569", "document_date": ADOPTED, "scan": (A_PDF, "มติ.pdf")}
+    letter = {"document_number": "21/2569", "document_date": office.decision_day(task), "scan": (A_PDF, "มติ.pdf")}
 
     assert send_drawn_form(planner, url, "/from-paper", outcome="approve", **letter).status_code == 303
     assert office.task_of(change).id == task.id

@@ -14,13 +14,15 @@ from flask_login import current_user
 
 from saanphaen.engine import TaskFilter
 from saanphaen.web.budget.layout import YearFrame, load_readable_year
-from saanphaen.web.budget.project_changes import labels, paper_form
+from saanphaen.web.budget.project_changes import labels
 from saanphaen.web.budget.project_changes.page import ChangePage
+from saanphaen.web.budget.project_changes.paper_form import paper_record_form
 from saanphaen.web.budget.project_changes.reports import print_changes, print_request
 from saanphaen.web.budget.project_sections import HistoryEntry, ProjectLink, ProjectSection, add_project_section
 from saanphaen.web.core.composition import Reading, reading, transact
 from saanphaen.web.core.error_pages.refusals import redirect_if_refused
 from saanphaen.web.core.forms.confirm_effects import sent_again
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.http.request_limits import takes_files, takes_long_form
 from saanphaen.web.core.inputs import Code, Parameter, Query, QueryOrAction
 from saanphaen.web.core.pagination import PAGE_SIZE, cursor_page, int_cursor
@@ -36,11 +38,12 @@ from saanphaen.workflows.budget.project_changes.decisions import change_step_of_
 from saanphaen.workflows.budget.project_changes.errors import ChangeClosed, FormOutdated
 from saanphaen.workflows.budget.project_changes.fund_sources import readable_sources
 from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.budget.project_changes.paper_resolution import RecordChangeDecision, RecordSignedOrder
 from saanphaen.workflows.budget.project_changes.proposals import (
     build_change_proposal,
     why_not_request_change,
 )
-from saanphaen.workflows.budget.project_changes.values import BODIES, ChangeState, digest
+from saanphaen.workflows.budget.project_changes.values import ChangeState, digest
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.imports.readers.values.areas import thai_area_name
@@ -65,6 +68,7 @@ class ResolutionTask(QueryOrAction):
     """The task whose resolution is recorded from paper."""
 
     task_id = Parameter(str, name="task")
+    signed = Parameter(str)  # Set if the transfer order is already signed, so that missing money does not stop it.
 
 
 @blueprint.get("/budget/<int:year_id>/changes")
@@ -156,7 +160,8 @@ def show(change_id: int) -> str:
 @takes_files
 @describe_route(_l("Record the resolution from paper"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
 def record(change_id: int) -> ResponseReturnValue:
-    """Record from paper the resolution that a change waits for."""
+    """Record from paper the resolution that a change waits for, or any step of an order that is already signed."""
+    kind = RecordSignedOrder if ResolutionTask().signed else RecordChangeDecision
     with reading() as read:
         page = _load_change_page(read, change_id)
         page.access.require_write(page.year.unit)
@@ -164,17 +169,33 @@ def record(change_id: int) -> ResponseReturnValue:
         task_ids = [
             candidate.id
             for candidate in tasks
-            if change_step_of_task(read, candidate) in BODIES and ResolutionTask().task_id in {None, candidate.id}
+            if change_step_of_task(read, candidate) in kind.steps and ResolutionTask().task_id in {None, candidate.id}
         ]
         if not task_ids:
             raise ChangeClosed
         task = read.tasks.get(task_ids[0])
         if waiting := redirect_to_waiting_request(read, task_request_subject(task.id)):
             return waiting
-        form = paper_form.paper_resolution_form(read, task)
+        obstacle = page.obstacle
+        form = paper_record_form(read, task, kind)
     if response := send_for_confirmation(form, form.command):
         return response
-    return form.render("project_changes/record.html", page=page, task=task)
+    return form.render(
+        "project_changes/record.html", page=page, task=task, obstacle=obstacle, is_order_signed=kind.is_order_signed
+    )
+
+
+@blueprint.post("/project-changes/<int:change_id>/lower-compensation")
+@signed_in
+@describe_route(_l("Lower the compensation"), expect.UNIT_PLANNERS.checked)
+def lower_compensation(change_id: int) -> ResponseReturnValue:
+    """Lower a transferred compensation to what is still owed."""
+    confirm_outcome(
+        transact(lambda uow: commands.lower_compensation(uow, change_id)),
+        _("The compensation is lowered. The money that this frees is leftover money."),
+        otherwise=_("Nothing was lowered, because the rest of the compensation is owed or already used."),
+    )
+    return redirect(url_for(".show", change_id=change_id), code=303)
 
 
 def _load_change_page(read: Reading, change_id: int) -> ChangePage:

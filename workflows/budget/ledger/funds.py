@@ -29,6 +29,7 @@ from saanphaen.workflows.budget.ledger.models import BudgetYear, CheckSchedule, 
 from saanphaen.workflows.budget.ledger.states import LedgerAction, MovementKind
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.errors import ensure_possible
 
 
 class Move(NamedTuple):
@@ -56,7 +57,7 @@ def reserve_funds(uow: Context, year_id: int, reference: str, amounts: Mapping[i
         check_amount(amount)
     needed = Counter(amounts)
     needed.subtract(reserved_for(uow.session, year_id, reference))
-    _require_available_funds(uow, load_year_position(uow.session, year_id), needed)
+    ensure_possible(why_not_give(load_year_position(uow.session, year_id), needed))
     for activity_id, amount in needed.items():
         if amount:
             uow.session.add(
@@ -109,7 +110,7 @@ def move_funds(
         needed[movement.source_id] += movement.amount
         needed[movement.target_id] -= movement.amount
     needed.subtract(reserved_for(uow.session, year_id, reference))
-    _require_available_funds(uow, load_year_position(uow.session, year_id), needed)
+    ensure_possible(why_not_give(load_year_position(uow.session, year_id), needed))
     free_reservation(uow, year_id, reference)
     append_moves(uow, year_id, moves, reference=reference, basis=basis, on=on)
 
@@ -144,21 +145,27 @@ def last_transfer_id(session: Session, year_id: int, until: dt.date = dt.date.ma
     return session.scalar(query.where(Movement.effective_on <= until)) or 0
 
 
-def _require_available_funds(uow: Context, position: YearPosition, needed: Mapping[int | None, int]) -> None:
+def why_not_give(
+    position: YearPosition, needed: Mapping[int | None, int], *, may_use_reserved: bool = False
+) -> InsufficientFunds | None:
+    """Return the refusal for the first giver that does not have its amount free."""
     for activity_id, amount in needed.items():
         if activity_id is not None and activity_id not in position.activities:
             raise BudgetNotFound(activity_id=activity_id)
         source = position.activity_or_pool(activity_id)
         # Negative (reversed) payments raise `available`, but must not add budget.
         unspent = (source.budget or 0) - source.reserved - source.lapsed - source.returned
-        available = max(0, min(source.available or 0, unspent))
+        available = max(0, min(source.available or 0, unspent) + (source.reserved if may_use_reserved else 0))
         if amount > available:
-            name = activity_name(uow, activity_id)
-            raise InsufficientFunds(activity_id=activity_id, name=name, available=available, missing=amount - available)
+            name = position.activity_names[activity_id] if activity_id else ""
+            return InsufficientFunds(
+                activity_id=activity_id, name=name, available=available, missing=amount - available
+            )
     # Spending that belongs to no activity yet still limits what the year as a whole can give up.
     total_needed = sum(max(0, amount) for amount in needed.values())
-    total_available = max(0, position.total.available or 0)
+    total_available = max(0, (position.total.available or 0) + (position.total.reserved if may_use_reserved else 0))
     if (position.unassigned.paid or position.unassigned.committed) and total_needed > total_available:
-        raise InsufficientFunds(
+        return InsufficientFunds(
             activity_id=None, name="", available=total_available, missing=total_needed - total_available
         )
+    return None

@@ -335,6 +335,7 @@ class ContractShare(Base):
     activity_uid: Mapped[Txt]
     amount: Mapped[Amount]
     # A compensation adds a share to the first version. It names the share that lapsed, and the transfer's day.
+    # A second such row with a negative amount lowers it.
     lapsed_year: Mapped[int | None]
     lapsed_uid: Mapped[Txt | None]
     moved_on: Mapped[Day | None]

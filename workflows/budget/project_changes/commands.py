@@ -105,6 +105,16 @@ def withdraw_change(uow: UnitOfWork, change_id: int, reason: str) -> None:
     note_withdrawal(uow, "change-request", change_id, reason)
 
 
+def lower_compensation(uow: UnitOfWork, change_id: int) -> bool:
+    """Lower a transferred compensation to what is owed today. Return whether it was higher."""
+    change = _lock_change(uow, change_id, lambda access, year, _change: access.why_not_write(year.unit))
+    compensation = change.proposal.compensation
+    if compensation is None or change.state != ChangeState.APPLIED:
+        raise ChangeClosed
+    lock_year(uow, compensation.year_id)
+    return funding.lower_to_debt(uow, change, compensation)
+
+
 def _why_not_manage(access: BudgetAccess, year: BudgetYear, change: ProjectChange) -> NotAuthorized | None:
     if access.may_write(year.unit) or change.requester in access.groups:
         return None

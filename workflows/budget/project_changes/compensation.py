@@ -12,7 +12,7 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.budget.ledger.balances import load_year_positions
+from saanphaen.workflows.budget.ledger.balances import load_year_position, load_year_positions
 from saanphaen.workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearEnd, YearProject
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
 from saanphaen.workflows.budget.ledger.states import MovementKind
@@ -108,3 +108,23 @@ def checked_compensation(
         raise NotCompensable(field="amount" if contract else "target")
     activity = contract.activity
     return Compensation(activity.year_id, contract.fiscal_year, activity.id, activity.name, contract.amount, amount)
+
+
+def debt_of(session: Session, compensation: Compensation) -> int:
+    """Return what the lapsed contracts of a compensation still owe today."""
+    return load_year_position(session, compensation.year_id).activities[compensation.activity_id].lapsed_contract
+
+
+def compensating_activity(session: Session, change: ProjectChange) -> YearActivity:
+    """Return the activity that an applied compensation has added."""
+    uid = change.proposal.projects[-1].after.activities[-1].uid
+    return session.scalars(select(YearActivity).filter_by(year_id=change.year_id, uid=uid)).one()
+
+
+def excess_over(session: Session, change: ProjectChange, debt: int) -> int:
+    """Return by how much a compensation exceeds a debt. Money that its project has since given up does not count."""
+    amount = change.proposal.compensation.amount if change.proposal.compensation else 0
+    if amount > debt and change.state == ChangeState.APPLIED:
+        money = load_year_position(session, change.year_id).activities[compensating_activity(session, change).id]
+        amount = min(amount, (money.budget or 0) - money.returned - money.lapsed)
+    return max(0, amount - debt)

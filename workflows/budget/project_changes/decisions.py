@@ -25,6 +25,7 @@ from saanphaen.workflows.budget.project_changes.approval_routes import position_
 from saanphaen.workflows.budget.project_changes.contract import ACTIONS_BY_STEP, CONTRACT, REVISE
 from saanphaen.workflows.budget.project_changes.errors import ChangeClosed, DecisionMissing
 from saanphaen.workflows.budget.project_changes.models import ChangeDecision, ProjectChange
+from saanphaen.workflows.budget.project_changes.obstacles import why_not_move_money
 from saanphaen.workflows.budget.project_changes.proposals import ensure_not_pending
 from saanphaen.workflows.budget.project_changes.queries import change_decisions_by_step, is_paper_decision
 from saanphaen.workflows.budget.project_changes.values import BODIES, ChangeState, ProjectChangeStep
@@ -32,7 +33,7 @@ from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.recorded_dates import EventDay, ensure_recorded_date, start_of_fiscal_year
 from saanphaen.workflows.core.database.command_context import Context
 from saanphaen.workflows.core.database.handler_context import ActorContext
-from saanphaen.workflows.core.errors import N_
+from saanphaen.workflows.core.errors import N_, ensure_possible
 from saanphaen.workflows.core.form_values import day, text
 from saanphaen.workflows.organization.approvals.requests import expire
 from saanphaen.workflows.organization.positions.capacities import Directory
@@ -58,9 +59,18 @@ def change_step_of_task(read: UnitOfWork, task: Task) -> ProjectChangeStep | Non
 
 
 def record_decision(
-    uow: Context, change: ProjectChange, step: ProjectChangeStep, task_id: str, answers: Mapping[str, object]
+    uow: Context,
+    change: ProjectChange,
+    step: ProjectChangeStep,
+    task_id: str,
+    answers: Mapping[str, object],
+    *,
+    is_order_signed: bool = False,
 ) -> ChangeDecision:
-    """Store the result of a step, and close or apply the change accordingly. The caller checks the permission."""
+    """Store the result of a step, and close or apply the change accordingly. The caller checks the permission.
+
+    An approval needs the money to be there, unless the transfer order is already signed and therefore a fact.
+    """
     year = _lock_change(uow, change)
     if change.state != ChangeState.PENDING:
         raise ChangeClosed
@@ -81,6 +91,10 @@ def record_decision(
     if decision.outcome == APPROVE:
         _ensure_order(uow.session, change, step)
         funding.ensure_current(uow, change)
+        if compensation := change.proposal.compensation:
+            lock_year(uow, compensation.year_id)
+        if not is_order_signed:
+            ensure_possible(why_not_move_money(uow.session, change, decision.dated))
     uow.session.add(decision)
     if decision.outcome in _REFUSALS:
         funding.close(uow, change, _REFUSALS[decision.outcome], decision.comment)

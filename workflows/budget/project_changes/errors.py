@@ -72,3 +72,53 @@ class NotCompensable(DomainError):
 
     code = "project_change_not_compensable"
     user_message = N_("A contract can be compensated once, up to the lapsed amount. Check the contract and the amount.")
+
+
+class MoneyGone(DomainError):
+    """An activity no longer has the money that the request takes from it."""
+
+    code = "project_change_money_gone"
+    user_message = N_(
+        "“%(name)s” now lacks %(baht)s baht of the money that this request takes, so nothing can move. Correct its "
+        "figures if they are wrong, or withdraw the request and send a smaller one."
+    )
+
+
+class LeftoverGone(DomainError):
+    """The year no longer has the free money that the request takes."""
+
+    code = "project_change_leftover_gone"
+    user_message = N_(
+        "The year now lacks %(baht)s baht of the free money that this request takes, so nothing can move. Correct its "
+        "figures if they are wrong, or withdraw the request and send a smaller one."
+    )
+
+
+class DebtFell(DomainError):
+    """The lapsed contract now owes less than the compensation."""
+
+    code = "project_change_debt_fell"
+    user_message = N_(
+        "Only %(baht)s baht are still owed on the lapsed contract, so this compensation is too high. Correct the "
+        "earlier year's figures if they are wrong, or withdraw the request and send a smaller one."
+    )
+
+
+class YearOver(DomainError):
+    """The year end is recorded, so money that moves now would lapse."""
+
+    code = "project_change_year_over"
+    user_message = N_(
+        "The fiscal year ended on %(limit)s, so money that moves now would lapse. Pay for the work from a later year, "
+        "and withdraw this request if it was sent."
+    )
+
+
+class DecidedTooLate(DomainError):
+    """A decision that moves money is dated after its fiscal year."""
+
+    code = "project_change_too_late"
+    user_message = N_(
+        "Money can move only by decisions dated up to %(limit)s, when the fiscal year ended. Check the date, or "
+        "withdraw the request."
+    )

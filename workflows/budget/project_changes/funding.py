@@ -5,19 +5,28 @@ An activity id of None means the year's free funds. Callers hold the year's lock
 
 from __future__ import annotations
 
+import datetime as dt
 import hashlib
 from collections import Counter
 from collections.abc import Iterator, Mapping
+from typing import Final
 
 from saanphaen.workflows.budget.ledger import funds
 from saanphaen.workflows.budget.ledger.balances import load_year_position
-from saanphaen.workflows.budget.ledger.command_support import lock_year
+from saanphaen.workflows.budget.ledger.command_support import lock_year, log_year_event
+from saanphaen.workflows.budget.ledger.contracts.values import MovedShare, ShareKey
 from saanphaen.workflows.budget.ledger.models import BudgetYear, ContractShare
-from saanphaen.workflows.budget.ledger.years import activities_of
-from saanphaen.workflows.budget.project_changes.compensation import checked_compensation
+from saanphaen.workflows.budget.ledger.states import LedgerAction, MovementKind
+from saanphaen.workflows.budget.project_changes.compensation import (
+    checked_compensation,
+    compensating_activity,
+    debt_of,
+    excess_over,
+)
 from saanphaen.workflows.budget.project_changes.errors import ChangeOutdated
 from saanphaen.workflows.budget.project_changes.models import ChangeDecision, ProjectChange
 from saanphaen.workflows.budget.project_changes.notifications import notify_requester
+from saanphaen.workflows.budget.project_changes.obstacles import gains_by_activity_id, losses_by_activity_id
 from saanphaen.workflows.budget.project_changes.projects import find_project, store_difference, take_project_snapshot
 from saanphaen.workflows.budget.project_changes.values import (
     ChangeState,
@@ -29,6 +38,8 @@ from saanphaen.workflows.budget.project_changes.values import (
 from saanphaen.workflows.core.database.command_context import Context
 from saanphaen.workflows.plans.content.errors import SealBroken
 
+_LOWERED_TO_DEBT: Final = "ลดเงินชดเชยให้เท่ากับยอดค้างชำระ"  # "The compensation is lowered to the amount owed."
+
 
 def lock_compensated_contract(uow: Context, year: BudgetYear, proposal: ProjectChangeProposal) -> None:
     """If a change pays a contract that lapsed in an earlier year, lock that year and check the contract again."""
@@ -39,8 +50,7 @@ def lock_compensated_contract(uow: Context, year: BudgetYear, proposal: ProjectC
 
 def reserve(uow: Context, change: ProjectChange) -> None:
     """Make a change pending, and hold all the money that it takes."""
-    losses = {activity_id: -gain for activity_id, gain in _gains_by_activity_id(uow, change).items() if gain < 0}
-    funds.reserve_funds(uow, change.year_id, change.reference, losses)
+    funds.reserve_funds(uow, change.year_id, change.reference, losses_by_activity_id(uow.session, change))
     change.state = ChangeState.PENDING
     change.note = ""
 
@@ -59,12 +69,12 @@ def apply(uow: Context, year: BudgetYear, change: ProjectChange, transfer_order:
         store_difference(uow, year, difference)
     change.state = ChangeState.APPLIED
     change.effective_on = transfer_order.dated
-    moves = list(_plan_transfers(_gains_by_activity_id(uow, change)))
+    moves = list(_plan_transfers(gains_by_activity_id(uow.session, change)))
     funds.move_funds(
         uow, year.id, moves, reference=change.reference, basis=transfer_order.reference, on=transfer_order.dated
     )
     if change.proposal.compensation:
-        _move_contract_shares(uow, year, change, change.proposal.compensation)
+        _move_contract_shares(uow, year, change, change.proposal.compensation, transfer_order.dated)
     notify_requester(uow, change)
 
 
@@ -79,8 +89,10 @@ def ensure_current(uow: Context, change: ProjectChange) -> None:
             raise ChangeOutdated
 
 
-def _move_contract_shares(uow: Context, year: BudgetYear, change: ProjectChange, compensation: Compensation) -> None:
-    """Let the compensating project continue the lapsed contracts.
+def _move_contract_shares(
+    uow: Context, year: BudgetYear, change: ProjectChange, compensation: Compensation, on: dt.date
+) -> None:
+    """Let the compensating project continue the lapsed contracts, as far as they are still owed.
 
     Payments are not recorded by contract, so the contracts that were signed last are taken to be the unpaid ones.
     """
@@ -88,23 +100,55 @@ def _move_contract_shares(uow: Context, year: BudgetYear, change: ProjectChange,
         compensation.activity_id, []
     )
     gains = Counter(change.proposal.projects[-1].amounts)
+    debt = debt_of(uow.session, compensation)
     for share in sorted(shares, key=lambda share: share.contract.terms.signed_on, reverse=True):
         remaining = share.amount()
         for uid in gains:
-            if amount := min(remaining, gains[uid]):
-                uow.session.add(
-                    ContractShare(
-                        version_id=share.contract.id,
-                        fiscal_year=year.fiscal_year,
-                        activity_uid=uid,
-                        amount=amount,
-                        lapsed_year=share.key.fiscal_year,
-                        lapsed_uid=share.key.activity_uid,
-                        moved_on=change.effective_on,
-                    )
-                )
+            if amount := min(remaining, gains[uid], debt):
+                target = ShareKey(year.fiscal_year, uid)
+                _append_moved_share(uow, share.contract.id, MovedShare(share.key, target, amount, on))
                 remaining -= amount
                 gains[uid] -= amount
+                debt -= amount
+
+
+def lower_to_debt(uow: Context, change: ProjectChange, compensation: Compensation) -> bool:
+    """Lower an applied compensation's contract shares to today's debt, and release the money that this frees.
+
+    Return whether anything changed.
+    """
+    session = uow.session
+    debt = debt_of(session, compensation)
+    activity = compensating_activity(session, change)
+    shares = load_year_position(session, change.year_id).contracts.shares_of([activity.id])
+    compensated = [(share, move) for share in shares for move in share.contract.moves if move.target == share.key]
+    cut_total = remaining = max(0, sum(share.amount() for share, _move in compensated) - debt)
+    for share, move in sorted(compensated, key=lambda pair: pair[0].contract.terms.signed_on):
+        if cut := min(remaining, share.amount()):
+            _append_moved_share(uow, share.contract.id, move._replace(amount=-cut))
+            remaining -= cut
+    if cut_total:
+        log_year_event(uow, change.year_id, LedgerAction.CONTRACT_AMENDED, activity.name, -cut_total)
+    position = load_year_position(session, change.year_id)
+    free = 0 if position.has_year_end else position.activities[activity.id].available or 0
+    released = max(0, min(excess_over(session, change, debt), free))
+    moves = [funds.Move(activity.id, None, released, MovementKind.RELEASE)] if released else []
+    funds.move_funds(uow, change.year_id, moves, basis=_LOWERED_TO_DEBT)
+    return bool(cut_total or released)
+
+
+def _append_moved_share(uow: Context, contract_id: int, move: MovedShare) -> None:
+    uow.session.add(
+        ContractShare(
+            version_id=contract_id,
+            fiscal_year=move.target.fiscal_year,
+            activity_uid=move.target.activity_uid,
+            amount=move.amount,
+            lapsed_year=move.source.fiscal_year,
+            lapsed_uid=move.source.activity_uid,
+            moved_on=move.day,
+        )
+    )
 
 
 def _conflicts(difference: ProjectDifference, snapshot: ProjectSnapshot) -> bool:
@@ -120,15 +164,6 @@ def _conflicts(difference: ProjectDifference, snapshot: ProjectSnapshot) -> bool
         or any(getattr(snapshot.brief, name) not in values for name, values in texts.items())
         or any(current.get(old.uid, ("", 0)) != (old.name, old.budget or 0) for old, _new in difference.activities)
     )
-
-
-def _gains_by_activity_id(uow: Context, change: ProjectChange) -> dict[int | None, int]:
-    """Return the gains and losses of the free funds and of the activities that exist."""
-    ids: dict[str | None, int | None] = {
-        uid: activity.id for uid, activity in activities_of(uow.session, change.year_id).items()
-    }
-    ids[None] = None
-    return {ids[uid]: gain for uid, gain in change.proposal.amounts.items() if uid in ids}
 
 
 def _plan_transfers(amounts: Mapping[int | None, int]) -> Iterator[funds.Move]:

@@ -24,6 +24,7 @@ from saanphaen.workflows.budget.project_changes.approval_routes import approval_
 from saanphaen.workflows.budget.project_changes.compensation import LapsedContract, checked_compensation
 from saanphaen.workflows.budget.project_changes.errors import FormOutdated, NothingChanged, SkipUnexplained
 from saanphaen.workflows.budget.project_changes.fund_sources import trace_sources
+from saanphaen.workflows.budget.project_changes.obstacles import why_year_is_over
 from saanphaen.workflows.budget.project_changes.projects import find_project, take_project_snapshot
 from saanphaen.workflows.budget.project_changes.queries import pending_changes, standby_projects, why_not_change_project
 from saanphaen.workflows.budget.project_changes.values import (
@@ -35,7 +36,7 @@ from saanphaen.workflows.budget.project_changes.values import (
     ProjectSnapshot,
     digest,
 )
-from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.errors import DomainError, ensure_possible
 from saanphaen.workflows.organization.geography import provinces_overlapping
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.organization.structure.districts import districts_of
@@ -127,6 +128,7 @@ def build_change_proposal(session: Session, access: BudgetAccess, request: Chang
     if request.compensates is not None:
         amount = sum(differences[-1].amounts.values()) if differences[-1].is_new else 0
         draft = replace(draft, compensation=checked_compensation(session, year, request.compensates, amount, access))
+    ensure_possible(why_year_is_over(builder.position, draft))
     builder.check_funds(draft.amounts)
     sources = trace_sources(session, year.id, draft.drawn, {edit.uid for edit in request.edits})
     draft = replace(draft, leftover=min(builder.position.leftover, draft.drawn), sources=sources)

@@ -12,12 +12,11 @@ from dataclasses import dataclass
 from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.balances import YearPosition
 from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
 from saanphaen.workflows.budget.ledger.states import ProjectState, ScreeningOutcome
-from saanphaen.workflows.budget.ledger.years import activities_of
 from saanphaen.workflows.budget.project_changes.errors import ChangePending
 from saanphaen.workflows.budget.project_changes.models import ChangeDecision, ChangedProject, ProjectChange
 from saanphaen.workflows.budget.project_changes.values import ChangeState, ProjectDifference
@@ -89,28 +88,6 @@ def pending_changes(session: Session, year_id: int) -> dict[str, int]:
     query = select(ChangedProject.uid, ChangedProject.change_id).join(ProjectChange)
     query = query.where(ProjectChange.year_id == year_id, ProjectChange.state == ChangeState.PENDING)
     return {row.uid: row.change_id for row in session.execute(query)}
-
-
-def used_reservations(session: Session, change: ProjectChange) -> dict[str, int]:
-    """Return the money that a pending change reserved but its projects have since used, by project uid.
-
-    The ledger accepts contracts and payments as facts, even against a reservation. The transfer then leaves the project
-    short by this amount.
-    """
-    losses = {uid: -gain for uid, gain in change.proposal.amounts.items() if uid and gain < 0}
-    if change.state != ChangeState.PENDING or not losses:
-        return {}
-    position = load_year_position(session, change.year_id)
-    used = {
-        uid: min(losses[uid], max(0, -(position.activity_or_pool(activity.id).available or 0)))
-        for uid, activity in activities_of(session, change.year_id).items()
-        if uid in losses
-    }
-    return {
-        project.before.uid: amount
-        for project in change.proposal.projects
-        if (amount := sum(used.get(uid, 0) for uid in project.amounts))
-    }
 
 
 def why_not_change_project(pending_id: int | None) -> ChangePending | None:

@@ -122,10 +122,19 @@ def _read_contracts(session: Session, year_ids: Collection[int]) -> dict[int, _Y
             key = ShareKey(share.fiscal_year, share.activity_uid)
             if share.moved_on and share.lapsed_year and share.lapsed_uid:
                 source = ShareKey(share.lapsed_year, share.lapsed_uid)
-                contract.moves.append(MovedShare(source, key, share.amount, share.moved_on))
+                _add_move(contract, MovedShare(source, key, share.amount, share.moved_on))
             else:
                 shares[row.id][key] = share.amount
     return years
+
+
+def _add_move(contract: Contract, move: MovedShare) -> None:
+    """Add a compensation. A later row for the same target corrects its amount."""
+    for index, earlier in enumerate(contract.moves):
+        if earlier.target == move.target:
+            contract.moves[index] = earlier._replace(amount=earlier.amount + move.amount)
+            return
+    contract.moves.append(move)
 
 
 def _add_version(contract: Contract, row: ContractVersion, shares: Mapping[ShareKey, int]) -> None:

@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import datetime as dt
 
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.budget.ledger import follow_up
 from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
-from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity
-from saanphaen.workflows.budget.project_changes.compensation import compensations
-from saanphaen.workflows.budget.project_changes.values import ChangeState
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.project_changes.compensation import compensations, excess_over
 
 
 def has_last_quarter_begun(year: BudgetYear, today: dt.date) -> bool:
@@ -32,15 +30,9 @@ def excess_compensations(
     for activity_id, change in compensations(session, year.unit, year.fiscal_year).items():
         if activity_id not in position.activities or change.proposal.compensation is None:
             continue
-        amount = change.proposal.compensation.amount
         owed = 0 if nothing_lapses else position.activities[activity_id].lapsed_contract
-        if amount > owed and change.state == ChangeState.APPLIED:
-            uid = change.proposal.projects[-1].after.activities[-1].uid
-            target_id = session.scalars(select(YearActivity.id).filter_by(year_id=change.year_id, uid=uid)).one()
-            money = load_year_position(session, change.year_id).activities[target_id]
-            amount = min(amount, (money.budget or 0) - money.returned - money.lapsed)
-        if amount > owed:
-            excesses[activity_id] = amount - owed
+        if excess := excess_over(session, change, owed):
+            excesses[activity_id] = excess
     return excesses
 
 

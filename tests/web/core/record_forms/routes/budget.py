@@ -51,6 +51,7 @@ _LEDGER = {
     "budget_statements.add_project": ADDS,
     "project_changes.new": OwnVersion("seen", "test_an_old_form_does_not_silently_revert_a_change"),
     "project_changes.record": CHANGES_STATE,
+    "project_changes.lower_compensation": CHANGES_STATE,
 }
 _MONITORING = {
     "spending.save_targets": Versioned(TargetsForm, "test_an_older_targets_form_keeps_a_colleagues_target"),
