@@ -29,6 +29,7 @@ from saanphaen.web.budget.evaluation.views import blueprint as evaluation_bluepr
 from saanphaen.web.budget.ledger.views import blueprint as ledger_blueprint
 from saanphaen.web.budget.ledger.views import install_panels as install_ledger_panels
 from saanphaen.web.budget.monitoring.indicators.views import blueprint as indicators_blueprint
+from saanphaen.web.budget.monitoring.overview.lapsing import blueprint as lapsing_blueprint
 from saanphaen.web.budget.monitoring.overview.views import blueprint as monitoring_overview_blueprint
 from saanphaen.web.budget.monitoring.progress_sheet.views import blueprint as progress_sheet_blueprint
 from saanphaen.web.budget.monitoring.releases.views import blueprint as releases_blueprint
@@ -68,6 +69,7 @@ AREA: Final = WebArea(
         action_plan_overview_blueprint,
         project_changes_blueprint,
         monitoring_overview_blueprint,
+        lapsing_blueprint,
         spending_blueprint,
         progress_sheet_blueprint,
         progress_reports_blueprint,
@@ -95,6 +97,7 @@ AREA: Final = WebArea(
                 "contracts",
                 "delivery_releases",
                 "evaluation",
+                "lapsing",
                 "plan_indicators",
                 "progress",
                 "progress_sheet",

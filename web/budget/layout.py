@@ -43,6 +43,7 @@ TABS: Final = (
         for_agencies=True,
         subpages=(
             YearPage("progress.index", _l("Progress reports"), for_agencies=True),
+            YearPage("lapsing.index", _l("Money that will lapse")),
             YearPage("signals.index", _l("Early warnings")),
             YearPage("spending.year", _l("Comptroller General's figures")),
         ),

@@ -162,6 +162,7 @@ SUBPAGES: Final = (
         Subpage(
             "progress_sheet.upload", "import Excel นำเข้าความก้าวหน้า", template="monitoring/progress_sheet/upload.html"
         ),
+        Subpage("lapsing.index", "expire carry-over deadline งบพับ เงินกัน", template="monitoring/overview/lapsing.html"),
         Subpage(
             "signals.index",
             "risks alerts ความเสี่ยง สัญญาณเตือนภัย แจ้งเตือนล่วงหน้า คำเตือน",

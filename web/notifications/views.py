@@ -58,6 +58,8 @@ from saanphaen.workflows.organization.roles import ADMIN
 from saanphaen.workflows.plans.queries.acting_steps import last_task_done_in_capacity
 from saanphaen.workflows.plans.tracking.decision_notifications import NextAction
 
+# The pages that notifications about a budget year open, by a fact that only they have.
+_BUDGET_PAGES = {"before": "year_end.show", "lapsing": "lapsing.index"}
 blueprint = Blueprint("notifications", __name__, url_prefix="/notifications")
 set_access_heading(blueprint, "account")
 PAGE_SIZE = 30
@@ -253,9 +255,10 @@ def _opinion_register_url(message: NotificationMessage) -> str:
 
 def _subject_url(message: NotificationMessage) -> str:
     """Return the URL of a message's subject, or of the list of decisions for several results of a meeting."""
+    budget_page = next((page for fact, page in _BUDGET_PAGES.items() if fact in message.facts), "budget.projects")
     for fact, endpoint, argument in (
         ("subscription", "data_subscriptions.show", "subscription_id"),
-        ("budget_year", "year_end.show" if "before" in message.facts else "budget.projects", "year_id"),
+        ("budget_year", budget_page, "year_id"),
         ("released_year", "delivery_releases.show", "year_id"),
         ("project_change", "project_changes.show", "change_id"),
     ):

@@ -77,6 +77,7 @@ class MessageKind(StrEnum):
     adds the office's `carried` and `lapsed` satang, and the last `day` to pay. Late figures add the `count` of
     projects, the `name` of the first, and the year's totals `before` and `after`. Other events name a `project`.
     Unless they are corrections, they add `affected` (the number of the office's projects with such a result).
+    The notice of a last `day` has the unit's `lapsing` satang of all years instead.
 
     `release_outdated` has `group` and `released_year` (the ID of the budget year).
 

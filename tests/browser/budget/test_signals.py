@@ -1,4 +1,4 @@
-"""The governor turns a warning into a task, and the project's owner answers it."""
+"""The governor chases money that will lapse, and the project's owner answers it."""
 
 import datetime as dt
 from contextlib import closing
@@ -17,9 +17,9 @@ from tests.support.pages.session_cookie import open_as
 pytestmark = pytest.mark.browser
 
 
-def test_a_warning_becomes_a_task(sqlite_url, tmp_path, desk, phone):
+def test_lapsing_money_becomes_a_task(sqlite_url, tmp_path, desk, phone):
     with closing(SignalOffice(sqlite_url, tmp_path)) as office, served(office.app) as address:
-        office.spend(paving=(1, 1))
+        office.spend(paving=(1, 0))
         figures = dict.fromkeys(provinces(), SpendingFigures(12 * MILLION, 4 * MILLION, 4 * MILLION))
         figures[office.unit] = SpendingFigures(12 * MILLION, MILLION, MILLION)
         with office.work() as uow:
@@ -30,10 +30,15 @@ def test_a_warning_becomes_a_task(sqlite_url, tmp_path, desk, phone):
             summary.click()
         assert flaws(desk) == []
         desk.locator("[data-signal=not_contracted] a").click()
-        expect(desk.locator("[data-item]")).to_have_count(3)
+        expect(desk.locator("[data-item]")).to_have_count(1)
+        assert flaws(desk) == []
+        desk.goto(f"{address}/monitoring")
+        assert flaws(desk) == []
+        desk.locator("[data-chase]").first.click()
         assert flaws(desk) == []
         desk.locator("main .btn-primary").click()
-        expect(desk.locator("[data-decision]")).to_have_count(2)
+        desk.locator("[data-chased]").click()
+        expect(desk.locator("[data-decision]")).to_have_count(1)
         open_as(phone, office, "agency", f"{address}/tasks/{office.action_tasks()['agency'].id}")
         assert flaws(phone) == []
         phone.select_option("#report-1-milestone", "procuring")

@@ -12,8 +12,6 @@ from saanphaen.workflows.budget.ledger.breakdown import budget_breakdown
 from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
 from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from saanphaen.workflows.budget.ledger.states import StatementKind
-from saanphaen.workflows.budget.monitoring.national.commands import record_report
-from saanphaen.workflows.budget.monitoring.national.figures import SpendingFigures
 from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
 from saanphaen.workflows.budget.monitoring.reports.recording import Spending, withdraw_reports
 from saanphaen.workflows.budget.monitoring.reports.status import reported_statuses
@@ -21,7 +19,6 @@ from saanphaen.workflows.budget.monitoring.signals import commands
 from saanphaen.workflows.budget.monitoring.signals.models import SignalDecision
 from saanphaen.workflows.budget.monitoring.year_end.commands import settle_year
 from saanphaen.workflows.core.calendar import day_of
-from saanphaen.workflows.organization.geography import provinces
 from tests.support.budget.ledger import MILLION, PROJECTS
 from tests.support.budget.progress import report
 from tests.support.budget.signals import SignalOffice
@@ -147,24 +144,12 @@ def test_reports_alone_settle_and_close_a_year(office):
 
 
 @pytest.mark.both_databases
-def test_a_warning_outlasts_a_reply_and_ends_with_its_fact(office):
-    def assign():
-        signal = office.signal()
-        with office.work("governor") as uow:
-            commands.assign_signal_items(uow, 1, signal.id, commands.OWNERS, dt.date(2027, 4, 20))
-        (task,) = office.action_tasks().values()
-        return f"/tasks/{task.id}"
-
+def test_chased_money_outlasts_a_reply_and_ends_with_its_fact(office):
     office.spend(weir=(4, 0))
-    figures = dict.fromkeys(provinces(), SpendingFigures(12 * MILLION, 10 * MILLION, 0))
-    with office.work() as uow:
-        record_report(
-            uow, office.unit, 2570, day_of(uow.now), figures | {office.unit: SpendingFigures(13 * MILLION, 0, 0)}
-        )
-    url = f"{office.url}/{office.signal().id}"
+    task = office.chase("road")
+    url = f"{office.url}/{office.signal('not_contracted').id}"
     governor, agency = office.browser("governor"), office.browser("agency")
     heading = find(governor.get(url), "string(//h1)")
-    task = assign()
     assert find(agency.get(task), "//legend/a[@href='/budget/1/projects/1']/text()") == [PROJECTS["road"][0]]
     assert agency.post(f"{task}/complete", answer(answer="") | {"v:comment": "รับทราบ"}).status_code == 422
     agency.post(f"{task}/complete", answer(milestone="procuring", total_1="0") | {"v:comment": "รออุทธรณ์"})
@@ -176,18 +161,19 @@ def test_a_warning_outlasts_a_reply_and_ends_with_its_fact(office):
     assert office.rows(SignalDecision)[0].replied_by == office.actor("agency").id
 
     doubtful = answer(milestone="contracted", total_1="6000000", total_2="20000")
-    task = assign()
+    task = office.chase("road")
     (mark,) = find(agency.post(f"{task}/complete", doubtful), "//*[@name='sure']/@value")
     agency.post(f"{task}/complete", doubtful | {"sure": mark})
-    assert office.signal().count == 0
+    assert office.signal("not_contracted").amount == 2 * MILLION - 20_000_00
     _reply, contract = sorted(
         row.id for row in office.rows(ProgressReport)
     )  # PostgreSQL skips the id of a refused attempt.
     with office.work() as uow:
         withdraw_reports(uow, 1, [contract])
-    assign()
-    report_paving(office, 6, 0)
-    assert (office.signal().count, office.action_tasks()) == (0, {})
+    office.chase("road")
+    office.go_to("2027-04-06")
+    office.spend(paving=(6, 0), lights=(2, 0), weir=(4, 0))
+    assert (office.signal("not_contracted").count, office.action_tasks()) == (0, {})
 
 
 def test_an_older_report_form_keeps_a_colleagues_values(office):
@@ -238,14 +224,12 @@ def test_the_briefing_is_internal_and_masked(office):
 
 
 def test_a_warnings_task_counts_only_what_is_still_flagged(office):
-    office.spend()
-    figures = dict.fromkeys(provinces(), SpendingFigures(12 * MILLION, 10 * MILLION, 0))
-    with office.work() as uow:
-        record_report(uow, office.unit, 2570, day_of(uow.now), figures)
+    office.slip("road", "water")
     signal = office.signal()
     with office.work("governor") as uow:
         commands.assign_signal_items(uow, 1, signal.id, "", dt.date(2027, 4, 20))
-    report_paving(office, 6, 0)
+    with office.work() as uow:
+        report(uow, office.year, "road", milestone="finished")
     assert (signal.count, office.signal().count) == (2, 1)
     (task,) = office.action_tasks().values()
-    assert "1 โครงการ · 4,000,000" in office.browser("planner").get(f"/tasks/{task.id}").text
+    assert ": 1 โครงการ" in office.browser("planner").get(f"/tasks/{task.id}").text

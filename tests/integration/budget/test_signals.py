@@ -12,11 +12,12 @@ from sqlalchemy import select
 from saanphaen.engine import NotAuthorized
 from saanphaen.workflows.budget.ledger.errors import BudgetChanged
 from saanphaen.workflows.budget.ledger.funds import Move, move_funds
-from saanphaen.workflows.budget.ledger.statements import withdraw_statement
 from saanphaen.workflows.budget.monitoring.actuals import record_actual
 from saanphaen.workflows.budget.monitoring.indicators import IndicatorPoint
 from saanphaen.workflows.budget.monitoring.national.commands import record_report
 from saanphaen.workflows.budget.monitoring.national.figures import SpendingFigures
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.reports.recording import withdraw_reports
 from saanphaen.workflows.budget.monitoring.signals import commands
 from saanphaen.workflows.budget.monitoring.signals.queries import warning_rule_scores
 from saanphaen.workflows.budget.monitoring.signals.recompute import RecomputeSignals, recompute_signals
@@ -55,50 +56,48 @@ def evidence(office, rule):
 
 
 @pytest.mark.both_databases
-def test_one_warning_follows_imports_and_their_undo(office):
+def test_one_warning_follows_reports_and_their_withdrawal(office):
     assert office.signal() is None
-    first = office.spend()
-    signal = office.signal()
-    assert (signal.state, signal.count, signal.amount) == ("open", 2, 12 * MILLION)
-    assert "8,000,000" in evidence(office, "not_contracted")
+    office.slip("road", "water")
+    assert (office.signal().state, office.signal().count) == ("open", 2)
     with office.work() as uow:
         assert RecomputeSignals().run(uow) == 0
         recompute_signals(uow, [office.year.id])
-    assert score(office, "not_contracted") == (0, 0, 2)
-    second = office.spend(paving=(6, 0), lights=(2, 0), weir=(4, 0))
-    assert office.signal().state == "cleared"
-    for statement, state in ((second, "open"), (first, "cleared")):
-        with office.work() as uow:
-            withdraw_statement(uow, office.year.id, statement, "ผิดไฟล์")
-        assert office.signal().state == state
-    assert score(office, "not_contracted") is None
-
-
-def test_old_data_keeps_a_warning_and_the_year_end_scores_it(office):
-    office.spend()
+    assert score(office, "slipping") == (0, 0, 2)
     with office.work() as uow:
-        for uid in ("road", "water"):
-            report(uow, office.year, uid, expected_end=dt.date(2027, 12, 1))
+        withdraw_reports(uow, office.year.id, sorted(row.id for row in office.rows(ProgressReport))[2:])
+    assert (office.signal().state, score(office, "slipping")) == ("cleared", None)
+
+
+def test_old_data_keeps_a_warning(office):
+    office.slip("road")
     assert not office.signal().stale
     office.go_to("2027-09-01")
-    assert office.signal().stale
-    office.spend(weir=(0, 4), omitted_since=dt.date(2027, 4, 5))
     signal = office.signal()
     assert (signal.count, signal.stale, signal.as_of) == (1, True, dt.date(2027, 4, 5))
+
+
+def test_the_year_end_scores_chased_money(office):
+    office.spend(paving=(3, 0))
+    with office.work() as uow:
+        release_leftover(uow, office.year.id, {office.year.activities["paving"]: MILLION}, "ต่ำกว่าราคากลาง")
+    for uid in ("road", "water", None):
+        office.chase(uid)
+    assert all(text in evidence(office, "not_contracted") for text in ("4,000,000", "1,000,000"))
     office.go_to("2027-09-30")
     office.spend(weir=(0, 4), paving=(3, 0))
     office.go_to("2027-10-04")
-    assert score(office, "not_contracted") == (0, 0, 2)
+    assert score(office, "not_contracted") == (0, 0, 3)
     with office.work() as uow:
         settle_year(uow, office.year.id)
-    assert score(office, "not_contracted") == score(office, "carry_over") == (1, 1, 0)
+    assert score(office, "not_contracted") == (2, 1, 0)
     page = html.fromstring(office.browser("governor").get(office.url).text)
-    assert page.xpath("//*[@data-score='carry_over']/td/text()") == ["2", "1", "1", "0"]
+    assert page.xpath("//*[@data-score='not_contracted']/td/text()") == ["3", "2", "1", "0"]
 
 
 @pytest.mark.both_databases
 def test_two_assignments_at_once_give_each_owner_one_task(office):
-    office.spend()
+    office.slip("road", "water")
     signal = office.signal()
     instruction = "เร่งลงนามก่อนสงกรานต์"
     reply = "ลงนามเดือนหน้า"
@@ -133,7 +132,7 @@ def test_two_assignments_at_once_give_each_owner_one_task(office):
 
 
 def test_a_cancelled_task_reopens_its_warning(office):
-    office.spend(paving=(6, 0))
+    office.slip("water")
     submit(office.browser("planner"), f"{office.url}/{office.signal().id}")
     task = office.action_tasks()["province_strategy"]
     with office.work(None) as uow:
@@ -142,7 +141,7 @@ def test_a_cancelled_task_reopens_its_warning(office):
 
 
 def test_postponed_and_dismissed_warnings_stay_quiet(office):
-    office.spend(weir=(4, 0))
+    office.slip("road")
     url, browser = f"{office.url}/{office.signal().id}", office.browser("planner")
     assert submit(browser, f"{url}?do=postpone").status_code == 422
     with pytest.raises(commands.InvalidDate), office.work() as uow:
@@ -153,10 +152,10 @@ def test_postponed_and_dismissed_warnings_stay_quiet(office):
         assert office.signal().state == state
     browser = office.browser("planner")
     submit(browser, f"{url}?do=dismiss", {"v:reason": "<b>รอฤดูแล้ง"})
-    office.spend(weir=(3, 1))
+    office.slip("road")
     assert office.signal().state == "dismissed"
     assert "&lt;b&gt;รอฤดูแล้ง" in browser.get(url).text
-    office.spend()
+    office.slip("water")
     assert (office.signal().state, office.signal().count) == ("open", 1)
     assert browser.post(f"{url}?do=reopen", {"seen": "1"}).status_code in (409, 422)
     assert office.signal().count == 1
@@ -238,7 +237,7 @@ def test_a_large_topic_without_a_project_is_an_opportunity(office):
 
 
 def test_the_governors_instruction_reaches_the_task_and_outlasts_it(office):
-    office.spend()
+    office.slip("water")
     url, governor = f"{office.url}/{office.signal().id}", office.browser("governor")
     (form,) = html.fromstring(governor.get(url).text).xpath("//main//form[.//textarea]")
     values = dict(form.form_values()) | {form.find(".//textarea").name: "เร่งลงนาม <b>"}

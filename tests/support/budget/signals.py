@@ -1,14 +1,19 @@
-"""A budget year in which one project is far behind the others."""
+"""A budget year whose projects can be made to fall behind."""
+
+import datetime as dt
 
 from saanphaen.engine import SYSTEM
 from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.monitoring.lapsing import LapseRisk
+from saanphaen.workflows.budget.monitoring.signals.chasing import chase_lapsing_money
 from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalItem
 from saanphaen.workflows.budget.monitoring.signals.queries import open_signals
 from saanphaen.workflows.budget.monitoring.signals.states import SignalState, WarningRule
 from saanphaen.workflows.core.calendar import day_of
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import MILLION, funded_year
+from tests.support.budget.progress import report
 
 BUDGETS = {"paving": 6, "lights": 2, "weir": 4}
 
@@ -66,7 +71,22 @@ class SignalOffice(ActionOffice):
             new = NewStatement(StatementKind.SPENDING, day_of(uow.now), lines)
             return record_statement(uow, self.year.id, new).statement.id
 
-    def signal(self, rule=WarningRule.NOT_CONTRACTED):
+    def slip(self, *uids):
+        """Report that these projects end four months later than their offices first expected."""
+        for end in (dt.date(2027, 5, 1), dt.date(2027, 9, 1)):
+            with self.work() as uow:
+                for uid in uids:
+                    report(uow, self.year, uid, expected_end=end)
+            self.clock.advance(minutes=1)
+
+    def chase(self, uid, risk=LapseRisk.UNCOMMITTED, by="governor"):
+        """Chase a project's lapsing money, and return the new task's URL."""
+        with self.work(by) as uow:
+            due_on = day_of(uow.now) + dt.timedelta(days=15)
+            chase_lapsing_money(uow, self.year.id, risk, self.year.projects.get(uid), due_on)
+        return f"/tasks/{max(self.engine.tasks(process_id='warning-action'), key=lambda task: int(task.id)).id}"
+
+    def signal(self, rule=WarningRule.SLIPPING):
         """Run the jobs that are due, and return a rule's signal if there is one."""
         self.engine.run_due()
         with self.engine.reading() as read:

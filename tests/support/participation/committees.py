@@ -14,6 +14,7 @@ from saanphaen.workflows.participation.committees.quorum_and_votes import Rules
 from saanphaen.workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
 from saanphaen.workflows.participation.committees.seats import save_committee
 from saanphaen.workflows.simulation.replay.participation.committees import SEATS, plan_today
+from tests.support.budget.ledger import funded_year
 from tests.support.budget.project_changes import ChangeOffice, change_at_committee
 from tests.support.files.pdf_text import bare
 from tests.support.plans.paper_records import ADOPTED
@@ -39,7 +40,7 @@ def office_with_matters(url, data_dir, unit="TH-55"):
     """Return an office in which a project change, an action plan and an evaluation wait."""
     office = ChangeOffice(url, data_dir, unit)
     with office.engine.unit_of_work(office.actor("planner")) as uow:
-        change_at_committee(uow, office.year_id)
+        change_at_committee(uow, funded_year(uow, unit, 2570, owner="TH-55-A1").id)
     office.open_action_plan()
     office.play_to("committee_resolution")
     office.engine.run_due()

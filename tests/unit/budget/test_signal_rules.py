@@ -26,7 +26,7 @@ def facts(*projects, today=JULY, **more):
             budget=100 * MILLION, committed=committed and committed * MILLION, paid=paid and paid * MILLION
         )
         rows[key] = ProjectFacts(key, "", money, *status)
-    return YearFacts("TH-52", 2569, today, rows, JULY, 1, **more)
+    return YearFacts("TH-52", 2569, today, rows, **more)
 
 
 def flagged(results):
@@ -56,29 +56,11 @@ def test_only_the_last_tenth_of_the_units_is_flagged():
     ]
 
 
-def test_a_signed_contract_is_a_risk_of_carry_over_only():
-    year = facts((10, 40), (90, 0), *[(40, 40)] * 4)
-    assert flagged(rules.not_contracted(year)) == {"0"}
-    assert flagged(rules.carry_over(year)) == {"1"}
-
-
-def test_a_late_end_matters_only_while_payment_is_behind():
-    status = ReportedStatus(1, JULY, expected_end=dt.date(2026, 10, 1))
-    assert flagged(rules.carry_over(facts((40, 30, status), (10, 80, status), *[(40, 40)] * 4))) == {"0"}
-
-
 @pytest.mark.parametrize("rule", [rules.not_contracted, rules.carry_over, rules.slipping, rules.off_pace, rules.needs])
 def test_missing_and_old_data_are_unknown(rule):
     status = ReportedStatus(1, JULY, percent=0, first_end=dt.date(2026, 1, 1), expected_end=dt.date(2026, 12, 1))
     old = facts((0, 0, status), national=nation(0), today=JULY + dt.timedelta(days=121))
     assert {*rule(old).values(), *rule(facts((None, None))).values()} == {UnflaggedReason.UNKNOWN}
-
-
-def test_a_report_stands_in_for_missing_spending():
-    year = facts(
-        *((None, None, ReportedStatus(1, JULY, milestone)) for milestone in ("procuring", "contracted", "stopped"))
-    )
-    assert flagged(rules.not_contracted(year)) == {"0"}
 
 
 @pytest.mark.parametrize(("step", "expected"), [(10, {"16", "17", "18", "19"}), (1, set())])

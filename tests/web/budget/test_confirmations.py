@@ -170,7 +170,7 @@ def test_the_commands_of_an_evaluation_say_whether_they_acted(office):
 
 def test_a_warning_is_reopened_once(sqlite_url, tmp_path):
     with closing(SignalOffice(sqlite_url, tmp_path)) as office:
-        office.spend()
+        office.slip("road")
         signal_id = office.signal().id
         run(office, postpone_or_dismiss, 1, signal_id, "รอผู้รับจ้าง")
 

@@ -31,6 +31,13 @@ _CHANGES: Final[Mapping[str, LazyString]] = {
 
 def describe_budget_event(facts: Mapping[str, object], _unit: str) -> str:
     """Name the budget year, and describe what has happened to its money."""
+    if lapsing := number(facts, "lapsing"):
+        sentence = _(
+            "%(amount)s baht will lapse unless it is committed, paid or carried over by %(date)s.",
+            amount=format_baht(lapsing),
+            date=long_date(as_day(facts["day"])),
+        )
+        return f"{area_name(text(facts, 'unit'))}: {sentence}"
     year = _("Fiscal year %(year)s", year=format_year(number(facts, "fiscal_year")))
     return f"{year} ({area_name(text(facts, 'unit'))}): {' '.join(_sentences(facts))}"
 

@@ -38,6 +38,7 @@ class BudgetEvent(StrEnum):
     YEAR_END = "year_end"
     CORRECTED = "corrected"  # A cut, an allotment or a year end no longer stands as it was announced.
     LATE_FIGURES = "late_figures"
+    LAPSING = "lapsing"  # The last day of some money is near.
 
 
 @contextmanager

@@ -63,6 +63,7 @@ class Briefing:
     target: float | None
     parts: Sequence[BriefingEntry]
     facts: Sequence[BriefingEntry]
+    lapsing: EntryList | None
     decisions: EntryList
     counts: BriefingEntry
     columns: Sequence[str]

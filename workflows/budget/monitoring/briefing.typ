@@ -78,6 +78,7 @@
     box(small(briefing.subtitle))
   })
   money
+  if briefing.lapsing != none { entry-list(briefing.lapsing) }
   entry-list(briefing.decisions)
   projects(count)
   if briefing.results.len() > 0 {

@@ -141,6 +141,11 @@ class MonitoringOverview:
         """The late projects, the longest delay first."""
         return [row for row in self.funded if row.status == ProjectStatus.LATE]
 
+    @property
+    def lapsed_while_late(self) -> list[ProjectSummary]:
+        """The projects whose last report shows a delay, and whose budget has since lapsed."""
+        return [row for row in self.funded if row.status == ProjectStatus.LAPSED and row.progress and row.progress.late]
+
 
 def readable_units(session: Session, access: BudgetAccess) -> list[str]:
     """Return the units that the installation serves and the person may read."""

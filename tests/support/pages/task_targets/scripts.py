@@ -264,7 +264,7 @@ def _site_visit(run):
 
 def _project_changes(run):
     with run.engine.unit_of_work(SYSTEM) as uow:
-        request = ChangeRequest(funded_year(uow, fiscal_year=2561).id, [ProjectEdit("water", cancel=True)], REMARK)
+        request = ChangeRequest(funded_year(uow, fiscal_year=2587).id, [ProjectEdit("water", cancel=True)], REMARK)
     for outcome in ("return", "approve"):
         with run.engine.unit_of_work(SYSTEM) as uow:
             instance_id = send_change(uow, request).instance_id

@@ -74,6 +74,7 @@ def build_briefing(
         target=None if spending.target is None else float(spending.target),
         parts=_parts(money) if money else [],
         facts=[_entry(line) for line in _without_next_steps(spending.notes)],
+        lapsing=_entry_list(sections["lapsing"], _LINE_LENGTH) if "lapsing" in sections else None,
         decisions=_entry_list(sections["decisions"], _LINE_LENGTH),
         counts=BriefingEntry(sections["late"].heading.text if funded else "", note=counts),
         columns=[_("Project"), _("Status"), _("Budget (million baht)"), str(PARTS["paid"])],
@@ -157,7 +158,7 @@ def _editable_report(briefing: Briefing) -> PrintableReport:
     """Return the same content for Word and Excel."""
     money = filter(None, (briefing.rank, *briefing.parts, *briefing.facts))
     blocks: list[Block] = [Heading(_sentence(briefing.spending)), *map(_sentence, money)]
-    for section in (briefing.decisions, *briefing.results):
+    for section in filter(None, (briefing.lapsing, briefing.decisions, *briefing.results)):
         blocks += [Heading(section.heading), *map(_sentence, section.entries), section.footer]
     columns = [ReportColumn(briefing.columns[0], 40), *map(ReportColumn, briefing.columns[1:])]
     rows = [[f"{row.name}\n{row.note}", _sentence(row.status), row.budget, row.paid] for row in briefing.projects]

@@ -6,6 +6,7 @@ published answer to citizens that names a project.
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from itertools import chain, zip_longest
@@ -18,7 +19,7 @@ from flask_babel import ngettext
 from saanphaen.engine import COUNT_LIMIT, TaskList
 from saanphaen.web.budget.labels import STATUSES
 from saanphaen.web.budget.monitoring.indicators.labels import STATES
-from saanphaen.web.budget.monitoring.signals.labels import describe_follow_up, headline
+from saanphaen.web.budget.monitoring.signals.labels import RULES, describe_follow_up, item_name
 from saanphaen.web.core.composition import Reading, composition, current_access, present_user
 from saanphaen.web.core.permissions.visibility import task_filter
 from saanphaen.web.core.text.formatting import number, short_date
@@ -34,8 +35,11 @@ from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus
 from saanphaen.workflows.budget.monitoring.public_commitments import Promise, promises_of_year
 from saanphaen.workflows.budget.monitoring.signals.models import Signal
 from saanphaen.workflows.budget.monitoring.signals.queries import last_signal_checks, open_signals
+from saanphaen.workflows.budget.monitoring.signals.states import ACTIVE, CHASING_RULES, UNIT
+from saanphaen.workflows.budget.monitoring.signals.summary import item_states
 from saanphaen.workflows.budget.project_changes.queries import readable_changes
 from saanphaen.workflows.budget.project_changes.values import ChangeState
+from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.short_names import short_names
 
 MAX_SECTION_ROWS: Final = 3
@@ -126,7 +130,11 @@ def decisions_section(read: Reading, overview: MonitoringOverview, *, printed: b
         warnings, total = _warnings(read, year)
         notes.append(total)
     rows = list(filter(None, chain(*zip_longest(tasks.values(), warnings, changes))))[:MAX_DECISIONS]
-    gap = _("Nothing is waiting for a decision.") if with_tasks else _("No change request or warning is waiting.")
+    gap = (
+        _("No task, change request or warning is waiting.")
+        if with_tasks
+        else _("No change request or warning is waiting.")
+    )
     return MonitoringSection(
         SummaryLine(_("Needs a decision"), note=short_date(read.now)), rows, notes, "" if rows else gap
     )
@@ -136,20 +144,29 @@ def _warnings(read: Reading, year: BudgetYear) -> tuple[list[SummaryLine], Summa
     """Return a line for each active warning, and a line with their number."""
     signals = open_signals(read.session, [year.id], with_decisions=True).get(year.id, [])
     check = last_signal_checks(read.session, [year.id]).get(year.id)
-    rows = [
-        SummaryLine(
-            headline(signal),
-            url_for("signals.show", year_id=year.id, signal_id=signal.id),
-            _warning_note(signal),
-            _("Opportunity") if signal.is_opportunity and not signal.assignments else describe_follow_up(signal),
-            "done" if signal.is_opportunity else "due",
-        )
-        for signal in signals
-    ]
+    rows = [line for signal in signals if (line := _warning_line(signal, day_of(read.now)))]
     text = _("Warnings: %(count)s", count=len(signals)) if check else _("Warnings are not checked yet")
     if check and check.gaps:
         text = _("Warnings: %(count)s (data is incomplete)", count=len(signals))
     return rows, SummaryLine(text, url_for("signals.index", year_id=year.id, show="active"))
+
+
+def _warning_line(signal: Signal, today: dt.date) -> SummaryLine | None:
+    """Name what a warning flags. Chased money is left out, because the list of lapsing money shows it."""
+    items = [
+        item
+        for item, state in item_states(signal, today).items()
+        if state in ACTIVE and (item.key == UNIT or signal.rule not in CHASING_RULES)
+    ]
+    if not items:
+        return None
+    return SummaryLine(
+        f"{RULES[signal.rule].title}: {', '.join(map(item_name, items))}",
+        url_for("signals.show", year_id=signal.year_id, signal_id=signal.id),
+        _warning_note(signal),
+        _("Opportunity") if signal.is_opportunity and not signal.assignments else describe_follow_up(signal),
+        "done" if signal.is_opportunity else "due",
+    )
 
 
 def _warning_note(signal: Signal) -> str:
@@ -170,17 +187,19 @@ def late_projects_section(overview: MonitoringOverview) -> MonitoringSection | N
         if status in (*_NEED_ATTENTION[1:], ProjectStatus.LAPSED)
     ]
     names = short_names((row.project.name for row in funded), _NAME_LENGTH)
-    rows = [
-        _project_line(row, names[row.project.name])
-        for row in funded[:MAX_SECTION_ROWS]
-        if row.status in _NEED_ATTENTION
-    ]
+    lapsed_while_late = overview.lapsed_while_late
+    listed = [*overview.late, *lapsed_while_late, *(row for row in funded if row.status in _NEED_ATTENTION[1:])]
+    rows = [_project_line(row, names[row.project.name]) for row in listed[:MAX_SECTION_ROWS]]
     if not overview.knows_delays:
         notes.append(SummaryLine(_("No project has reported an expected end yet.")))
         notes += next_steps(overview, _("Record progress"), url_for("progress.form", year_id=year_id))
         return MonitoringSection(SummaryLine(_("Progress")), rows, notes)
     heading = _("Late projects: %(count)s of %(total)s", count=len(overview.late), total=len(funded))
     url = url_for("budget.projects", year_id=year_id, status=ProjectStatus.LATE)
+    if lapsed_while_late:
+        count = len(overview.late) + len(lapsed_while_late)
+        heading = _("Late, or lapsed while late: %(count)s of %(total)s", count=count, total=len(funded))
+        url = url_for("budget.projects", year_id=year_id)
     dated = _("Last report %(date)s", date=short_date(overview.reported_on))
     return MonitoringSection(
         SummaryLine(heading, url, dated), rows, notes, "" if rows else _("No report shows a delay.")

@@ -18,7 +18,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.web.budget.layout import YearFrame, load_readable_year
 from saanphaen.web.budget.ledger.reader_roles import READER_ROLES, READERS
-from saanphaen.web.budget.monitoring.overview import comparison, labels, sections
+from saanphaen.web.budget.monitoring.overview import comparison, labels, lapsing, sections
 from saanphaen.web.budget.monitoring.overview.money import money_section, rows_url
 from saanphaen.web.budget.monitoring.overview.sections import SummaryLine
 from saanphaen.web.core.composition import Reading, current_access, reading
@@ -133,6 +133,8 @@ def sheet(scope: str, fiscal_year: int) -> Response:
     with reading() as read, force_locale("th"):
         overview = _load_overview(read, scope, fiscal_year)
         parts = _sections(read, overview, printed=True)
+        if groups := lapsing.shown_groups(read, scope):
+            parts["lapsing"] = lapsing.printed_section(groups)
         partners = partner_lines(read, overview)
         briefing = build_briefing(overview, money_section(read, overview), parts, partners, calendar.day_of(read.now))
     return download_briefing(briefing)
@@ -181,6 +183,7 @@ def _render_summary(read: Reading, code: str, year: int) -> str:
         frame=YearFrame(overview.year, current_access(BudgetAccess)) if overview.year else None,
         spending=money_section(read, overview),
         partners=partner_lines(read, overview),
+        lapsing=lapsing.shown_groups(read, code),
         sections=_sections(read, overview),
         years=_year_choices(read, [code], year),
         has_ended=year < _current_year(read),

@@ -18,6 +18,8 @@ from saanphaen.web.core.task_forms.date_limits import TODAY
 from saanphaen.workflows.budget.ledger.models import BudgetYear
 from saanphaen.workflows.budget.monitoring.signals import commands
 from saanphaen.workflows.budget.monitoring.signals.models import Signal
+from saanphaen.workflows.budget.monitoring.signals.summary import item_states
+from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
@@ -84,9 +86,20 @@ class DecisionForm(Form):
         return True
 
 
+class ChaseForm(Form):
+    """The form that asks an office to act on lapsing money. Its task is due by that money's last day."""
+
+    instruction = LongText(_l("Instruction"), limit=2000, required=False)
+    due_on = PlannedDay(_l("Due date"), within=_WITHIN_A_YEAR)
+
+    def __init__(self, read: Reading, unit: str, last_day: dt.date) -> None:
+        due_on = min(proposed_due_day(read.session, unit, read.now, dt.timedelta(weeks=2)), last_day)
+        super().__init__({"due_on": max(due_on, day_of(read.now) + dt.timedelta(days=1))})
+
+
 def _has_owners(read: Reading, unit: str, signal: Signal) -> bool:
     """Return whether a warning's task could go to a project's own office instead of the planners."""
     positions = commands.item_keys_by_assignee(
-        read.session, unit, [item for item in signal.items if item.active], read.now
+        read.session, unit, list(item_states(signal, day_of(read.now))), read.now
     )
     return not signal.is_opportunity and bool(positions.keys() - {planner_of(unit)})

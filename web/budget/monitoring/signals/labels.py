@@ -16,7 +16,13 @@ from saanphaen.web.budget.ledger.labels import amount
 from saanphaen.web.core.text.formatting import number, short_date
 from saanphaen.web.core.text.years import reader_year
 from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalItem
-from saanphaen.workflows.budget.monitoring.signals.states import ACTIVE, UNIT, SignalState, WarningRule
+from saanphaen.workflows.budget.monitoring.signals.states import (
+    ACTIVE,
+    OUTSIDE_PROJECTS,
+    UNIT,
+    SignalState,
+    WarningRule,
+)
 from saanphaen.workflows.budget.monitoring.signals.summary import signal_item_totals
 
 
@@ -33,13 +39,13 @@ RULES: Final[dict[str, RuleLabels]] = {
     WarningRule.NOT_CONTRACTED: RuleLabels(
         _l("Not yet contracted"),
         _l("Set a date for each contract, or propose another use for the money."),
-        _l("From January. Needs recent project spending and national figures."),
+        _l("From January. Needs recent national figures."),
         _l("Did money stay uncommitted at year end?"),
     ),
     WarningRule.CARRY_OVER: RuleLabels(
         _l("Likely to be carried over or to lapse"),
         _l("Speed up acceptance and payment, and prepare the carry-over request for the rest."),
-        _l("From April. Needs recent spending, expected ends and national figures."),
+        _l("From April. Needs recent national figures."),
         _l("Was money carried over, or did it lapse?"),
     ),
     WarningRule.SLIPPING: RuleLabels(
@@ -133,6 +139,13 @@ def describe_follow_up(signal: Signal) -> str:
     return f"{text} · {STATES[SignalState.OPEN]}" if signal.state == SignalState.OPEN else text
 
 
+def item_name(item: SignalItem) -> str:
+    """Return the name of a flagged item."""
+    if item.key == UNIT:
+        return str(_("The whole budget, according to the Comptroller General"))
+    return str(_("Leftover and unassigned money")) if item.key == OUTSIDE_PROJECTS else item.name
+
+
 def item_url(signal: Signal, item: SignalItem) -> str:
     """Return the page with the rows behind an item."""
     if item.project_id:
@@ -141,6 +154,8 @@ def item_url(signal: Signal, item: SignalItem) -> str:
         return url_for("plan_indicators.show", year_id=signal.year_id, uid=item.key)
     if item.key == UNIT:
         return url_for("spending.year", year_id=signal.year_id)
+    if item.key == OUTSIDE_PROJECTS:
+        return url_for("project_changes.index", year_id=signal.year_id)
     cycle, unit = item.evidence["plan_key"].split("/")
     return url_for("opinions.group", cycle=cycle, unit=unit, number=item.evidence["round"], group_id=item.key)
 
@@ -152,7 +167,7 @@ def evidence(item: SignalItem) -> Iterator[tuple[str, str]]:
     if "target" in facts:
         yield _("Target for %(day)s", day=_day(facts["target_on"])), f"{facts['target']}%"
     dates = {"first_end": _("First expected end"), "expected_end": _("Expected end"), "reported_on": _("Latest report")}
-    dates["due_on"] = _("Delay counted from")
+    dates |= {"due_on": _("Delay counted from"), "last_day": _("Last day")}
     yield from ((label, _day(facts[key])) for key, label in dates.items() if facts.get(key))
     counts = {"days": _("Days late"), "opinions": _("Opinions")}
     yield from ((label, number(facts[key])) for key, label in counts.items() if key in facts)

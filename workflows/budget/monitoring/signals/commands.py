@@ -80,13 +80,17 @@ def is_planner_or_leader(access: BudgetAccess, unit: str) -> bool:
     return access.may_write(unit) or any(group(role, unit) in access.groups for role in LEADERS)
 
 
-def lock_signal_for_decision(uow: UnitOfWork, year_id: int, signal_id: int) -> Signal:
-    """Lock and return a signal, or raise `BudgetNotFound` or `NotAuthorized`."""
-    access = budget_access_of(uow)
-    unit = readable_year(uow.session, year_id, access).unit
+def require_planner_or_leader(session: Session, year_id: int, access: BudgetAccess) -> None:
+    """Raise `BudgetNotFound` or `NotAuthorized` unless a user may decide on a year's warnings."""
+    unit = readable_year(session, year_id, access).unit
     if not is_planner_or_leader(access, unit):
         message = f"Only the planners and leaders of {unit} may decide on its warnings."
         raise NotAuthorized(message, act="keep_budget", unit=unit)
+
+
+def lock_signal_for_decision(uow: UnitOfWork, year_id: int, signal_id: int) -> Signal:
+    """Lock and return a signal, or raise `BudgetNotFound` or `NotAuthorized`."""
+    require_planner_or_leader(uow.session, year_id, budget_access_of(uow))
     return _lock_and_refresh(uow, get_year_signal(uow.session, year_id, signal_id))
 
 
@@ -116,12 +120,18 @@ def assign_signal_items(
 ) -> None:
     """Give the undecided items to the planners as one task. With `to=OWNERS`, each owner gets one for its projects."""
     signal = lock_signal_for_decision(uow, year_id, signal_id)
-    require_date_within_next_year(uow, due_on, "due_on")
-    instruction = checked_text(instruction, "instruction")
     if to not in ("", OWNERS):
         raise InvalidEntry(field="to")
-    items = _items_to_decide(uow, signal)
-    year = uow.session.get_one(BudgetYear, year_id)
+    start_follow_ups(uow, signal, _items_to_decide(uow, signal), to, due_on, instruction=instruction)
+
+
+def start_follow_ups(
+    uow: UnitOfWork, signal: Signal, items: Sequence[SignalItem], to: str, due_on: dt.date, *, instruction: str
+) -> None:
+    """Start the tasks about some items of a locked signal."""
+    require_date_within_next_year(uow, due_on, "due_on")
+    instruction = checked_text(instruction, "instruction")
+    year = uow.session.get_one(BudgetYear, signal.year_id)
     tasks = {planner_of(year.unit): [item.key for item in items]}
     if to and not signal.is_opportunity:
         tasks = item_keys_by_assignee(uow.session, year.unit, items, uow.now)

@@ -14,10 +14,9 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session, aliased
 
 from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_positions
-from saanphaen.workflows.budget.ledger.lines import statement_is_valid
-from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement, YearProject
-from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
 from saanphaen.workflows.budget.monitoring.indicators import IndicatorStatus, indicators_of_plans, plans_in_force
+from saanphaen.workflows.budget.monitoring.lapsing import LapsingAmount, lapsing_amounts
 from saanphaen.workflows.budget.monitoring.national import figures
 from saanphaen.workflows.budget.monitoring.national.models import SpendingReport
 from saanphaen.workflows.budget.monitoring.national.targets import SpendingTargets, spending_targets_by_scope
@@ -121,9 +120,6 @@ class ProjectFacts(NamedTuple):
     status: ReportedStatus | None = None
     # Whether the project is active and has money left, so that its progress is monitored.
     followed: bool = True
-    spending_on: dt.date | None = None
-    spending_report_id: int | None = None  # Set if the office reported the figures.
-    statement_id: int | None = None  # The sheet that the figures come from otherwise.
 
 
 @dataclass(slots=True)
@@ -134,9 +130,8 @@ class YearFacts:
     fiscal_year: int
     today: dt.date
     projects: dict[int, ProjectFacts] = field(default_factory=dict)
-    spending_on: dt.date | None = None
-    # The current imported spending sheet.
-    statement_id: int | None = None
+    outside_projects: BudgetPosition = field(default_factory=BudgetPosition)
+    lapsing: Sequence[LapsingAmount] = ()
     national: figures.NationalReport | None = None
     targets: SpendingTargets = field(default_factory=lambda: SpendingTargets({}))
     indicators: Sequence[IndicatorStatus] = ()
@@ -180,6 +175,7 @@ def gather_year_facts(session: Session, years: Sequence[BudgetYear], today: dt.d
         facts_by_year[row.year_id].projects[row.id] = project
     for year_id, facts in facts_by_year.items():
         _add_money(session, facts, year_id, positions[year_id])
+        facts.lapsing = lapsing_amounts(positions[year_id], statuses, today)
     for year_number in {year.fiscal_year for year in years}:
         facts_by_unit = {
             year_facts.unit: year_facts
@@ -187,9 +183,6 @@ def gather_year_facts(session: Session, years: Sequence[BudgetYear], today: dt.d
             if year_facts.fiscal_year == year_number
         }
         _add_context(session, facts_by_unit, year_number, today)
-    statements = select(LedgerStatement.year_id, LedgerStatement.id).where(
-        LedgerStatement.year_id.in_(facts_by_year), ~statement_is_valid()
-    )
     # A warning about work that spans years can rest on a report of another year.
     report_year = aliased(BudgetYear)
     reports = (
@@ -198,28 +191,15 @@ def gather_year_facts(session: Session, years: Sequence[BudgetYear], today: dt.d
         .join(ProgressReport, ProgressReport.year_id == report_year.id)
         .where(BudgetYear.id.in_(facts_by_year), ProgressReport.withdraws_id > 0)
     )
-    for sources, query in ((("statement_id",), statements), (("report_id", "spending_report_id"), reports)):
-        for year_id, key in session.execute(query):
-            facts_by_year[year_id].withdrawn.update((source, key) for source in sources)
+    for year_id, report_id in session.execute(reports):
+        facts_by_year[year_id].withdrawn.add(("report_id", report_id))
     return facts_by_year
 
 
 def _add_money(session: Session, facts: YearFacts, year_id: int, position: YearPosition) -> None:
     facts.leftover = position.leftover
     facts.settled = position.settled
-    facts.spending_on = position.dates.get("paid")
-    if statement := position.statements.get(StatementKind.SPENDING):
-        facts.spending_on = facts.spending_on or statement.as_of
-        facts.statement_id = statement.id
-    lines = position.lines.get(StatementKind.SPENDING, ())
-    statement_ids = {key: assigned.line.statement_id for assigned in lines for key in assigned.portions}
-    for project_id, activity_ids in position.project_activities.items():
-        report_ids = (position.figures[key].report_id for key in activity_ids if key in position.figures)
-        facts.projects[project_id] = facts.projects[project_id]._replace(
-            spending_on=position.spending_date(activity_ids),
-            statement_id=max(filter(None, map(statement_ids.get, activity_ids)), default=None),
-            spending_report_id=max(filter(None, report_ids), default=None),
-        )
+    facts.outside_projects = position.outside_activities
     if facts.leftover:
         standby = standby_projects(session, year_id, position)
         facts.standby = {candidate.project.id: sum(candidate.needs.values()) for candidate in standby}

@@ -5,6 +5,8 @@ the start of the fiscal year, so `month_end(12)` is its last day.
 
 The job also scores each flagged item. The outcome is True if the problem occurred or the opportunity was used, and None
 until that is known.
+
+It also announces the last days of lapsing money.
 """
 
 from __future__ import annotations
@@ -18,11 +20,13 @@ from sqlalchemy import ScalarSelect, func, select, type_coerce, union_all
 from sqlalchemy.orm import selectinload
 
 from saanphaen.engine import Prepared, UnitOfWork
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition
 from saanphaen.workflows.budget.ledger.command_support import lock_year
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearEvent
 from saanphaen.workflows.budget.ledger.owners import link_projects
 from saanphaen.workflows.budget.ledger.spans import load_spans
 from saanphaen.workflows.budget.monitoring import indicators
+from saanphaen.workflows.budget.monitoring.lapsing import NOTICE_DAYS, announce_last_days
 from saanphaen.workflows.budget.monitoring.national.models import SpendingReport, TargetEntry
 from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
 from saanphaen.workflows.budget.monitoring.signals.commands import close_needless_tasks, lock_open_assignments
@@ -35,8 +39,9 @@ from saanphaen.workflows.budget.monitoring.signals.rules import (
     UnflaggedReason,
     WarningFinding,
     evaluate_rules,
+    lapsing_findings,
 )
-from saanphaen.workflows.budget.monitoring.signals.states import UNIT, WarningRule
+from saanphaen.workflows.budget.monitoring.signals.states import CHASING_RULES, UNIT, WarningRule
 from saanphaen.workflows.budget.monitoring.signals.summary import summarize_signal
 from saanphaen.workflows.core.calendar.local_time import day_of, moment_of
 from saanphaen.workflows.core.fiscal_years import fiscal_month_end, fiscal_year
@@ -51,7 +56,7 @@ _LAST_WEEK: Final = dt.timedelta(days=7)
 _YEARS_PER_TRANSACTION: Final = 10
 _DAILY_AT: Final = dt.time(5)
 # The fields of an item's evidence that hold the id of a data source.
-_SOURCES: Final = ("statement_id", "report_id", "spending_report_id", "national_id")
+_SOURCES: Final = ("report_id", "national_id")
 
 
 def determine_item_outcome(rule: str, item: SignalItem, facts: YearFacts) -> bool | None:
@@ -64,17 +69,17 @@ def determine_item_outcome(rule: str, item: SignalItem, facts: YearFacts) -> boo
         return _still_behind(item, facts)
     if item.key == UNIT:
         return _ended_behind(facts, "used" if rule == WarningRule.NOT_CONTRACTED else "paid")
+    if rule in CHASING_RULES:
+        money = facts.projects[item.project_id].money if item.project_id else facts.outside_projects
+        return _money_left(rule, money, item.first_evidence["budget"]) if facts.settled else None
     project = facts.projects[int(item.key)]
     if rule == WarningRule.LEFTOVER:
         return True if (project.money.budget or 0) > item.first_evidence["budget"] else outcome_if_unused
-    if rule == WarningRule.SLIPPING:
-        return _unfinished(project, fiscal_month_end(fiscal_year(item.raised_on), 12))
-    return _money_left(rule, project, item.first_evidence["budget"]) if facts.settled else None
+    return _unfinished(project, fiscal_month_end(fiscal_year(item.raised_on), 12))
 
 
-def _money_left(rule: str, project: ProjectFacts, budget: int) -> bool | None:
+def _money_left(rule: str, money: BudgetPosition, budget: int) -> bool | None:
     """Return whether a project ended the year with the unspent money that the rule warned about."""
-    money = project.money
     if rule == WarningRule.CARRY_OVER:
         if money.carried or money.lapsed:
             return True
@@ -183,10 +188,14 @@ def recompute_signals(uow: UnitOfWork, year_ids: Collection[int]) -> None:
         results = evaluate_rules(facts)
         for rule in RULES:
             signal = stored.get((year.id, rule)) or Signal(year_id=year.id, rule=rule)
-            _update_signal(signal, results.get(rule, {}), facts)
+            stored_keys = {item.key for item in signal.items}
+            chased = {key: finding for key, finding in lapsing_findings(facts, rule).items() if key in stored_keys}
+            _update_signal(signal, {**results.get(rule, {}), **chased}, facts)
             if signal.items:
                 session.add(signal)
             unscored |= any(item.outcome is None for item in signal.items)
+        if any((lapsing.last_day - today).days <= NOTICE_DAYS for lapsing in facts.lapsing):
+            announce_last_days(uow, year.unit)
         check.checked_at = uow.now
         check.revision = revision
         check.due_at = _next_check(facts, unscored=unscored)
@@ -220,19 +229,27 @@ def _is_withdrawn(evidence: dict[str, Any], facts: YearFacts) -> bool:
     return any((source, evidence.get(source)) in facts.withdrawn for source in _SOURCES)
 
 
+def store_finding(signal: Signal, key: str, finding: WarningFinding, facts: YearFacts) -> SignalItem:
+    """Store a finding as a signal's flagged item, and return that item."""
+    stored = next((item for item in signal.items if item.key == key), None)
+    item = stored or SignalItem(key=key, stale=False)
+    if stored is None or _is_withdrawn(item.first_evidence, facts):
+        item.raised_on = facts.today
+        item.first_evidence = finding.evidence
+        item.version = RULES[signal.rule].version
+    item.name, item.as_of, item.evidence, item.amount, item.project_id = finding
+    item.active = True
+    if stored is None:
+        signal.items.append(item)
+    return item
+
+
 def _update_signal(signal: Signal, results: Results, facts: YearFacts) -> None:
     """Store a rule's findings as the signal's items, and delete the items whose first evidence was withdrawn."""
-    items = {item.key: item for item in signal.items}
     for key, finding in results.items():
         if isinstance(finding, WarningFinding):
-            is_new = key not in items
-            item = items[key] = SignalItem(key=key) if is_new else items[key]
-            if is_new or _is_withdrawn(item.first_evidence, facts):
-                item.raised_on = facts.today
-                item.first_evidence = finding.evidence
-                item.version = RULES[signal.rule].version
-            item.name, item.as_of, item.evidence, item.amount, item.project_id = finding
-    signal.items = [item for item in items.values() if not _is_withdrawn(item.first_evidence, facts)]
+            store_finding(signal, key, finding, facts)
+    signal.items = [item for item in signal.items if not _is_withdrawn(item.first_evidence, facts)]
     for item in signal.items:
         result = results.get(item.key)
         item.stale = result is UnflaggedReason.UNKNOWN and item.active and not _is_withdrawn(item.evidence, facts)

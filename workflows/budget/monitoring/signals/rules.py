@@ -9,24 +9,20 @@ Increase a rule's version when you change what it flags.
 from __future__ import annotations
 
 import datetime as dt
-import statistics
 from collections.abc import Callable, Mapping
-from decimal import Decimal
 from enum import Enum
 from typing import Any, Final, NamedTuple, TypeGuard
 
 from saanphaen.workflows.budget.ledger.balances import BudgetPosition
 from saanphaen.workflows.budget.monitoring import indicators
 from saanphaen.workflows.budget.monitoring.national.figures import SpendingFigures
-from saanphaen.workflows.budget.monitoring.reports.states import BEFORE_CONTRACT, Milestone
 from saanphaen.workflows.budget.monitoring.reports.status import ReportedStatus
 from saanphaen.workflows.budget.monitoring.signals.facts import ProjectFacts, YearFacts
-from saanphaen.workflows.budget.monitoring.signals.states import UNIT, WarningRule
+from saanphaen.workflows.budget.monitoring.signals.states import UNIT, WarningRule, chased_item
 
 # One million baht. Smaller amounts raise no warning.
 MIN_SATANG: Final = 1_000_000_00
 UNIT_GAP: Final = 15  # percentage points
-PROJECT_GAP: Final = 30
 MIN_PEERS: Final = 5
 MIN_SLIP_DAYS: Final = 30
 MAX_TOPICS: Final = 5
@@ -54,25 +50,14 @@ class WarningFinding(NamedTuple):
 Results = dict[str, WarningFinding | UnflaggedReason]
 
 
-class _Benchmark(NamedTuple):
-    kind: str
-    percent: Decimal
-
-
 def not_contracted(facts: YearFacts) -> Results:
-    """Flag a unit or project that has paid or committed far less than others."""
-    benchmark = _benchmark(facts, "used")
-    projects = {str(project.id): _check_project_contracts(facts, project, benchmark) for project in facts.running}
-    return {UNIT: _check_unit_spending(facts, "used"), **projects}
+    """Flag a unit that has paid or committed far less than others."""
+    return {UNIT: _check_unit_spending(facts, "used")}
 
 
 def carry_over(facts: YearFacts) -> Results:
-    """Flag a unit or project whose payments are so far behind that money may be carried over or lapse."""
-    benchmark = _benchmark(facts, "paid")
-    return {
-        UNIT: _check_unit_spending(facts, "paid"),
-        **{str(project.id): _check_project_payments(facts, project, benchmark) for project in facts.running},
-    }
+    """Flag a unit whose payments are so far behind that money may be carried over or lapse."""
+    return {UNIT: _check_unit_spending(facts, "paid")}
 
 
 def slipping(facts: YearFacts) -> Results:
@@ -142,8 +127,8 @@ class RuleDefinition(NamedTuple):
 
 
 RULES: Final[Mapping[str, RuleDefinition]] = {
-    WarningRule.NOT_CONTRACTED: RuleDefinition(not_contracted, version=1, first_month=4),
-    WarningRule.CARRY_OVER: RuleDefinition(carry_over, version=1, first_month=7),
+    WarningRule.NOT_CONTRACTED: RuleDefinition(not_contracted, version=2, first_month=4),
+    WarningRule.CARRY_OVER: RuleDefinition(carry_over, version=2, first_month=7),
     WarningRule.SLIPPING: RuleDefinition(slipping, version=1, last_month=24),  # work continues with carried-over money
     WarningRule.OFF_PACE: RuleDefinition(off_pace, version=1),
     WarningRule.LEFTOVER: RuleDefinition(leftover, version=1),
@@ -160,15 +145,23 @@ def evaluate_rules(facts: YearFacts) -> dict[str, Results]:
     }
 
 
+def lapsing_findings(facts: YearFacts, rule: str) -> dict[str, WarningFinding]:
+    """Return the rows of the list of lapsing money that are chased under a rule.
+
+    They are no warnings. A row becomes an item only when somebody chases it, and stays one while it is on the list.
+    """
+    findings = {}
+    for lapsing in facts.lapsing:
+        row_rule, key = chased_item(lapsing.risk, lapsing.project_id)
+        if row_rule == rule:
+            name = facts.projects[lapsing.project_id].name if lapsing.project_id else ""
+            evidence = _amount_evidence(lapsing.money) | {"last_day": str(lapsing.last_day)}
+            findings[key] = WarningFinding(name, facts.today, evidence, lapsing.amount, lapsing.project_id)
+    return findings
+
+
 def _is_recent(day: dt.date | None, facts: YearFacts, days: int = OWN_DATA_DAYS) -> TypeGuard[dt.date]:
     return day is not None and (facts.today - day).days <= days
-
-
-def _spending_day(facts: YearFacts, project: ProjectFacts) -> dt.date | None:
-    """Return the date of a project's figures, unless they are too old to compare with the other projects' figures."""
-    day = project.spending_on or facts.spending_on
-    latest = facts.spending_on
-    return day if day and latest and (latest - day).days <= NATIONAL_DATA_DAYS else None
 
 
 def _recent_status(facts: YearFacts, project: ProjectFacts) -> ReportedStatus | None:
@@ -178,13 +171,6 @@ def _recent_status(facts: YearFacts, project: ProjectFacts) -> ReportedStatus | 
 def _report_evidence(status: ReportedStatus) -> dict[str, Any]:
     end = status.expected_end
     return {"report_id": status.report_id, "reported_on": str(status.as_of), "expected_end": str(end) if end else None}
-
-
-def _percent(money: BudgetPosition, measure: str) -> Decimal | None:
-    committed = money.committed if measure == "used" else 0
-    if not money.budget or money.paid is None or committed is None:
-        return None
-    return Decimal(money.paid + committed) * 100 / money.budget
 
 
 def _check_unit_spending(facts: YearFacts, measure: str) -> WarningFinding | UnflaggedReason:
@@ -204,116 +190,20 @@ def _check_unit_spending(facts: YearFacts, measure: str) -> WarningFinding | Unf
     in_last_tenth = lower * 10 < peer_rank.count
     if on_target or not in_last_tenth or amount < MIN_SATANG or peer_rank.median - peer_rank.percent < UNIT_GAP:
         return UnflaggedReason.PASSED
-    evidence = _benchmark_evidence(peer_rank.percent, _Benchmark("peers", peer_rank.median))
+    evidence = {
+        "percent": f"{peer_rank.percent:.1f}",
+        "benchmark": f"{peer_rank.median:.1f}",
+        "benchmark_kind": "peers",
+    }
     evidence |= {"national_id": report.id, **_amount_evidence(money)}
     if target:
         evidence |= {"target": f"{target.percent:.1f}", "target_on": str(target.due_on)}
     return WarningFinding("", report.as_of, evidence, amount)
 
 
-def _benchmark(facts: YearFacts, measure: str) -> _Benchmark | None:
-    """Return the lower of the target and the peers' median. Without national figures, other projects are the peers."""
-    day = facts.spending_on
-    report = facts.national
-    if day is None:
-        return None
-    comparable = report and abs((report.as_of - day).days) <= NATIONAL_DATA_DAYS
-    kind = "peers"
-    shares = list(report.peers(facts.unit, measure).values()) if report and comparable else []
-    if len(shares) < MIN_PEERS:
-        project_percents = (_percent(project.money, measure) for project in facts.projects.values() if project.followed)
-        kind = "projects"
-        shares = [percent for percent in project_percents if percent is not None]
-    benchmarks = [_Benchmark(kind, statistics.median(shares))] if len(shares) >= MIN_PEERS else []
-    target = facts.targets.at(day, measure) if benchmarks else facts.targets.last_due(day, measure)
-    if target:
-        benchmarks.append(_Benchmark("target", target.percent))
-    return min(benchmarks, key=lambda benchmark: benchmark.percent, default=None)
-
-
-def _benchmark_evidence(percent: Decimal, benchmark: _Benchmark) -> dict[str, Any]:
-    return {"percent": f"{percent:.1f}", "benchmark": f"{benchmark.percent:.1f}", "benchmark_kind": benchmark.kind}
-
-
-def _amount_evidence(money: BudgetPosition | SpendingFigures) -> dict[str, int | None]:
+def _amount_evidence(money: BudgetPosition | SpendingFigures) -> dict[str, Any]:
     uncommitted = None if money.committed is None else money.uncommitted
     return {"budget": money.budget, "paid": money.paid, "committed": money.committed, "uncommitted": uncommitted}
-
-
-def _spending_evidence(facts: YearFacts, project: ProjectFacts) -> dict[str, Any]:
-    if project.spending_report_id:
-        return {"spending_report_id": project.spending_report_id, **_amount_evidence(project.money)}
-    return {"statement_id": project.statement_id or facts.statement_id, **_amount_evidence(project.money)}
-
-
-def _check_project_contracts(
-    facts: YearFacts, project: ProjectFacts, benchmark: _Benchmark | None
-) -> WarningFinding | UnflaggedReason:
-    """Flag a project that has used far less than the benchmark, or nothing by the middle of the year.
-
-    Far less means `PROJECT_GAP` percentage points. At least `MIN_SATANG` must be uncommitted.
-    """
-    money = project.money
-    day = _spending_day(facts, project)
-    status = _recent_status(facts, project)
-    if (money.budget or 0) < MIN_SATANG:
-        return UnflaggedReason.PASSED
-    percent = _percent(money, "used")
-    if percent is None or not _is_recent(day, facts):
-        return _check_reported_contracts(facts, project, status) if status else UnflaggedReason.UNKNOWN
-    signed_since = status and status.as_of > day and status.milestone == Milestone.CONTRACTED
-    if signed_since or (money.uncommitted or 0) < MIN_SATANG:
-        return UnflaggedReason.PASSED
-    evidence = _spending_evidence(facts, project)
-    if benchmark and benchmark.percent - percent >= PROJECT_GAP:
-        evidence |= _benchmark_evidence(percent, benchmark)
-    elif percent or day < facts.month_end(6):
-        return UnflaggedReason.PASSED if benchmark else UnflaggedReason.UNKNOWN
-    return WarningFinding(project.name, day, evidence, money.uncommitted, project.id)
-
-
-def _check_reported_contracts(
-    facts: YearFacts, project: ProjectFacts, status: ReportedStatus
-) -> WarningFinding | UnflaggedReason:
-    """Judge a project that has no spending figures by whether its owner reports that it has no contract."""
-    if status.milestone and status.milestone not in BEFORE_CONTRACT:
-        return UnflaggedReason.PASSED
-    money = project.money
-    waiting = not status.percent if status.milestone else status.percent == 0
-    if not waiting or money.committed or money.paid or status.as_of < facts.month_end(6):
-        return UnflaggedReason.UNKNOWN
-    evidence = {"not_started": True, "budget": money.budget, **_report_evidence(status)}
-    return WarningFinding(project.name, status.as_of, evidence, money.budget, project.id)
-
-
-def _check_project_payments(
-    facts: YearFacts, project: ProjectFacts, benchmark: _Benchmark | None
-) -> WarningFinding | UnflaggedReason:
-    """Flag a project whose payments lag and that ends after the year, or that is far behind from month 9.
-
-    Payments lag unless they exceed the benchmark, and are far behind at `PROJECT_GAP` percentage points below it. Work
-    that spans years must also be expected to miss its planned end, unless it is far behind.
-    """
-    money = project.money
-    day = _spending_day(facts, project)
-    status = _recent_status(facts, project)
-    if (money.budget or 0) - (money.paid or 0) < MIN_SATANG:
-        return UnflaggedReason.PASSED
-    percent = _percent(money, "paid")
-    if percent is None or not _is_recent(day, facts):
-        return UnflaggedReason.UNKNOWN
-    evidence = _spending_evidence(facts, project) | (_benchmark_evidence(percent, benchmark) if benchmark else {})
-    finding = WarningFinding(
-        project.name, day, evidence | (_report_evidence(status) if status else {}), money.outstanding, project.id
-    )
-    if benchmark and percent > benchmark.percent:
-        return UnflaggedReason.PASSED
-    if benchmark and day >= facts.month_end(9) and benchmark.percent - percent >= PROJECT_GAP:
-        return finding
-    if status is None or status.expected_end is None:
-        return UnflaggedReason.UNKNOWN
-    planned_end = status.span.end if status.span else dt.date.min
-    return finding if status.expected_end > max(facts.month_end(12), planned_end) else UnflaggedReason.PASSED
 
 
 def _check_indicator_pace(facts: YearFacts, indicator: indicators.IndicatorStatus) -> WarningFinding | UnflaggedReason:

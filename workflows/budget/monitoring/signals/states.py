@@ -5,6 +5,8 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import Final
 
+from saanphaen.workflows.budget.monitoring.lapsing import LapseRisk
+
 
 class WarningRule(StrEnum):
     """The early-warning rules, the most urgent first."""
@@ -40,3 +42,13 @@ ANSWERED_BY_REPORT: Final = (WarningRule.NOT_CONTRACTED, WarningRule.CARRY_OVER,
 OPPORTUNITIES: Final = (WarningRule.LEFTOVER, WarningRule.NEEDS)
 UNIT: Final = "unit"
 """The key of a finding about the whole province or cluster."""
+OUTSIDE_PROJECTS: Final = "outside"
+"""The key of an item about the money that belongs to no project."""
+CHASING_RULES: Final = (WarningRule.NOT_CONTRACTED, WarningRule.CARRY_OVER)
+"""The rules that flag only the unit. Their other items are the rows of the list of lapsing money that were chased."""
+
+
+def chased_item(risk: LapseRisk, project_id: int | None) -> tuple[WarningRule, str]:
+    """Return the rule and the item key under which a row of the list of lapsing money is chased."""
+    rule = WarningRule.NOT_CONTRACTED if risk == LapseRisk.UNCOMMITTED else WarningRule.CARRY_OVER
+    return rule, str(project_id or OUTSIDE_PROJECTS)

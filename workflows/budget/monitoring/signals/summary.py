@@ -6,7 +6,7 @@ import datetime as dt
 from collections.abc import Sequence
 
 from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalItem
-from saanphaen.workflows.budget.monitoring.signals.states import ACTIVE, UNIT, SignalState
+from saanphaen.workflows.budget.monitoring.signals.states import ACTIVE, CHASING_RULES, UNIT, SignalState
 
 
 def item_states(signal: Signal, today: dt.date) -> dict[SignalItem, str]:
@@ -22,7 +22,12 @@ def item_states(signal: Signal, today: dt.date) -> dict[SignalItem, str]:
         else SignalState.OPEN
     )
     decided = {key: decision.state for decision in decisions for key in decision.item_keys}
-    return {item: decided.get(item.key, default) for item in signal.items if item.active}
+    states = {item: decided.get(item.key, default) for item in signal.items if item.active}
+    if signal.rule not in CHASING_RULES:
+        return states
+    # Lapsing money has its own list, so it counts here only while somebody chases it.
+    chased = (SignalState.ASSIGNED, SignalState.DONE)
+    return {item: state for item, state in states.items() if item.key == UNIT or state in chased}
 
 
 def signal_item_totals(items: Sequence[SignalItem]) -> tuple[int, int | None]:

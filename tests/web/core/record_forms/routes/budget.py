@@ -49,6 +49,7 @@ _LEDGER = {
     "budget_statements.confirm": OwnVersion("seen", "test_a_pool_is_matched_and_corrected_with_one_save"),
     "budget_statements.save_split": OwnVersion("version", "test_bad_input_is_explained_and_kept"),
     "budget_statements.add_project": ADDS,
+    "lapsing.chase": CHANGES_STATE,
     "project_changes.new": OwnVersion("seen", "test_an_old_form_does_not_silently_revert_a_change"),
     "project_changes.record": CHANGES_STATE,
     "project_changes.lower_compensation": CHANGES_STATE,
