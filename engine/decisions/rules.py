@@ -77,8 +77,20 @@ DECISION_ENTRIES = Rule(
 )
 DECISION_CELL = Rule(
     "decision_cell",
-    "Expected {type} in rule {rule}, but `{text}` is text: the rule never does what it says.",
+    "In {place}, `{text}` does not suit a column that holds {type}.",
     "Write a value of this type, such as 30, > 30, 5–10 or 1/10/2570, or choose another type for the column.",
+    _WARNING,
+)
+DECISION_CELL_MISREAD = Rule(
+    "decision_cell_misread",
+    "In {place}, `{text}` does not mean what it shows, because FEEL reads a comma as “or” and a dash as “minus”.",
+    "Type the cell again in the table's editor, or write FEEL such as 500000 or [5..10].",
+    _WARNING,
+)
+DECISION_OVERLAP = Rule(
+    "decision_overlap",
+    "Rules {first} and {second} both match {example}, so the table cannot decide such a case.",
+    "Change one of the two rules so that they share no value, or let the first matching rule decide.",
     _WARNING,
 )
 DECISION_OUTPUT_NAME = Rule(

@@ -170,6 +170,9 @@ class _Matcher:
             return compile_tree(test)(scope) is True
         text = self._table.columns[column].text
         reason = fault.explanation.replace("`?`", f"`{text}`")
+        has_declared_type = kind_of(value) == self._table.columns[column].type.name
+        if fault.cause is Cause.WRONG_TYPE and has_declared_type and _is_constant(test):
+            reason = f"a cell does not suit the column's type ({self._table.element_id}: table_cell)"
         return Fault(Cause.TABLE, f"in the column `{text}` of {self._table.name!r}, {reason}", is_null=False)
 
     def _expects(self, column: int, scope: Scope) -> bool:

@@ -14,6 +14,7 @@ from typing import Final, Protocol
 from lxml import etree
 
 from saanphaen.engine.decisions import rules
+from saanphaen.engine.decisions.cell_checks import check_cells
 from saanphaen.engine.decisions.hit_policies import (
     AGGREGATIONS,
     MULTI_HIT_POLICIES,
@@ -26,6 +27,7 @@ from saanphaen.engine.decisions.hit_policies import (
 from saanphaen.engine.decisions.item_types import ItemTypes, add_constraint, make_constraint
 from saanphaen.engine.decisions.model import Constraint, ItemType
 from saanphaen.engine.decisions.output_checks import Cell, check_output_names, check_output_values
+from saanphaen.engine.decisions.overlaps import check_overlaps
 from saanphaen.engine.decisions.parse_context import ParseContext, nearest_element_id
 from saanphaen.engine.decisions.table_evaluation import InputColumn, OutputColumn, Table, TableRule, compile_table
 from saanphaen.engine.decisions.vocabulary import child, children, text_of
@@ -35,9 +37,6 @@ from saanphaen.engine.feel.values import FeelType, FeelValueKind
 
 _EMPTY_CELLS: Final = frozenset({"", "-"})
 _CAMUNDA_INPUT_VARIABLE: Final = "{http://camunda.org/schema/1.0/dmn}inputVariable"
-_NON_STRING_TYPES: Final = frozenset(
-    {FeelValueKind.NUMBER.value, FeelValueKind.BOOLEAN.value, FeelValueKind.DATE.value}
-)
 
 
 class CellReader(Protocol):
@@ -73,7 +72,9 @@ def read_table(xml: etree._Element, reader: CellReader) -> Node:
         ),
     )
     table = _with_output_ranks(table, xml, reader)
-    _check_string_cells(table, xml, reader)
+    check_cells(table, xml, reader.parse_context)
+    if xml.get("hitPolicy", "UNIQUE").strip() == table.policy.hit_policy:  # An unknown policy has its own finding.
+        check_overlaps(table, xml, reader.parse_context)
     _check_outputs(table, xml, reader)
     return Foreign(table.parts(), lambda build: compile_table(table, build))
 
@@ -225,18 +226,6 @@ def _replace_input_variable(cell: str, name: str) -> str:
         return cell
     string_or_name = rf'("(?:\\.|[^"\\])*")|(?<!\w)(?<![^.]\.){re.escape(name)}(?!\w|\s*:)'
     return re.sub(string_or_name, lambda match: match[1] or "?", cell)
-
-
-def _check_string_cells(table: Table, xml: etree._Element, reader: CellReader) -> None:
-    """Report strings in number, date or Boolean columns. Such a cell never matches, or its output is null."""
-    types = [*(column.type for column in table.columns), *(output.type for output in table.outputs)]
-    for rule_number, (rule, row) in enumerate(zip(table.rules, children(xml, "rule"), strict=True), start=1):
-        entries = (*children(row, "inputEntry"), *children(row, "outputEntry"))
-        for cell, kind, entry in zip((*rule.tests, *rule.outputs), types, entries, strict=False):
-            values = cell.tests if isinstance(cell, Tests) else (cell,)
-            texts = [value.value for value in values if isinstance(value, Literal) and isinstance(value.value, str)]
-            if texts and kind.name in _NON_STRING_TYPES:
-                reader.parse_context.report(rules.DECISION_CELL, entry, type=kind.name, rule=rule_number, text=texts[0])
 
 
 def _check_outputs(table: Table, xml: etree._Element, reader: CellReader) -> None:

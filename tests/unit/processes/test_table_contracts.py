@@ -35,10 +35,9 @@ def refusals(files):
         ("saanphaen-eligibility", "&lt; 500000", "&lt; today().year", "table_unknown_input"),
         ("saanphaen-eligibility", 'typeRef="boolean"/>', 'typeRef="number"/>', "table_output_missing"),
         ("saanphaen-readiness", '"land"</text>', "</text>", "table_output_missing"),
-        ("saanphaen-eligibility", "COLLECT", "UNIQUE", "table_fails"),
         ("saanphaen-eligibility", "amount / 100", "works", "table_fails"),
         ("saanphaen-envelope", ">150<", ">250<", "table_fails"),
-        ("saanphaen-envelope", '>"cluster"<', '>"region"<', "table_fails"),
+        ("saanphaen-envelope", '>"cluster"<', '>"region"<', "table_cell_misfits_field"),
         ("saanphaen-change-authority", "<text>4<", "<text>7<", "table_fails"),
     ],
 )

@@ -44,7 +44,7 @@ def table(*rows: tuple[str, str], policy: str = "FIRST", otherwise: str = "") ->
         (table(("> limit", "-"), ("> 30", "-")), []),
         (table(("-", "-"), ("> limit", "-")), [("2", "")]),
         (table(("> 10", "-"), ("> 30", "-"), policy="COLLECT"), []),
-        (table(("> 30", "-"), ("> 10", "-"), policy="UNIQUE"), [("1", "")]),
+        (table(("> 30", "-"), ("> 10", "-"), policy="UNIQUE"), []),
         (table(("-", '"yes", "maybe"')), [("1", "r")]),
         (table(("> 90", "-"), ("-", '"maybe"')), [("1", "d"), ("1", ""), ("2", "r"), ("2", "")]),
         (table(*((str(number), "-") for number in range(600))), [("", "")]),

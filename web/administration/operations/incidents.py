@@ -18,7 +18,7 @@ from saanphaen.web.administration.operations.stranded_plans import StrandedWork,
 from saanphaen.web.administration.operations.worker_monitor import monitored_workers
 from saanphaen.web.core.composition import Reading, composition
 from saanphaen.web.core.display.incident_links import rescue_url
-from saanphaen.web.core.display.instance_labels import describe_incident, element_names, instance_title
+from saanphaen.web.core.display.instance_labels import describe_incident, element_names, instance_title, table_fault_of
 from saanphaen.web.core.pagination import CursorPage, cursor_page
 from saanphaen.web.core.task_panels.registry import TaskSubject
 from saanphaen.web.core.text.translated_names import translated
@@ -177,6 +177,9 @@ def _describe_problem(read: Reading, instance: Instance | None, incident: Incide
             name=translated(name),
         )
         return advice
+    if table_fault_of(incident):
+        correction = _("Correct the table in a draft, and then migrate this case to the corrected version.")
+        return f"{describe_incident(incident)} {correction}"
     empty_variables = _EMPTY_VARIABLE.findall(incident.message)
     unusable_variables = _UNUSABLE_VARIABLE.findall(incident.message)
     is_about_data = incident.code in ("expression_error", "decision_error")

@@ -5,6 +5,7 @@ An incident is a failure that stops part of an instance until an administrator r
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
@@ -119,7 +120,7 @@ INCIDENT_MESSAGES: Final[dict[str, LazyString]] = {
     "step_limit": _l("The process is in an endless loop."),
     "call_depth": _l("Sub-processes call each other too deeply."),
     "decision_not_found": _l("The required decision is not deployed."),
-    "decision_error": _l("A decision cannot be made from the data available."),
+    "decision_error": _l("A decision cannot be made."),
     "process_not_found": _l("The process that should be called is not deployed."),
     "job_type_reserved": _l("A connected system cannot use a built-in job type."),
     "task_outside_tenant": _l("A connected system cannot send this task to an unrelated unit."),
@@ -128,6 +129,15 @@ INCIDENT_MESSAGES: Final[dict[str, LazyString]] = {
     "error_uncaught": _l("The case reported an error that the diagram does not handle."),
     "invalid_variables": _l("Data cannot be stored: it is too large or of an unknown kind."),
     "internal_error": _l("Something went wrong inside the system."),
+}
+# The engine ends the reason for a failed decision with the element and a code, as in `(table_1: hit_policy)`.
+_DECISION_FAILURE: Final = re.compile(r".*: ([a-z_]+)\)", re.DOTALL)
+_UNSUITABLE_RESULT: Final = _l("A rule gives a result that its column does not allow.")
+_TABLE_FAULTS: Final[dict[str, LazyString]] = {
+    "hit_policy": _l("Several rules match this case, and the table does not say which of them decides."),
+    "table_cell": _l("A cell does not suit its column."),
+    "unreadable": _l("A cell holds a formula that cannot be read."),
+    **dict.fromkeys(("table_output", "result_type", "result_value"), _UNSUITABLE_RESULT),
 }
 _STEP: Final = _l("Step")
 _DEFAULT_INCIDENT_MESSAGE: Final = _l("The case cannot continue by itself.")
@@ -169,7 +179,17 @@ def _elements_with_neighbours(process: Process) -> dict[str, DiagramStep]:
 
 def describe_incident(incident: Incident) -> str:
     """Return a message that explains why an incident has stopped its instance."""
+    if fault := table_fault_of(incident):
+        return str(_("The decision table is at fault, not the case's data. %(fault)s", fault=fault))
+    if incident.code == "decision_error":
+        return str(_("The case's data lacks a value that the decision needs, or has one that it cannot use."))
     return str(INCIDENT_MESSAGES.get(incident.code, _DEFAULT_INCIDENT_MESSAGE))
+
+
+def table_fault_of(incident: Incident) -> str:
+    """Say what is wrong with the decision table that caused an incident. It is empty for any other cause."""
+    failure = _DECISION_FAILURE.match(incident.message) if incident.code == "decision_error" else None
+    return str(_TABLE_FAULTS.get(failure[1], "")) if failure else ""
 
 
 def stuck_elements(incidents: Sequence[Incident]) -> frozenset[str]:

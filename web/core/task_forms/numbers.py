@@ -1,7 +1,7 @@
-"""Finds the unit of a field, and normalises the numbers within a range, a comparison or a duration.
+"""Finds the unit of a field, and reads a typed quantity in that unit.
 
-For example, "2 ล้าน 5 แสน" (two million five hundred thousand) becomes 2500000 in a field that counts baht. A satang is
-a hundredth of a baht.
+For example, "2 ล้าน 5 แสน" (two million five hundred thousand) is 2500000 in a field that counts baht. A satang is a
+hundredth of a baht.
 """
 
 from __future__ import annotations
@@ -11,23 +11,23 @@ from decimal import Decimal
 from typing import Final
 
 from saanphaen.workflows.core.calendar.durations import CALENDAR, UNITS, Duration, read_duration
-from saanphaen.workflows.core.numbers import format_trimmed
-from saanphaen.workflows.core.typed_values.numbers import BAHT, MULTIPLIER_WORD, multiplier_of, parse_number
+from saanphaen.workflows.core.typed_values.numbers import (
+    BAHT,
+    MULTIPLIER_WORD,
+    PERCENT,
+    PERCENT_WORD,
+    parse_baht,
+    parse_bare_number,
+    parse_number,
+)
 
 _CHARACTER_MAP: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙−", "0123456789-", "\u200b\u200c\u200d\ufeff")
 _GROUPED: Final = re.compile(r"(?<![\d.,])\d{1,3}(?:[, ]\d{3})+(?![\d,])")
 SATANG: Final = "สตางค์"
-_FIGURE: Final = r"\d{1,20}(?:\.\d{1,10})?"
-# A number with one or two multiplier words, such as "2 ล้าน".
-_TERM: Final = re.compile(rf"({_FIGURE}) ?({MULTIPLIER_WORD}{{1,2}})")
-_AMOUNT: Final = re.compile(
-    rf"(?<!\d)(?<!\d\.)(?:(?:{_TERM.pattern}(?: ?{_TERM.pattern}){{0,4}})(?: ?{BAHT})?"
-    rf"|(?:{_FIGURE}) ?{BAHT})(?!\d)"
-)
-_RANGE: Final = re.compile(rf"({_FIGURE})( ?[-–] ?)({_FIGURE}) ?({MULTIPLIER_WORD}{{1,2}}|{BAHT})( ?{BAHT})?")
 # A unit of money, such as baht or million baht.
 _MONEY: Final = re.compile(rf"({MULTIPLIER_WORD}{{0,2}}){BAHT}")
-_NO_SATANG: Final = re.compile(rf"(?:(?<=\d)|(?<={BAHT})) ?\.[-–](?= ?{BAHT}$|$)")  # as in 13,000.-
+_ENGLISH_MONEY: Final = re.compile(r"\b(?:(?:million|thousand)s? (?:of )?)?baht\b", re.IGNORECASE)
+_NAMES_BAHT: Final = re.compile(rf"{BAHT}|฿|baht|thb", re.IGNORECASE)
 # Labels that imply baht: credit limit, budget, price, value and amount.
 _MONEY_LABEL: Final = re.compile("^(?:วงเงิน|งบ|ราคา|มูลค่า|จำนวนเงิน)")
 WORKING_DAYS: Final = "วันทำการ"
@@ -42,17 +42,25 @@ _TRAILING_UNIT: Final = re.compile(r"[-+]?[\d.]+ ?(\D+)")
 
 
 def normalize_numbers(typed: str, unit: str = "") -> str:
-    """Return a text with its numbers in machine-readable form and without their trailing unit."""
+    """Return a typed quantity in machine-readable form and without its trailing unit."""
     text = _GROUPED.sub(lambda match: re.sub("[, ]", "", match[0]), " ".join(typed.translate(_CHARACTER_MAP).split()))
-    if money := _MONEY.fullmatch(unit):
-        return _AMOUNT.sub(
-            lambda match: _convert_amount(match, multiplier_of(money[1])), _expand_range_unit(_NO_SATANG.sub("", text))
-        )
-    if unit == SATANG and BAHT in text:
-        return _AMOUNT.sub(lambda match: _convert_amount(match, Decimal("0.01")), _expand_range_unit(text))
+    if _MONEY.fullmatch(unit):
+        amount = parse_number(text, unit)
+        return text if amount is None else f"{amount:f}"
+    if unit == SATANG and _NAMES_BAHT.search(text):
+        satang = parse_baht(text, signed=True)
+        return text if satang is None else str(satang)
     if _kind_of_days(unit):
         return _in_days(text, unit)
     return re.sub(rf"(?<=\d) ?{re.escape(unit)}(?!\d)", "", text, flags=re.IGNORECASE) if unit else text
+
+
+def parse_quantity(typed: str, unit: str) -> Decimal | None:
+    """Return a number in a unit, converting weeks to days and baht to satang. For satang, "10 ล้าน" is unclear."""
+    if unit == SATANG:
+        return parse_bare_number(normalize_numbers(typed, unit))
+    number = parse_number(typed, unit)
+    return parse_number(normalize_numbers(typed, unit), unit) if number is None else number
 
 
 def mismatched_unit(typed: str, unit: str) -> str:
@@ -80,6 +88,14 @@ def unit_from_label(label: str) -> str:
     return BAHT if _MONEY_LABEL.match(label) else next((unit for unit in _UNITS if unit in label), days)
 
 
+def quantity_unit(label: str) -> str:
+    """Return the unit in which to read the numbers under a Thai or English label."""
+    if money := _ENGLISH_MONEY.search(label):
+        return money[0]
+    # A label such as "งบที่เบิกจ่าย (ร้อยละ)" mentions money, but asks for a percentage.
+    return PERCENT if PERCENT_WORD.search(label) and BAHT not in label else unit_from_label(label)
+
+
 def with_commas(text: str) -> str:
     """Add thousands separators to the numbers in a text. Four-digit numbers are skipped, as they may be years."""
     return re.sub(r"(?<!\d)(?<!\d\.)[1-9]\d{4,39}(?!\d)", lambda match: f"{int(match[0]):,}", text)
@@ -103,17 +119,3 @@ def _in_days(text: str, unit: str) -> str:
     if duration and duration.kind in {"", _kind_of_days(unit)}:
         return str(duration.days)
     return _UNIT_AFTER_NUMBER.sub(lambda match: "" if _same_days(match[1], unit) else match[0], text)
-
-
-def _expand_range_unit(text: str) -> str:
-    """Apply the unit in `50–100 ล้าน` (million) to both ends, unless the first is larger, as in `500000–2 ล้าน`."""
-    span = _RANGE.fullmatch(text)
-    if span is None or Decimal(span[1]) > Decimal(span[3]):
-        return text
-    return f"{span[1]}{span[4]}{span[2]}{span[3]}{span[4]}"
-
-
-def _convert_amount(match: re.Match[str], unit: int | Decimal) -> str:
-    """Convert an amount such as `2 ล้าน 5 แสน` to the given unit. It is unchanged unless the multipliers descend."""
-    baht = parse_number(match[0], BAHT)
-    return match[0] if baht is None else format_trimmed(baht / unit, grouped=False)

@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo
 
 from flask_babel import gettext as _
 
-from saanphaen.web.core.task_forms.numbers import mismatched_unit, normalize_numbers, unit_from_label
+from saanphaen.web.core.task_forms.numbers import mismatched_unit, parse_quantity, quantity_unit
 from saanphaen.web.core.task_forms.schema import Field, FieldType, Option
 from saanphaen.web.core.text.typed_text import clean_text
 from saanphaen.web.core.text.value_messages import (
@@ -26,9 +26,6 @@ from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.numbers import format_number, format_plain, format_trimmed
 from saanphaen.workflows.core.typed_values.email_addresses import is_email_address
 from saanphaen.workflows.core.typed_values.numbers import (
-    BAHT,
-    PERCENT,
-    PERCENT_WORD,
     is_money_unit,
     parse_baht,
     parse_number,
@@ -42,7 +39,6 @@ MAX_TEXTFIELD = 2_000
 MAX_TEXTAREA = 50_000
 MAX_DIGITS = 34
 _DIGITS = str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789")
-_ENGLISH_BAHT = re.compile(r"\b(?:(?:million|thousand)s? (?:of )?)?baht\b", re.IGNORECASE)
 _SATANG_PLACES = 2
 _TIME = re.compile(r"([01]?\d|2[0-3])[:.]?([0-5]\d)")
 _PHONE = re.compile(r"\+?[0-9 ()-]{6,20}")
@@ -143,7 +139,7 @@ def _read_number(field_input: FieldInput) -> Decimal | None:
         return None
     if _asks_for_year(field):
         return _read_year(field, typed)
-    unit = _unit_of(field)
+    unit = field.unit or quantity_unit(field.untranslated.label)
     number = _read_amount(field, typed, unit) if is_money_unit(unit) else _read_quantity(field, typed, unit)
     places = -int(number.as_tuple().exponent)
     if field.decimal_digits is not None and places > field.decimal_digits:
@@ -157,18 +153,6 @@ def _read_number(field_input: FieldInput) -> Decimal | None:
     if field.maximum is not None and number > field.maximum:
         raise Wrong(_("%(label)s must be %(limit)s or less.", label=field.label, limit=format_number(field.maximum)))
     return number
-
-
-def _unit_of(field: Field) -> str:
-    """Return the unit that a field declares, or else the one that its label implies."""
-    if field.unit:
-        return field.unit
-    label = field.untranslated.label
-    if money := _ENGLISH_BAHT.search(label):
-        return money[0]
-    unit = unit_from_label(label)
-    # A label such as "งบที่เบิกจ่าย (ร้อยละ)" mentions money, but asks for a percentage.
-    return PERCENT if PERCENT_WORD.search(label) and BAHT not in label else unit
 
 
 def _read_amount(field: Field, typed: str, unit: str) -> Decimal:
@@ -185,9 +169,7 @@ def _read_amount(field: Field, typed: str, unit: str) -> Decimal:
 
 
 def _read_quantity(field: Field, typed: str, unit: str) -> Decimal:
-    number = parse_number(typed, unit)
-    if number is None:
-        number = parse_number(normalize_numbers(typed, unit), unit)  # This converts weeks to days, for example.
+    number = parse_quantity(typed, unit)
     if number is None and (typed_unit := mismatched_unit(typed, unit)):
         placeholders = {"label": field.label, "unit": unit, "other": typed_unit}
         raise Wrong(

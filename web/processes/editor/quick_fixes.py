@@ -110,6 +110,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
             "table_output_missing",
             "table_fails",
             "table_input_misspelt",
+            "table_cell_misfits_field",
         ),
         _FILES,
     ),

@@ -127,6 +127,8 @@ _VALIDATOR_PHRASES: Final[dict[str, LazyString]] = {
     "number": _l("a number"),
     "boolean": _l("yes or no"),
     "date": _l("a date"),
+    "string": _l("text"),
+    "any values": _l("any values"),
     "an input": _l("an input"),
     "a decision": _l("a decision"),
     "a whole number from 1 on": _l("a whole number of 1 or more"),

@@ -23,6 +23,7 @@ from saanphaen.engine import GATE_RULES, DecisionGrids, DeploymentRejected, Prob
 from saanphaen.workflows.processes.decision_tables.contracts import CONTRACTS, contracts_of
 from saanphaen.workflows.processes.decision_tables.evaluation import CompiledDecisionTable, compile_decision_table
 from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, names_read
+from saanphaen.workflows.processes.deploy_rules.table_fields import CELL_MISFITS_FIELD, misfit_cells
 
 if TYPE_CHECKING:
     from saanphaen.engine import Definitions, Grid, GridColumn, GridRule, Process
@@ -55,7 +56,7 @@ TABLE_FAILS: Final = Rule(
     "Expected a valid result, but the table gives none for {inputs}.",
     "Try the table with these values. Check its hit policy, gaps and overlaps, and the values of its results.",
 )
-TABLE_RULES: Final = (TABLE_MISSING, TABLE_INPUT, TABLE_OUTPUT, TABLE_FAILS, TABLE_INPUT_MISSPELT)
+TABLE_RULES: Final = (TABLE_MISSING, TABLE_INPUT, TABLE_OUTPUT, TABLE_FAILS, TABLE_INPUT_MISSPELT, CELL_MISFITS_FIELD)
 _OUTPUT_VALUE: Final = GATE_RULES["decision_output_value"]
 _OUTPUT_COLUMN: Final = GATE_RULES["decision_output_column"]
 DECISION_MISTAKES: Final = frozenset(
@@ -65,12 +66,14 @@ DECISION_MISTAKES: Final = frozenset(
         "decision_surplus_argument",
         "decision_unknown_function",
         "decision_unknown_name",
+        "decision_cell",
+        "decision_cell_misread",
+        "decision_overlap",
         _OUTPUT_VALUE.code,
         _OUTPUT_COLUMN.code,
     }
 )
 """The engine's warnings about decisions that certainly give no result or a wrong one. They block a proposal."""
-_EXPLAIN_A_FAILURE: Final = DECISION_MISTAKES | {"decision_cell"}
 _SAMPLE_COUNT: Final = 200
 _STRING_LITERAL: Final = re.compile(r'"([^"\\]*)"')
 
@@ -79,7 +82,7 @@ def table_contracts(definitions: Definitions, resources: Mapping[str, bytes]) ->
     """Return the ways in which the tables of a file's processes do not fit the application or the process."""
     keys = contracts_of(*(process.id for process in definitions.processes))
     problems = [problem for key in keys for problem in contract_problems(key, resources.get(f"{key}.dmn", b""))]
-    return [*problems, *misspelt_table_inputs(definitions, resources)]
+    return [*problems, *check_called_tables(definitions, resources)]
 
 
 @lru_cache(maxsize=32)
@@ -95,10 +98,11 @@ def contract_problems(key: str, data: bytes) -> tuple[Problem, ...]:
     if errors := (*_input_problems(table, table.grid, file), *_output_problems(table, table.grid, file)):
         return errors
     mistakes = (*_misspelt_optional_outputs(table, table.grid, file), *_unknown_codes(table, table.grid, file))
+    mistakes += tuple(_unknown_choices(table, table.grid, file))
     inputs = _failing_inputs(table)
     if inputs is None:
         return mistakes
-    causes = [*(problem for problem in table.problems if problem.rule in _EXPLAIN_A_FAILURE), *mistakes]
+    causes = [*(problem for problem in table.problems if problem.rule in DECISION_MISTAKES), *mistakes]
     errors = tuple(replace(problem, severity=Severity.ERROR) for problem in causes)
     return errors or (TABLE_FAILS.problem(file=file, element_id=key, inputs=inputs),)
 
@@ -158,6 +162,19 @@ def _unknown_codes(table: CompiledDecisionTable, grid: Grid, file: str) -> Itera
                 )
 
 
+def _unknown_choices(table: CompiledDecisionTable, grid: Grid, file: str) -> Iterator[Problem]:
+    """Yield the conditions that name a text which the application never gives as that input."""
+    for number, rule in enumerate(grid.rules, 1):
+        for column, cell in zip(grid.inputs, rule.inputs, strict=False):
+            expected = table.contract.inputs.get(column.text)
+            is_list_of_texts = _STRING_LITERAL.sub("", cell).removeprefix("not").strip("(), ") == ""
+            for text in _STRING_LITERAL.findall(cell) if expected and is_list_of_texts else ():
+                if expected and expected.choices and text not in expected.choices:
+                    yield CELL_MISFITS_FIELD.problem(
+                        file=file, element_id=rule.id, rule=number, text=text, name=expected.label
+                    )
+
+
 def _unread_columns(table: CompiledDecisionTable, grid: Grid) -> dict[str, GridColumn]:
     """Return the output columns that the application does not read, by name."""
     return {column.text: column for column in grid.outputs if column.text not in {"", *_output_names(table)}}
@@ -176,8 +193,8 @@ def _cell(rule: GridRule, index: int) -> str:
     return rule.outputs[index] if index < len(rule.outputs) else ""
 
 
-def misspelt_table_inputs(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
-    """Report misspelt table inputs.
+def check_called_tables(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
+    """Report misspelt table inputs, and cells that do not suit the question that their input comes from.
 
     Only names that resemble a known one are reported, because handlers and callers may supply any other.
     """
@@ -189,7 +206,10 @@ def misspelt_table_inputs(definitions: Definitions, resources: Mapping[str, byte
         supplied = _supplied_names(process, resources)
         for file, grid in _tables(resources):
             if grid.id in called and grid.id not in CONTRACTS:
-                problems += _misspellings(file, grid, supplied)
+                problems += misfit_cells(process, resources, file, grid)
+                # The engine checks the names in a model that declares its requirements.
+                if b"informationRequirement" not in resources[file]:
+                    problems += _misspellings(file, grid, supplied)
     return problems
 
 
@@ -211,8 +231,8 @@ def _supplied_names(process: Process, resources: Mapping[str, bytes]) -> set[str
 
 
 def _tables(resources: Mapping[str, bytes]) -> Iterator[tuple[str, Grid]]:
-    """Yield tables with their files. The engine checks the names in a model that declares its requirements."""
+    """Yield tables with their files."""
     for file, content in resources.items():
-        if file.lower().endswith(".dmn") and b"informationRequirement" not in content:
+        if file.lower().endswith(".dmn"):
             with suppress(DeploymentRejected):  # the engine reports an unreadable file
                 yield from ((file, grid) for grid in DecisionGrids(content, file).grids())

@@ -83,6 +83,7 @@ from saanphaen.workflows.processes.deploy_rules.step_settings.misfit_conditions 
     check_conditions_fit,
 )
 from saanphaen.workflows.processes.deploy_rules.table_contracts import DECISION_MISTAKES, TABLE_RULES, table_contracts
+from saanphaen.workflows.processes.deploy_rules.table_fields import CELL_MISFITS_FIELD
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -238,6 +239,7 @@ NOT_APPROVED: Final = (
             UNKNOWN_DUE_STEP,
             CONDITION_MISFITS_FIELD,
             CONDITION_WITHOUT_FIELD,
+            CELL_MISFITS_FIELD,
             *_ASSIGNMENT_RULES,
         )
     )

@@ -8,7 +8,9 @@ from typing import Any
 
 import pytest
 
-from tests.unit.engine.decisions.models import answer, ask, decision, read, rules_of, table
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.decisions import read_decisions
+from tests.unit.engine.decisions.models import answer, ask, decision, dmn, read, rules_of, table
 
 RULES = [["< 10", '"low"'], ["[5..20]", '"middle"'], ["> 15", '"high"'], ["> 100", '"high"']]
 VALUES = 'band|"high","middle","low"'
@@ -210,6 +212,56 @@ def test_a_text_in_a_column_of_numbers_is_told_and_says_where() -> None:
 
     assert rules_of(body) == []
     assert rules_of(typed) == ["decision_cell"]
+
+
+@pytest.mark.parametrize(
+    ("kind", "cell", "found"),
+    [
+        ("number", '> "5"', ["decision_cell"]),
+        ("number", "true", ["decision_cell"]),
+        ("number", "[10..5]", ["decision_cell"]),
+        ("date", "< 2570", ["decision_cell"]),
+        ("string", "> 5", ["decision_cell"]),
+        ("number", "500,000", ["decision_cell_misread"]),
+        ("number", "<= 1,500", ["decision_cell_misread"]),
+        ("number", "5-10", ["decision_cell_misread"]),
+        ("number", "100,200, [-5..-1], null", []),
+        ("string", '"500,000"', []),
+        ("date", '[date("2027-01-01")..date("2027-02-01")]', []),
+    ],
+)
+def test_a_cell_must_suit_its_column(kind: str, cell: str, found: list[str]) -> None:
+    body = decision("d", table(["x"], ["r"], [[cell, "1"]]))
+
+    assert rules_of(body.replace("<inputExpression", f'<inputExpression typeRef="{kind}"')) == found
+
+
+@pytest.mark.parametrize(
+    ("inputs", "first", "second", "example"),
+    [
+        (["x"], ["[0..500000]"], ["[500000..5000000]"], "`x` = 500,000"),
+        (["x"], ["[0..500000)"], ["[500000..5000000]"], None),
+        (["x"], ["> 30"], ["< 31"], "`x` = 30.5"),
+        (["x"], ["? > 5 and ? < 9"], ["not(6)"], "`x` = 5.5"),
+        (["x"], ['<= date("2027-10-01")'], ['> date("2027-09-30")'], "`x` = 2027-10-01"),
+        (["x"], ['"a", "b"'], ['not("a")'], '`x` = "b"'),
+        (["x"], ["-"], ["null"], "`x` = null"),
+        (["x"], ["-"], ["-"], "any values"),
+        (["x"], ["> limit"], ["> 5"], None),
+        (["x", "y"], ["> 5", "true"], ["> 7", "-"], "`x` = 8, `y` = true"),
+        (["x", "y"], ["> 5", "true"], ["> 7", "false"], None),
+        (["x", "x"], [">= 5", "-"], ["-", "< 5"], None),
+        (["x > 5", "x <= 5"], ["true", "-"], ["-", "true"], None),
+    ],
+)
+def test_overlapping_rules_are_reported_with_an_example(inputs, first, second, example) -> None:
+    def examples(policy: str, second_result: str) -> list[str]:
+        logic = table(inputs, ["r"], [[*first, "1"], [*second, second_result]], policy=policy)
+        problems = read_decisions({"a.dmn": dmn(decision("d", logic))}, Limits()).problems
+        return [problem.facts["example"] for problem in problems if problem.rule == "decision_overlap"]
+
+    assert examples("UNIQUE", "1") == examples("ANY", "2") == ([example] if example else [])
+    assert examples("ANY", "1") == examples("FIRST", "2") == []
 
 
 def test_an_input_that_nobody_gives_is_null_though_a_function_is_called_so() -> None:

@@ -183,7 +183,7 @@ def test_a_word_among_numbers_is_kept_and_told_at_its_cell_while_somebody_types(
 
     answer = admin.post(table, _sent(admin, table) | {cell: "มาก"}, headers={"HX-Request": "true"})
 
-    assert f'data-at="{cell}">กฎที่ 1 ต้องระบุตัวเลข แต่ “มาก” เป็นข้อความ' in answer.text
+    assert f'data-at="{cell}">ในกฎที่ 1 “มาก” ใช้กับคอลัมน์ชนิดตัวเลขไม่ได้' in answer.text
     assert _sent(admin, table)[cell] == "มาก"
 
 
@@ -260,3 +260,13 @@ def test_an_older_list_neither_replaces_nor_removes_a_decision(admin: Browser, o
     assert importing.send(file(4)).status_code == 409
     assert removing.send({"name": "other.dmn"}).status_code == 409
     assert b"amount * 3" in _files(office)["other.dmn"]
+
+
+def test_the_page_says_how_a_cell_was_understood(admin: Browser, office: Office, table: str) -> None:
+    _fill(admin, office, table)
+
+    admin.post(table, _sent(admin, table) | {_cell(office, 0, 0): "=< ๕ แสน"})
+    tried = admin.post(table, _sent(admin, table) | {"act": "try", "try:budget": "600,000"}).text
+
+    assert re.findall(r"data-meaning>([^<]*)", tried) == ["ไม่เกิน 500,000", "ไม่น้อยกว่า 1,000,000"]
+    assert re.search(r'notice-(\w+)[^>]*role="status"', tried[tried.index('id="try-title"') :])[1] == "due"

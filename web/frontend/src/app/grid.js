@@ -15,10 +15,12 @@ export function startGrid() {
     next?.cells[event.target.closest("td").cellIndex].querySelector("input")?.focus();
   });
 
-  // The server returns all validation problems after each save. Show each in its cell.
+  // The server returns all validation problems after each save, and how it understood each condition. Show them in the cells.
   form.addEventListener("htmx:afterSwap", () => {
     const problems = new Map([...form.querySelectorAll("#grid-state [data-at]")].map((link) => [link.dataset.at, link.textContent]));
+    const meanings = new Map([...form.querySelectorAll("[data-meaning-of]")].map((line) => [line.dataset.meaningOf, line.textContent]));
     for (const cell of form.querySelectorAll(".decision-grid input")) {
+      document.getElementById(`${cell.id}-meaning`)?.replaceChildren(meanings.get(cell.id) ?? "");
       const note = document.getElementById(`${cell.id}-note`);
       const message = problems.get(cell.id) ?? "";
       if (note.textContent === message) continue;

@@ -20,7 +20,7 @@ from saanphaen.engine import Grid, GridColumn, GridRule
 from saanphaen.web.core.text.typed_text import validate_text_length
 from saanphaen.web.processes.editor.decisions.submitted_grid import MAX_CELL_LENGTH, TYPES, SubmittedForm, column_for
 from saanphaen.web.processes.text.expressions.known_values import KnownValuesByName
-from saanphaen.web.processes.text.tables.cells import NO_LABELS, TEXT, cell_to_feel, column_choice_labels, column_unit
+from saanphaen.web.processes.text.tables.cells import TEXT, read_cell
 
 MAX_RULES: Final = 1_000
 _TOO_MANY: Final = _l("because a table is limited to 1,000 rules.")
@@ -134,12 +134,7 @@ def _paste(grid: Grid, params: ActionParams) -> Grid:
         cells = [*rule.inputs, *rule.outputs, rule.remark]
         for index, text in enumerate(row, start=left):
             if index < len(columns):
-                column = columns[index]
-                is_test = index < len(grid.inputs)
-                choice_labels = column_choice_labels(column, params.variables) if is_test else NO_LABELS
-                cells[index] = cell_to_feel(
-                    text, column.type, is_test=is_test, labels=choice_labels, unit=column_unit(column, params.variables)
-                )
+                cells[index] = read_cell(text, columns[index], params.variables if index < len(grid.inputs) else None)
             elif index == len(columns):
                 cells[index] = text.strip()
         inputs = tuple(cells[: len(grid.inputs)])

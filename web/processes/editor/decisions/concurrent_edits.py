@@ -23,7 +23,7 @@ from saanphaen.web.processes.editor.concurrent_edits import (
 )
 from saanphaen.web.processes.editor.decisions.submitted_grid import TYPES, SubmittedForm, cell_name, otherwise_name
 from saanphaen.web.processes.text.expressions.known_values import KnownValuesByName
-from saanphaen.web.processes.text.tables.cells import NO_LABELS, column_choice_labels, column_heading, format_cell
+from saanphaen.web.processes.text.tables.cells import column_heading, show_cell
 
 _COLUMN_ATTRIBUTES: Final = ("label", "text", "type", "values")
 _MERGED_INPUT_PREFIXES: Final = frozenset({"name", "policy", "cell", "otherwise", *_COLUMN_ATTRIBUTES})
@@ -81,19 +81,12 @@ def _table_inputs(grid: Grid, variables: KnownValuesByName) -> Iterator[tuple[st
         for attribute in _COLUMN_ATTRIBUTES:
             yield f"{attribute}:{column.id}", column_heading(column), getattr(column, attribute)
     for column in grid.outputs:
-        yield (
-            otherwise_name(column.id),
-            _("When no rule matches"),
-            format_cell(column.otherwise, column.type, is_test=False),
-        )
-    choice_labels = {column.id: column_choice_labels(column, variables) for column in grid.inputs}
+        yield (otherwise_name(column.id), _("When no rule matches"), show_cell(column.otherwise, column))
     label_template = _("Rule %(number)s: %(column)s", number="%(number)s", column="%(column)s")
     for number, rule in enumerate(grid.rules, start=1):
         cells = [*zip(grid.inputs, rule.inputs, strict=False), *zip(grid.outputs, rule.outputs, strict=False)]
         for column, text in cells:
-            display_text = format_cell(
-                text, column.type, is_test=column.id in choice_labels, labels=choice_labels.get(column.id, NO_LABELS)
-            )
+            display_text = show_cell(text, column, variables if column in grid.inputs else None)
             yield (
                 cell_name(rule.id, column.id),
                 label_template % {"number": number, "column": column_heading(column)},

@@ -7,7 +7,7 @@ formatted for display. A trial run evaluates the table with values that the user
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from flask import abort, render_template
@@ -31,13 +31,14 @@ from saanphaen.web.processes.text.expressions.known_values import KnownValuesByN
 from saanphaen.web.processes.text.findings import DescribedProblem, describe_problems
 from saanphaen.web.processes.text.tables.analysis import analyse_table
 from saanphaen.web.processes.text.tables.cells import (
-    NO_LABELS,
     TEXT,
     YES_NO,
     allowed_texts,
     column_choice_labels,
     column_heading,
+    explain_cell,
     format_cell,
+    show_cell,
 )
 from saanphaen.web.processes.text.tables.legend import Legend, legend_of
 
@@ -57,6 +58,7 @@ class DecisionGridCell:
     value: str
     theirs: str | None = None
     problems: Sequence[DescribedProblem] = ()
+    meaning: str = ""  # How the stored condition is understood, in words.
 
 
 @dataclass(frozen=True, slots=True)
@@ -207,9 +209,11 @@ class TablePage:
     def _feel_cell(
         self, name: str, column: GridColumn, text: str, label: str, problems: Sequence[DescribedProblem]
     ) -> DecisionGridCell:
-        is_test = column in self.grid.inputs
-        choice_labels = column_choice_labels(column, self.variables) if is_test else NO_LABELS
-        return self._cell(name, label, format_cell(text, column.type, is_test=is_test, labels=choice_labels), problems)
+        if column not in self.grid.inputs:
+            return self._cell(name, label, show_cell(text, column), problems)
+        cell = self._cell(name, label, show_cell(text, column, self.variables), problems)
+        is_understood = cell.theirs is None and not any(problem.refuses for problem in problems)
+        return replace(cell, meaning=explain_cell(text, column, self.variables)) if is_understood else cell
 
     def _cell(self, name: str, label: str, stored_text: str, problems: Sequence[DescribedProblem]) -> DecisionGridCell:
         value = self.input_value(name, stored_text)

@@ -23,11 +23,12 @@ from saanphaen.web.processes.text.tables.cells import (
     DATE,
     NUMBER,
     TEXT,
+    TYPES_BY_KIND,
     YES_NO,
-    cell_to_feel,
     column_choice_labels,
-    column_unit,
-    format_cell,
+    column_type,
+    read_cell,
+    show_cell,
 )
 
 SubmittedForm = MultiDict[str, str]
@@ -37,7 +38,6 @@ TYPES: Final[dict[str, LazyString]] = {
     YES_NO: _l("yes or no"),
     DATE: _l("date"),
 }
-_COLUMN_TYPE_BY_KIND: Final = {"choice": TEXT, "text": TEXT, "yes-no": YES_NO, "number": NUMBER, "date": DATE}
 # The form submits this hit policy together with its aggregation, as in "COLLECT SUM".
 _COLLECT: Final = "COLLECT "
 MAX_CELL_LENGTH: Final = 2_000
@@ -62,7 +62,7 @@ def otherwise_name(column: str) -> str:
 
 def column_for(value: KnownValue) -> GridColumn:
     """Return a new input column that reads a variable."""
-    return GridColumn(label=value.label, text=value.name, type=_COLUMN_TYPE_BY_KIND.get(value.kind, ""))
+    return GridColumn(label=value.label, text=value.name, type=TYPES_BY_KIND.get(value.kind, ""))
 
 
 def apply_submitted_values(form_data: SubmittedForm, grid: Grid, variables: KnownValuesByName) -> Grid:
@@ -121,19 +121,17 @@ def _updated_cell(
 ) -> str:
     """Return a cell's FEEL text. It is preserved if the cell was not submitted, or it and its column are unchanged."""
     # Callers pass variables only for input cells, which hold tests (conditions).
-    is_test = variables is not None
-    old_labels = column_choice_labels(before, variables or {})
-    new_labels = column_choice_labels(after, variables or {})
-    display_text = format_cell(text, before.type, is_test=is_test, labels=old_labels)
-    if entered is None or (entered.strip() == display_text and (before.type, old_labels) == (after.type, new_labels)):
-        return text
-    return cell_to_feel(
-        validate_text_length(entered, MAX_CELL_LENGTH),
-        after.type,
-        is_test=is_test,
-        labels=new_labels,
-        unit=column_unit(after, variables or {}),
+    old_notation, new_notation = (
+        (column_type(column, variables or {}), column_choice_labels(column, variables or {}))
+        for column in (before, after)
     )
+    # A text in a column of another type was not understood, or came from a file, so it is read again.
+    is_unread = text.startswith('"') and new_notation[0] in {NUMBER, DATE, YES_NO}
+    if entered is None or (
+        entered.strip() == show_cell(text, before, variables) and old_notation == new_notation and not is_unread
+    ):
+        return text
+    return read_cell(validate_text_length(entered, MAX_CELL_LENGTH), after, variables)
 
 
 def _submitted_text(form_data: SubmittedForm, name: str, current: str) -> str:

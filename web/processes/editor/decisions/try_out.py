@@ -18,7 +18,13 @@ from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.editor.decisions.submitted_grid import SubmittedForm, column_for
 from saanphaen.web.processes.text.expressions.known_values import KnownValue, KnownValuesByName
-from saanphaen.web.processes.text.tables.cells import YES_NO, column_choice_labels, column_unit, parse_trial_value
+from saanphaen.web.processes.text.tables.cells import (
+    YES_NO,
+    column_choice_labels,
+    column_type,
+    column_unit,
+    parse_trial_value,
+)
 from saanphaen.workflows.core.numbers import without_exponent
 from saanphaen.workflows.processes.decision_tables.contracts import CONTRACTS
 
@@ -77,7 +83,7 @@ def try_table(
         column = trial_input.column
         value = parse_trial_value(
             trial_input.entered_text,
-            column.type,
+            column_type(column, variables),
             lambda text: evaluate(text, {}),
             column_choice_labels(column, variables),
             column_unit(column, variables),

@@ -21,7 +21,7 @@ from flask_babel import gettext as _
 from saanphaen.engine import ONE_WORD, Element, ElementKind, EventKind, Process, form_ids
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.task_forms import parse_form
-from saanphaen.web.core.task_forms.numbers import unit_from_label
+from saanphaen.web.core.task_forms.numbers import quantity_unit
 from saanphaen.web.core.task_forms.schema import Field, FieldType, FormSchemaError
 from saanphaen.web.core.text.areas import area_choices
 from saanphaen.web.core.text.labels import OUTCOMES
@@ -279,7 +279,7 @@ class KnownValues:
                     else ()
                 )
                 columns = tuple(self._field_values(field.children, "")) if kind == "rows" else ()
-                unit = (field.unit or unit_from_label(field.label)) if kind == "number" else ""
+                unit = (field.unit or quantity_unit(field.label)) if kind == "number" else ""
                 yield KnownValue(
                     name=field.key,
                     label=translated(field.label) or field.key,

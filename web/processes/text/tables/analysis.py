@@ -30,7 +30,16 @@ from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.text.expressions.conditions import COMPARISONS
 from saanphaen.web.processes.text.expressions.known_values import KnownValue, KnownValuesByName
-from saanphaen.web.processes.text.tables.cells import DATE, NUMBER, TEXT, YES_NO, column_heading, format_cell
+from saanphaen.web.processes.text.tables.cells import (
+    DATE,
+    NUMBER,
+    TEXT,
+    TYPES_BY_KIND,
+    YES_NO,
+    column_heading,
+    column_type,
+    format_cell,
+)
 from saanphaen.workflows.core.typed_values.numbers import BAHT
 
 _MAX_CHECKS: Final = 30_000
@@ -41,7 +50,6 @@ _TEXTS: Final = re.compile(r'"(?:[^"\\]|\\["\\])*"')
 _DAYS: Final = re.compile(r'(?:date\(\s*|@)"(\d{4}-\d\d-\d\d)"(?:\s*\))?')
 _NUMBERS: Final = re.compile(r"-?\d{1,20}(?:\.\d{1,6})?")
 _OPERATORS_ONLY: Final = re.compile(r"(?:[\s,()\[\]<>=!]|\.\.|not|null|true|false)*")
-_KINDS: Final = {"number": NUMBER, "date": DATE, "yes-no": YES_NO, "choice": TEXT, "text": TEXT}
 _LIST_HIT_POLICIES: Final = frozenset({"COLLECT", "RULE ORDER", "OUTPUT ORDER"})
 
 MatchSet = frozenset[int]
@@ -210,20 +218,13 @@ class _TableAnalysis:
                 all_values if matches is None else matches
                 for matches, (all_values, _matches) in zip(row, columns, strict=True)
             ]
-            rivals = [
-                rival
-                for other, rival in constant_rules.items()
-                if other < index or (policy == "UNIQUE" and other > index)
-            ]
+            rivals = [rival for other, rival in constant_rules.items() if other < index]
             if not all(widest):
                 message = _("Rule %(number)s is never reached: no value matches it.", number=number)
                 yield Remark(message, _("Correct its cells, or remove it."), rule.id)
             elif policy == "FIRST" and self._is_covered(widest, rivals):
                 message = _("Rule %(number)s is never reached: the rules above it cover all its cases.", number=number)
                 yield Remark(message, _("Move it up, or remove it."), rule.id)
-            elif policy == "UNIQUE" and self._is_covered(widest, rivals):
-                message = _("Rule %(number)s never decides: another one always matches, too.", number=number)
-                yield Remark(message, _("Correct its cells, or remove it."), rule.id)
         input_expressions = {column.text for column in self._grid.inputs}
         if (
             policy not in _LIST_HIT_POLICIES
@@ -258,7 +259,7 @@ class _TableAnalysis:
         """
         texts = list(dict.fromkeys(rule.inputs[index] for rule in self._rules))
         source = self._sources[index]
-        kind = column.type or (_KINDS.get(source.kind, "") if source else "")
+        kind = column_type(column, {source.name: source} if source else {})
         constants = [text for text in (*texts, column.values) if _is_constant(text, kind)]
         values = _sample_values(constants, kind, source)
         self._count_work(len(values) * len(constants))
@@ -329,7 +330,9 @@ def _is_constant(text: str, kind: str) -> bool:
         rest = _TEXTS.sub("", text)
         return bool(_OPERATORS_ONLY.fullmatch(rest)) and not re.search(r"[<>]|\.\.", rest)
     constants = {NUMBER: _NUMBERS, DATE: _DAYS}.get(kind)
-    return kind in _KINDS.values() and bool(_OPERATORS_ONLY.fullmatch(constants.sub("", text) if constants else text))
+    return kind in TYPES_BY_KIND.values() and bool(
+        _OPERATORS_ONLY.fullmatch(constants.sub("", text) if constants else text)
+    )
 
 
 def _texts_in(cell: str) -> list[str]:

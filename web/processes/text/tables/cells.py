@@ -1,7 +1,7 @@
 """Converts decision table cells between FEEL and what users type: `เห็นชอบ, เลื่อน`, `5–10`, `1/10/2570`.
 
-Users type lists of choices, ranges, and dates in either era. A cell that this notation cannot express is typed
-and shown as FEEL after an equals sign. Input that does not suit its column is stored as a text, and validation reports
+Users type lists of choices, comparisons, and dates in either era. A cell that this notation cannot express is typed
+and shown as FEEL after an equals sign. Input that does not suit its column is stored as a text, and validation refuses
 it at the cell. `is_test` is true for an input cell, which holds a condition, and false for a result.
 """
 
@@ -12,17 +12,27 @@ import json
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from decimal import Decimal
+from functools import lru_cache, partial
 from types import MappingProxyType
 from typing import Final
 
 from flask_babel import gettext as _
 
 from saanphaen.engine import GridColumn
-from saanphaen.web.core.task_forms.numbers import normalize_numbers, unit_from_label, with_commas
+from saanphaen.web.core.task_forms.numbers import parse_quantity, quantity_unit, with_commas
 from saanphaen.web.core.task_forms.values import plain_digits
+from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.text.years import reader_year
+from saanphaen.web.processes.text.expressions.conditions import COMPARISONS
 from saanphaen.web.processes.text.expressions.known_values import KnownValuesByName
+from saanphaen.web.processes.text.tables.comparisons import (
+    NEGATION,
+    Alternative,
+    CellValue,
+    Comparison,
+    read_comparison,
+)
 from saanphaen.workflows.core.typed_values.dates import read_date
 from saanphaen.workflows.core.typed_values.numbers import BAHT
 
@@ -32,33 +42,28 @@ TEXT = "string"
 NUMBER = "number"
 YES_NO = "boolean"
 DATE = "date"
+TYPES_BY_KIND: Final = {"choice": TEXT, "text": TEXT, "yes-no": YES_NO, "number": NUMBER, "date": DATE}
+"""The type of a column that reads a known value of each kind."""
 NO_LABELS: Final[ChoiceLabels] = MappingProxyType({})
+OTHER_NUMBER_TYPES: Final = frozenset({"integer", "long", "double"})  # Camunda 7's names
 _ANYTHING: Final = frozenset({"", "-"})
-_LITERAL: Final = r'"(?:[^"\\]|\\.)*"'
+_LITERAL: Final = r'"(?:[^"\\]|\\["\\nrt]|\\u[0-9a-fA-F]{4})*"'
 _LITERALS: Final = re.compile(rf"{_LITERAL}(?:\s*,\s*{_LITERAL})*")
 _SINGLE_LITERAL: Final = re.compile(_LITERAL)
-# Finds what may be a date within a condition. It skips quoted texts, so that a FEEL literal stays as it is.
-_DAY: Final = re.compile(
-    r'"[^"]*"|(?<!\d)(?P<day>\d{4}-\d\d-\d\d|\d\d?(?:[/.-]\d\d?[/.-]|[ก-๙A-Za-z. -]{2,30})(?:\d{4}|\d\d))(?!\d)'
-)
-_FEEL_DATE: Final = re.compile(r'date\(\s*"(\d{4})-(\d{2})-(\d{2})"\s*\)')
-_VALUE_PATTERNS: Final = {NUMBER: r"-?\d+(?:\.\d+)?", DATE: r'date\(\s*"\d{4}-\d{2}-\d{2}"\s*\)'}
-_DASH_RANGES: Final = {kind: re.compile(rf"({value})\s*[-–]\s*({value})") for kind, value in _VALUE_PATTERNS.items()}
-_FEEL_RANGES: Final = {
-    kind: re.compile(rf"([\[(\]])\s*({value})\s*\.\.\s*({value})\s*([\])\[])")
-    for kind, value in _VALUE_PATTERNS.items()
+_NEGATED_LITERALS: Final = re.compile(rf"not\(\s*({_LITERALS.pattern})\s*\)")
+_FEEL_DATE: Final = re.compile(r'date\(\s*"(\d{4}-\d\d-\d\d)"\s*\)')
+_FEEL_VALUES: Final = {NUMBER: r"-?(?:0|[1-9]\d*)(?:\.\d+)?", DATE: _FEEL_DATE.pattern}
+# FEEL that only compares with constants, such as `< 5, [7..9)` or `not(5)`.
+_FEEL_COMPARISONS: Final = {
+    kind: re.compile(rf"{test}(?: ?, ?{test})*|not\( ?{test}(?: ?, ?{test})* ?\)")
+    for kind, value in _FEEL_VALUES.items()
+    for test in [rf"(?:(?:[<>]=? ?)?{value}|[\[(\]] ?{value} ?\.\. ?{value} ?[\])\[])"]
 }
-_SINGLE_VALUES: Final = {kind: re.compile(value) for kind, value in _VALUE_PATTERNS.items()}
-_UNARY_TESTS: Final = {
-    kind: re.compile(rf"{test}(?:\s*,\s*{test})*")
-    for kind, test in (
-        (kind, rf"(?:(?:[<>]=?\s*)?{value}|\[\s*{value}\s*\.\.\s*{value}\s*\])")
-        for kind, value in _VALUE_PATTERNS.items()
-    )
-}
-# Splits alternatives at a comma or the Thai "or", except in "or equal to".
-_OR: Final = re.compile(r", |หรือ(?!เท่ากับ)")
-_OPERATOR_SYMBOLS: Final = (("≥", ">="), ("≤", "<="))
+_SYMBOLS: Final = {"=": "", "<": "< ", "<=": "≤ ", ">": "> ", ">=": "≥ "}
+_BOOLEANS: Final = {"yes": "true", "true": "true", "ใช่": "true", "no": "false", "false": "false", "ไม่ใช่": "false"}
+_OR: Final = re.compile(r" or |หรือ")
+_EQUALS_WORDS: Final = re.compile(r"==? ([^\"'()\[\]?+*<>=]+)")  # as in `= construction`
+_MAX_NUMBER_LENGTH: Final = 34  # FEEL rounds a longer number.
 
 
 def usable_choice_labels(choices: Iterable[tuple[str, str]]) -> ChoiceLabels:
@@ -68,7 +73,7 @@ def usable_choice_labels(choices: Iterable[tuple[str, str]]) -> ChoiceLabels:
     return {
         value: label
         for value, label in labels.items()
-        if label and label[0] not in '="-' and "," not in label and all_texts.count(label) == 1
+        if _is_plain_text(label) and "," not in label and all_texts.count(label) == 1
     }
 
 
@@ -82,6 +87,13 @@ def column_heading(column: GridColumn) -> str:
     return translated(column.label) or column.text
 
 
+def column_type(column: GridColumn, known_values: KnownValuesByName) -> str:
+    """Return the type that a column declares, or else that of the variable which it reads."""
+    if column.type in OTHER_NUMBER_TYPES:
+        return NUMBER
+    return column.type or (TYPES_BY_KIND.get(known_values[column.text].kind, "") if column.text in known_values else "")
+
+
 def allowed_texts(column: GridColumn) -> list[str]:
     """Return the allowed values of a column if they are a list of texts, as a result cell shows them."""
     literals = _SINGLE_LITERAL.findall(column.values) if _LITERALS.fullmatch(column.values) else []
@@ -90,24 +102,56 @@ def allowed_texts(column: GridColumn) -> list[str]:
 
 def column_unit(column: GridColumn, known_values: KnownValuesByName) -> str:
     """Return the unit that may follow a column's numbers, from its variable or else from its heading."""
-    return (known_values[column.text].unit if column.text in known_values else "") or unit_from_label(
+    return (known_values[column.text].unit if column.text in known_values else "") or quantity_unit(
         column.label or column.text
     )
+
+
+def show_cell(text: str, column: GridColumn, known_values: KnownValuesByName | None = None) -> str:
+    """Return a cell in the user's notation. It is a condition if the known values are passed, else a result."""
+    values = known_values or {}
+    labels = column_choice_labels(column, values)
+    return format_cell(text, column_type(column, values), is_test=known_values is not None, labels=labels)
+
+
+def read_cell(typed: str, column: GridColumn, known_values: KnownValuesByName | None = None) -> str:
+    """Return a typed cell in FEEL. It is a condition if the known values are passed, else a result."""
+    values = known_values or {}
+    return cell_to_feel(
+        typed,
+        column_type(column, values),
+        is_test=known_values is not None,
+        labels=column_choice_labels(column, values),
+        unit=column_unit(column, values),
+    )
+
+
+def explain_cell(text: str, column: GridColumn, known_values: KnownValuesByName) -> str:
+    """Say in words which values a stored condition matches. An empty or unsuitable cell has no explanation."""
+    text = " ".join(text.split())
+    kind = column_type(column, known_values)
+    if comparison := _stored_comparison(text, kind or NUMBER):
+        words = f" {_('or')} ".join(map(_explain_alternative, comparison.alternatives))
+        return _("anything, unless it %(condition)s", condition=words) if comparison.is_negated else words
+    negated = _NEGATED_LITERALS.fullmatch(text)
+    if kind in {TEXT, ""} and (negated or _LITERALS.fullmatch(text)):
+        labels = column_choice_labels(column, known_values)
+        words = f" {_('or')} ".join(f"“{labels.get(item, item)}”" for item in _texts_in(text))
+        return f"{_(COMPARISONS['!=' if negated else '='])} {words}"
+    if text == "null":
+        return str(_(COMPARISONS["empty"]))
+    return str(_("a formula (FEEL)")) if show_cell(text, column, known_values).startswith("=") else ""
 
 
 def describe_cells(
     columns: Sequence[GridColumn], cells: Sequence[str], known_values: KnownValuesByName | None = None
 ) -> list[str]:
     """Format a rule's cells for reading. They are input tests if the known values are passed, else outputs."""
-    is_test = known_values is not None
-    formatted = (
-        format_cell(text, column.type, is_test=is_test, labels=column_choice_labels(column, known_values or {}))
-        for column, text in zip(columns, cells, strict=False)
-    )
+    formatted = ((column, show_cell(text, column, known_values)) for column, text in zip(columns, cells, strict=False))
     with_separators = (
-        with_commas(text) if column.type == NUMBER else text for column, text in zip(columns, formatted, strict=False)
+        with_commas(text) if column_type(column, known_values or {}) == NUMBER else text for column, text in formatted
     )
-    return [text or (str(_("any")) if is_test else "–") for text in with_separators]
+    return [text or ("–" if known_values is None else str(_("any"))) for text in with_separators]
 
 
 def format_cell(text: str, kind: str, *, is_test: bool, labels: ChoiceLabels = NO_LABELS) -> str:
@@ -115,38 +159,43 @@ def format_cell(text: str, kind: str, *, is_test: bool, labels: ChoiceLabels = N
     text = " ".join(text.split())
     if text in _ANYTHING:
         return ""
-    span = _FEEL_RANGES[kind].fullmatch(text) if is_test and kind in _VALUE_PATTERNS else None
-    if span or (kind in _VALUE_PATTERNS and (_UNARY_TESTS if is_test else _SINGLE_VALUES)[kind].fullmatch(text)):
-        text = _format_range(*span.groups()) if span else text
-        for symbol, operator in _OPERATOR_SYMBOLS:
-            text = text.replace(operator, symbol)
-        return _FEEL_DATE.sub(lambda day: f"{int(day[3])}/{int(day[2])}/{reader_year(int(day[1]))}", text)
+    comparison = _stored_comparison(text, kind)
+    if comparison and (is_test or _single_value(comparison)) and (shown := _format_comparison(comparison)):
+        return shown
     if kind == YES_NO and text in {"true", "false"}:
         return str(_("yes") if text == "true" else _("no"))
-    return _format_string_literals(text, labels, is_test=is_test) if kind in {TEXT, YES_NO, *_VALUE_PATTERNS} else text
+    return _format_texts(text, kind, labels, is_test=is_test) if kind in TYPES_BY_KIND.values() else text
+
+
+def _format_texts(text: str, kind: str, labels: ChoiceLabels, *, is_test: bool) -> str:
+    """Show texts without their quotation marks where that is unambiguous, and anything else as a formula."""
+    negated = _NEGATED_LITERALS.fullmatch(text) if is_test and kind == TEXT else None
+    if not negated and not _LITERALS.fullmatch(text):
+        return f"= {text}" if text[0] in "<>=" else f"={text}"  # Without the space, `=<` would mean "at most".
+    items = _texts_in(text)
+    is_ambiguous = any("," in item for item in items) if is_test else len(items) > 1
+    if is_ambiguous or not all(map(_is_plain_text, items)):
+        return f"={text}" if negated else text
+    return ("≠ " if negated else "") + ", ".join(labels.get(item, item) for item in items)
 
 
 def cell_to_feel(typed: str, kind: str, *, is_test: bool, labels: ChoiceLabels = NO_LABELS, unit: str = "") -> str:
     """Convert the text typed into a cell to FEEL. `unit` may follow its numbers."""
     typed = typed.strip()
-    if typed in _ANYTHING or typed.startswith("="):
-        return typed.removeprefix("=").strip() if typed != "-" else ""
-    if typed.startswith('"') or kind not in {TEXT, YES_NO, *_VALUE_PATTERNS}:
-        # In a column without a type, try the text as a number first.
-        amount = cell_to_feel(typed, NUMBER, is_test=is_test, unit=unit) if not kind else typed
-        # FEEL would misread `เกิน 500,000` ("over 500,000").
-        return typed if amount.startswith('"') else amount
-    if kind == YES_NO:
-        return _boolean_literal(typed) or _quoted(typed)
+    if typed in _ANYTHING or (is_test and kind != TEXT and typed in {"–", str(_("any"))}):
+        return ""
+    if typed.startswith('"'):
+        return typed
     if kind == TEXT:
-        values = {label: value for value, label in labels.items()}
-        items = [item.strip() for item in typed.split(",")] if is_test else [typed]
-        return ", ".join(_quoted(values.get(item, values.get(translated(item), item))) for item in items if item)
-    plain = _normalize_to_feel(typed, kind, unit)
-    if (_UNARY_TESTS if is_test else _SINGLE_VALUES)[kind].fullmatch(plain):
-        return plain
-    tests = [_bounds_to_feel(alternative, kind, unit) for alternative in _OR.split(typed)]
-    return ", ".join(tests) if is_test and all(tests) else _quoted(typed)
+        feel = _texts_to_feel(typed, labels) if is_test else "" if typed.startswith("=") else _quoted(typed)
+    elif kind == YES_NO:
+        feel = _BOOLEANS.get(typed.lstrip("= ").lower(), "")
+    else:
+        # A column without a type may hold numbers, and FEEL would misread `เกิน 500,000` ("over 500,000").
+        feel = _comparison_to_feel(typed, kind or NUMBER, unit, is_test=is_test) if kind in {"", NUMBER, DATE} else ""
+    if feel or typed.startswith("="):
+        return feel or _formula(typed)
+    return _quoted(typed) if kind in TYPES_BY_KIND.values() else typed
 
 
 def parse_trial_value(
@@ -156,73 +205,136 @@ def parse_trial_value(
     text = typed.strip()
     if not text:
         return None
+    if kind == YES_NO and text.lower() in _BOOLEANS:
+        return _BOOLEANS[text.lower()] == "true"
+    if kind in {"", NUMBER, DATE} and (value := _read_value(_simplified(text.lstrip("=")), kind, unit)) is not None:
+        return value
     if text.startswith("="):
         return evaluate(text[1:])
-    if kind in {TEXT, YES_NO}:
-        truth = {"true": True, "false": False}.get(_boolean_literal(text)) if kind == YES_NO else None
-        return truth if truth is not None else next((value for value, label in labels.items() if label == text), text)
-    if kind == DATE:
-        match = _FEEL_DATE.fullmatch(plain_digits(text))
-        return dt.date(int(match[1]), int(match[2]), int(match[3])) if match else read_date(text) or text
-    number = normalize_numbers(text, unit or BAHT)
-    return Decimal(number) if _SINGLE_VALUES[NUMBER].fullmatch(number) else text
+    return next((choice for choice, label in labels.items() if label == text), text)
 
 
-def _format_string_literals(text: str, labels: ChoiceLabels, *, is_test: bool) -> str:
-    if not _LITERALS.fullmatch(text):
-        return f"={text}"
-    items = [str(json.loads(item)) for item in _SINGLE_LITERAL.findall(text)]
-    plain = all(item and item == item.strip() and item[0] not in '="-' for item in items)
-    if not plain or (is_test and any("," in item for item in items)) or (not is_test and len(items) > 1):
-        return text
-    return ", ".join(labels.get(item, item) for item in items)
+def _formula(typed: str) -> str:
+    """Return the FEEL after an equals sign. `=< limit` and `=> limit` include the limit."""
+    return f"{typed[1]}={typed[2:]}" if re.match("=[<>](?!=)", typed) else typed.lstrip("= ")
 
 
-def _format_range(opens: str, low: str, high: str, closes: str) -> str:
-    if opens + closes == "[]":
-        return f"{low}–{high}"
-    lower_operator = ">=" if opens == "[" else ">"
-    upper_operator = "<=" if closes == "]" else "<"
-    return f"{lower_operator} {low} {_('and')} {upper_operator} {high}"
+def _texts_to_feel(typed: str, labels: ChoiceLabels) -> str:
+    """Convert a list of texts or choices, which may be negated. Return an empty string for a formula."""
+    values = {**{value: value for value in labels}, **{label: value for value, label in labels.items()}}
 
+    def choice(item: str) -> str | None:
+        return values.get(item, values.get(translated(item)))
 
-def _bounds_to_feel(typed: str, kind: str, unit: str) -> str:
-    """Convert limits written as a phrase or with a dash to FEEL, or return "" if they cannot be parsed."""
-    from saanphaen.web.processes.text.tables.ranges import parse_bounds
+    def items_of(text: str) -> list[str]:
+        items = [item.strip() for item in text.split(",") if item.strip()]
+        parts = [part.strip() for item in items for part in ([item] if choice(item) else _OR.split(item))]
+        return parts if all(map(choice, parts)) else items
 
-    bounds = parse_bounds(" ".join(plain_digits(typed).split()))
-    values = _normalize_to_feel("–".join(value for _operator, value in bounds), kind, unit)
-    if len(bounds) == 1:
-        return f"{bounds[0][0]} {values}".strip() if _SINGLE_VALUES[kind].fullmatch(values) else ""
-    span = _DASH_RANGES[kind].fullmatch(values)
-    if span is None:
+    def are_choices(text: str) -> bool:
+        return all(map(choice, items_of(text)))
+
+    def literals(text: str) -> str:
+        return ", ".join(_quoted(choice(item) or item) for item in items_of(text))
+
+    if typed.startswith("=") and not are_choices(typed.lstrip("=")) and not _EQUALS_WORDS.fullmatch(typed):
         return ""
-    opening = "[" if bounds[0][0] == ">=" else "("
-    closing = "]" if bounds[1][0] == "<=" else ")"
-    return f"{opening}{span[1]}..{span[2]}{closing}"
+    negation = None if are_choices(typed) else NEGATION.fullmatch(typed)
+    # A word such as "not" may begin a free text, so it negates only choices.
+    if negation and (typed[0] in "≠!<" or are_choices(negation[1])):
+        return f"not({literals(negation[1])})"
+    return literals(typed.lstrip("="))
 
 
-def _normalize_to_feel(typed: str, kind: str, unit: str) -> str:
-    """Rewrite numbers, dates and comparison symbols in FEEL syntax."""
-    text = plain_digits(typed)
-    for symbol, operator in _OPERATOR_SYMBOLS:
-        text = text.replace(symbol, operator)
+def _comparison_to_feel(typed: str, kind: str, unit: str, *, is_test: bool) -> str:
+    """Return the FEEL for a typed comparison, or for the single value of a result. It is empty if that is unclear."""
+    text = _simplified(typed)
+    read_value = partial(_read_value, kind=kind, unit=unit)
+    comparison = read_comparison(text, read_value)
+    if text.startswith("=") and (comparison is None or not text.startswith(("=<", "=>"))):
+        comparison = read_comparison(text.lstrip("= "), read_value) or comparison
+    if comparison is None or not (is_test or _single_value(comparison)):
+        return ""
+    tests = ", ".join(map(_alternative_to_feel, comparison.alternatives))
+    return f"not({tests})" if comparison.is_negated else tests
+
+
+def _alternative_to_feel(bounds: Alternative) -> str:
+    values = [f"{value:f}" if isinstance(value, Decimal) else f'date("{value}")' for _operator, value in bounds]
+    if len(bounds) == 1:
+        return f"{bounds[0].operator} {values[0]}".removeprefix("= ")
+    opening, closing = "[" if bounds[0].operator == ">=" else "(", "]" if bounds[1].operator == "<=" else ")"
+    return f"{opening}{values[0]}..{values[1]}{closing}"
+
+
+def _read_value(text: str, kind: str, unit: str) -> CellValue | None:
     if kind == DATE:
-        return _DAY.sub(_date_to_feel, text)
-    return normalize_numbers(text, unit or BAHT)
+        return read_date(day[1] if (day := _FEEL_DATE.fullmatch(text)) else text)
+    # Only accountants mean a negative number by `(500)`.
+    number = None if text.startswith("(") else parse_quantity(text, unit or BAHT)
+    return number if number is not None and len(f"{number:f}") <= _MAX_NUMBER_LENGTH else None
+
+
+@lru_cache(maxsize=4096)
+def _stored_comparison(text: str, kind: str) -> Comparison | None:
+    """Return the meaning of FEEL that only compares with constants of a type. In FEEL, every comma means "or"."""
+    if kind not in _FEEL_COMPARISONS or not _FEEL_COMPARISONS[kind].fullmatch(text):
+        return None
+    return read_comparison(text.replace(",", ";"), partial(_feel_constant, kind=kind))
+
+
+def _feel_constant(text: str, kind: str) -> CellValue | None:
+    match = re.fullmatch(_FEEL_VALUES[kind], text)
+    try:
+        return match and (Decimal(text) if kind == NUMBER else dt.date.fromisoformat(match[1]))
+    except ValueError:  # an impossible date
+        return None
+
+
+def _single_value(comparison: Comparison) -> bool:
+    operators = [bound.operator for bounds in comparison.alternatives for bound in bounds]
+    return operators == ["="] and not comparison.is_negated
+
+
+def _format_comparison(comparison: Comparison) -> str:
+    """Return a comparison as users type it, or an empty string for a negation that only FEEL can express."""
+    alternatives = []
+    for bounds in comparison.alternatives:
+        values = [
+            f"{value:f}" if isinstance(value, Decimal) else f"{value.day}/{value.month}/{reader_year(value.year)}"
+            for _operator, value in bounds
+        ]
+        limits = [_SYMBOLS[bound.operator] + value for bound, value in zip(bounds, values, strict=True)]
+        is_closed = [bound.operator for bound in bounds] == [">=", "<="]
+        alternatives.append("–".join(values) if is_closed else f" {_('and')} ".join(limits))
+    text = ", ".join(alternatives)
+    if comparison.is_negated:
+        return "" if set(text) & set("<>≤≥") else f"≠ {text}"
+    return text
+
+
+def _explain_alternative(bounds: Alternative) -> str:
+    day_words = {"<": _("is before"), "<=": _("is on or before"), ">": _("is after"), ">=": _("is on or after")}
+    return f" {_('and')} ".join(
+        f"{_(COMPARISONS[operator])} {with_commas(f'{value:f}')}"
+        if isinstance(value, Decimal)
+        else f"{day_words.get(operator) or _(COMPARISONS[operator])} {long_date(value)}"
+        for operator, value in bounds
+    )
+
+
+def _simplified(typed: str) -> str:
+    return " ".join(plain_digits(typed).replace("\u200b", "").replace("−", "-").lower().split())
+
+
+def _is_plain_text(text: str) -> bool:
+    """Return whether a text can be typed without quotation marks."""
+    return bool(text) and text == text.strip() and not text.startswith(("=", '"', "-", "≠", "!=", "<>"))
+
+
+def _texts_in(cell: str) -> list[str]:
+    return [json.loads(literal, strict=False) for literal in _SINGLE_LITERAL.findall(cell)]
 
 
 def _quoted(text: str) -> str:
     return json.dumps(text, ensure_ascii=False)
-
-
-def _boolean_literal(typed: str) -> str:
-    """Return `true` or `false`, or an empty string if the text means neither."""
-    literals = {"yes": "true", "no": "false", str(_("yes")): "true", str(_("no")): "false"}
-    return literals.get(typed.lower(), typed if typed in {"true", "false"} else "")
-
-
-def _date_to_feel(match: re.Match[str]) -> str:
-    """Convert a matched date to FEEL. An impossible date is left as typed, for validation to report."""
-    day = read_date(match["day"]) if match["day"] else None
-    return f'date("{day.isoformat()}")' if day else match[0]

@@ -73,7 +73,7 @@ def check_conditions_fit(definitions: Definitions, resources: Mapping[str, bytes
 
 def find_misfits(process: Process, forms: Mapping[str, Form]) -> list[Misfit]:
     """Return the misfits of a process, one for each step and variable."""
-    answers = _Answers(process, forms)
+    answers = Answers(process, forms)
     guarded_steps = {guard.applying_flow.id: step for step, guard in guards_of(process).items()}
     misfits: dict[tuple[str, str], Misfit] = {}
     for owner, setting, text in expressions_in(process):
@@ -85,7 +85,7 @@ def find_misfits(process: Process, forms: Mapping[str, Form]) -> list[Misfit]:
     return list(misfits.values())
 
 
-class _Answers:
+class Answers:
     """The fields from which the variables of a process get their values."""
 
     def __init__(self, process: Process, forms: Mapping[str, Form]) -> None:
