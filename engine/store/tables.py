@@ -7,7 +7,7 @@ from typing import Final, cast
 from sqlalchemy import Table
 
 from saanphaen.engine.store.anchor import AnchorRow
-from saanphaen.engine.store.deployment import BundleFileRow, DefinitionRow, ResourceRow
+from saanphaen.engine.store.deployment import BundleFileRow, DecisionRow, DefinitionRow, ResourceRow
 from saanphaen.engine.store.history import HistoryRow
 from saanphaen.engine.store.job import JobRow
 from saanphaen.engine.store.process_instance import InstanceRow
@@ -24,6 +24,7 @@ class EngineTables:
 
     anchors: Final = cast("Table", AnchorRow.__table__)
     bundle_files: Final = cast("Table", BundleFileRow.__table__)
+    decisions: Final = cast("Table", DecisionRow.__table__)
     definitions: Final = cast("Table", DefinitionRow.__table__)
     history: Final = cast("Table", HistoryRow.__table__)
     instances: Final = cast("Table", InstanceRow.__table__)

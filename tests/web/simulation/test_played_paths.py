@@ -15,7 +15,7 @@ from saanphaen.workflows.simulation.test_runs.autoplay import play_to_end
 from saanphaen.workflows.simulation.test_runs.environment import environment_for_version
 from saanphaen.workflows.simulation.test_runs.runner import play_script
 from saanphaen.workflows.simulation.test_runs.script import MessageMove, Script, TaskAnswer
-from saanphaen.workflows.simulation.test_runs.start_data import planning_data
+from saanphaen.workflows.simulation.test_runs.start_data import start_data
 from tests.support.engine.bpmn import process
 from tests.support.pages.page_text import words_at
 from tests.support.processes.playable_findings import conditional_review, return_across_split
@@ -26,8 +26,12 @@ from tests.support.web import GOVERNOR
 
 def shipped_run(read, process_id):
     unit = "NU1" if process_id == "cluster-plan" else "TH-52"
-    script = Script(begins=read.now, variables=planning_data(read.session, unit, "", read.now.date(), process_id))
-    return play_script(environment_for_version(read, read.deployments.latest(process_id).id), script, seconds=120)
+    version = read.deployments.latest(process_id).id
+    environment = environment_for_version(read, version)
+    start = start_data(
+        read, read.deployments.process(version), environment.files, unit=unit, cycle="", day=read.now.date()
+    )
+    return play_script(environment, Script(begins=read.now, variables=start.variables), seconds=120)
 
 
 @pytest.fixture(scope="module")

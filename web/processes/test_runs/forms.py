@@ -1,4 +1,4 @@
-"""The forms of a test run: its start, message data and advancing time. Also fills in example answers.
+"""The forms of a test run: message data and advancing time. Also fills in example answers.
 
 A test run (`Trial`) simulates a process draft. Its `Script` records the start data and the tester's moves.
 """
@@ -19,7 +19,6 @@ from saanphaen.engine import Task
 from saanphaen.web.core.composition import Reading, evaluate, evaluate_typed_feel
 from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.inputs import Action, Button, Code, Flag, Parameter, Query, QueryOrAction
-from saanphaen.web.core.permissions.installation_scope import served_area_choices
 from saanphaen.web.core.record_forms import Choice, FieldSet, Form, PlannedDay, Rows, Text
 from saanphaen.web.core.task_forms import (
     BoundForm,
@@ -38,18 +37,12 @@ from saanphaen.web.core.task_forms.process_variables import KIND_NAMES, Unreadab
 from saanphaen.web.core.task_forms.translation import translated_form
 from saanphaen.web.core.task_forms.values import value_to_inputs
 from saanphaen.web.core.text.formatting import bangkok_date
-from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.tasks.page_sections.panel_answers import keys_answered_before
-from saanphaen.workflows.core.calendar import BANGKOK, OFFICE_OPENS, moment_of
+from saanphaen.workflows.core.calendar import BANGKOK
 from saanphaen.workflows.core.numbers import format_plain
-from saanphaen.workflows.organization.assignees import ACTION_CYCLE, ACTION_PLAN
-from saanphaen.workflows.organization.geography import clusters, provinces
-from saanphaen.workflows.plans.queries.cycle import cycles
-from saanphaen.workflows.plans.states import CycleKind
 from saanphaen.workflows.simulation.test_runs.runner import MoveRefused, RefusalReason, Trial
 from saanphaen.workflows.simulation.test_runs.scenarios import MAX_NAME_LENGTH
-from saanphaen.workflows.simulation.test_runs.script import Script, TaskAnswer
-from saanphaen.workflows.simulation.test_runs.start_data import planning_data
+from saanphaen.workflows.simulation.test_runs.script import TaskAnswer
 
 FormInputs = Mapping[str, Sequence[str]]
 _MAX_EXAMPLE_ROUNDS: Final = 4
@@ -128,29 +121,6 @@ class VariablesForm(Form):
                 self.add_error("data", f"{row['name']}: {error}")
 
 
-class TrialStartForm(VariablesForm):
-    """Starts a test run."""
-
-    day = PlannedDay(
-        _l("The process starts on"),
-        within={"earliest": limit_years_from_today(-10), "latest": limit_years_from_today(10)},
-    )
-    unit: Choice[str] = Choice(_l("Province or cluster"))
-    cycle: Choice[str] = Choice(
-        _l("Planning cycle"), required=False, empty="", hint=_l("Scheduled due dates are taken from this cycle.")
-    )
-
-    def __init__(self, read: Reading, variables: Mapping[str, object]) -> None:
-        super().__init__(_("Additional start data"), variables)
-        self.change("unit", choices=dict(served_area_choices(clusters_too=True)))
-        self.change("cycle", choices={cycle.code: translated(cycle.name) for cycle in cycles(read.session)})
-
-    def script(self, read: Reading, process_id: str) -> Script:
-        """Return the script that a valid form begins."""
-        variables = planning_data(read.session, self.unit, self.cycle, self.day, process_id) | self.variables
-        return Script(begins=moment_of(self.day, OFFICE_OPENS), variables=variables)
-
-
 class AdvanceTimeForm(Form):
     """Advances a test run to a date. "Today" is the run's simulated date."""
 
@@ -165,37 +135,6 @@ class AdvanceTimeForm(Form):
     @override
     def _task_form(self, read: Reading) -> TaskForm:
         return TaskForm(self.schema, evaluate=evaluate, today=self._today)
-
-
-def newest_cycle(read: Reading, process_id: str) -> str:
-    """Return the code of the newest cycle of the kind in which a process runs, or an empty string."""
-    is_annual = process_id in {ACTION_PLAN, ACTION_CYCLE}
-    return next(
-        (cycle.code for cycle in cycles(read.session) if (cycle.kind == CycleKind.ACTION_PLAN) == is_annual), ""
-    )
-
-
-def trial_start_form(read: Reading, process_id: str, earlier_script: Script | None) -> TrialStartForm:
-    """Return the start form of a test run, prefilled from an earlier run if there is one."""
-    newest = newest_cycle(read, process_id)
-    data: Mapping[str, object] = {}
-    if earlier_script is not None:
-        data = earlier_script.variables
-    elif newest:
-        data = {"cycle": newest}
-    unit = data.get("unit") or _first_unit(process_id)
-    cycle = data.get("cycle")
-    day = bangkok_date(earlier_script.begins if earlier_script is not None else read.now)
-    standard_data = planning_data(read.session, str(unit), str(cycle or ""), day, process_id)
-    extra_data = {name: value for name, value in data.items() if name not in standard_data}
-    form = TrialStartForm(read, extra_data)
-    form.initial |= {"day": day, "unit": unit, "cycle": cycle}
-    return form
-
-
-def _first_unit(process_id: str) -> str:
-    served = [code for code, _name in served_area_choices(clusters_too=process_id == "cluster-plan")]
-    return min(served, key=lambda code: (code not in clusters(), code not in provinces()))
 
 
 def task_form(trial_run: Trial, task: Task) -> TaskForm:

@@ -30,6 +30,8 @@ from saanphaen.web.core.text import labels
 from saanphaen.web.core.text.escalation import describe_audience, describe_timing, role_display_name
 from saanphaen.web.core.text.formatting import weekday_date
 from saanphaen.web.core.text.labels import PROCESS_MESSAGES, label
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.editor.decisions.try_out import format_result
 from saanphaen.web.processes.tasks.assignees import describe_task_holders
 from saanphaen.web.processes.test_runs.coverage import UnreachedSteps, tested_bundle, unreached_steps
 from saanphaen.web.processes.test_runs.forms import (
@@ -38,11 +40,13 @@ from saanphaen.web.processes.test_runs.forms import (
 )
 from saanphaen.web.processes.text.expressions.instance_data import DescribedData, describe_instance_data
 from saanphaen.web.processes.text.expressions.known_values import KnownValues
+from saanphaen.web.processes.text.tables.cells import column_heading
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.deadlines.due_dates import explain_period_rule
 from saanphaen.workflows.organization.roles import split_group, unit_of
 from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.simulation.test_runs.coverage import unreached_elements, untaken_flows
+from saanphaen.workflows.simulation.test_runs.criteria import TableResult
 from saanphaen.workflows.simulation.test_runs.reminders import reminders
 from saanphaen.workflows.simulation.test_runs.runner import AppliedMove, MoveRefused, RefusalReason, Trial
 from saanphaen.workflows.simulation.test_runs.scenarios import outcome_of
@@ -59,6 +63,10 @@ REFUSAL_MESSAGES: Final[dict[RefusalReason, LazyString]] = {
     RefusalReason.TOO_LONG: _l("This is taking too long. The process may be in a loop."),
     RefusalReason.NO_CHOICE: _l("This step cannot be started any more."),
     RefusalReason.OWN_ANSWER: _l("No example fits the next form: answer it yourself, then continue."),
+    RefusalReason.CRITERIA: _l(
+        "The draft's tables block the sample project, so the committee cannot approve the list. Change the start "
+        "settings or the tables."
+    ),
     RefusalReason.REFUSED: _l("The process cannot handle this."),
 }
 
@@ -120,6 +128,7 @@ class TrialPage:
     choices: Sequence[AdHocChoice]  # The optional work that can be started.
     automatic_steps: Sequence[AutomaticStepRow]
     # The messages for which the process is waiting.
+    table_rows: Sequence[tuple[str, Sequence[str]]]  # The name of each table that no step calls, with its results.
     awaited: Sequence[Awaited]
     incident_rows: Sequence[tuple[str, str]]  # Each incident's step and error.
     # The next time to which the test run can advance.
@@ -183,6 +192,7 @@ def trial_page(
             )
             for element, values in trial_run.stub_results.items()
         ],
+        table_rows=[_table_row(result) for result in trial_run.table_results],
         awaited=trial_run.awaited_events,
         incident_rows=[
             (names.get(incident.element_id or "", incident.element_id or ""), describe_incident(incident))
@@ -196,6 +206,17 @@ def trial_page(
         day=day or AdvanceTimeForm(trial_run),
         scenario=scenario or ScenarioForm(instance="scenario"),
     )
+
+
+def _table_row(result: TableResult) -> tuple[str, list[str]]:
+    grid = result.table.grid
+    if grid is None or result.rows is None:
+        return translated(grid.name) if grid else result.table.key, [str(INCIDENT_MESSAGES["decision_error"])]
+    lines = [
+        " · ".join(f"{column_heading(column)}: {format_result(row.get(column.text))}" for column in grid.outputs)
+        for row in result.rows
+    ]
+    return translated(grid.name), lines or [_("No rule matches.")]
 
 
 def task_url_key(answer: TaskAnswer) -> str:

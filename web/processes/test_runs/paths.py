@@ -9,7 +9,8 @@ from saanphaen.engine import DeploymentRejected, Draft, PathProblem, PathStep, P
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.inputs import Action, Code
 from saanphaen.web.processes.test_runs.coverage import tested_bundle
-from saanphaen.web.processes.test_runs.forms import answer_with_examples, newest_cycle
+from saanphaen.web.processes.test_runs.forms import answer_with_examples
+from saanphaen.web.processes.test_runs.start_form import newest_cycle
 from saanphaen.web.processes.text.findings import describe_problem
 from saanphaen.workflows.core.calendar import OFFICE_OPENS, day_of, moment_of
 from saanphaen.workflows.deadlines.impact.units import units_running
@@ -19,7 +20,7 @@ from saanphaen.workflows.processes.deploy_rules.playable.unset_names import NAME
 from saanphaen.workflows.simulation.test_runs.autoplay import script_along, with_examples
 from saanphaen.workflows.simulation.test_runs.environment import environment_for_draft
 from saanphaen.workflows.simulation.test_runs.script import Script
-from saanphaen.workflows.simulation.test_runs.start_data import planning_data
+from saanphaen.workflows.simulation.test_runs.start_data import start_data
 
 
 class PlayTarget(Action):
@@ -58,7 +59,8 @@ def script_to_target(read: Reading, draft: Draft, target: PlayTarget) -> tuple[S
     examples = {name: value for name, value in path[0].examples if name.partition(".")[0] not in unset}
     unit = _choose_unit(read, bundle.process, examples.pop("unit", None), examples.pop("level", None))
     day = day_of(read.now)
-    data = planning_data(read.session, unit, newest_cycle(read, draft.process_id), day, draft.process_id)
+    cycle = newest_cycle(read, draft.process_id)
+    data = start_data(read, bundle.process, environment.files, unit=unit, cycle=cycle, day=day).variables
     variables = with_examples({name: value for name, value in data.items() if name not in unset}, examples.items())
     start = Script(begins=moment_of(day, OFFICE_OPENS), variables=variables)
     return script_along(environment, start, path[first:], answer_with_examples)

@@ -32,15 +32,14 @@ from saanphaen.web.processes.test_runs.forms import (
     AdvanceTimeForm,
     TrialMove,
     TrialQuery,
-    TrialStartForm,
     TrialTarget,
     VariablesForm,
     answer_with_examples,
     submit_with_examples,
     task_form,
-    trial_start_form,
 )
 from saanphaen.web.processes.test_runs.paths import PlayTarget, script_to_target
+from saanphaen.web.processes.test_runs.start_form import TrialStartForm
 from saanphaen.workflows.core.calendar import OFFICE_OPENS, moment_of
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 from saanphaen.workflows.simulation.test_runs.autoplay import play_to_end
@@ -72,7 +71,7 @@ def try_draft(draft_id: int) -> ViewResponse:
         draft = read.drafts.get(draft_id)
         stored_run = find_trial(read.session, draft_id, current_user.person_id)
         if stored_run is None or query.begin:
-            form = trial_start_form(read, draft.process_id, stored_run.script if stored_run else None)
+            form = TrialStartForm(read, draft, stored_run.script if stored_run else None)
             return render_template("processes/try_begin.html", draft=draft, form=form)
         try:
             with play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
@@ -99,10 +98,10 @@ def begin_draft_trial(draft_id: int) -> ViewResponse:
         return _play_to_target(draft_id, target)
     with reading() as read:
         draft = read.drafts.get(draft_id)
-        form = TrialStartForm(read, {})
+        form = TrialStartForm(read, draft)
         if not form.validate():
             return render_template("processes/try_begin.html", draft=draft, form=form), 422
-        script = form.script(read, draft.process_id)
+        script = form.script(read)
     return _begin(draft, script)
 
 

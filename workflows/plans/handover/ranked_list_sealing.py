@@ -28,7 +28,7 @@ from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_numbe
 from saanphaen.workflows.plans.models import Document, Edition, PlanStep
 from saanphaen.workflows.plans.states import EditionState, FileRole, StepState
 
-_NOT_APPROVED: Final = frozenset({DecisionOutcome.RETURN, DecisionOutcome.DEFER})
+NOT_APPROVED: Final = frozenset({DecisionOutcome.RETURN, DecisionOutcome.DEFER})
 
 
 class NoProjects(DomainError):
@@ -67,7 +67,7 @@ def validate_or_seal_ranked_list(
             session, files_of(session, _get_edition_with_projects(session, document)), RANK_PROJECTS_STEP
         ):
             raise error
-    elif outcome not in _NOT_APPROVED:
+    elif outcome not in NOT_APPROVED:
         submit_edition(session, document, _get_edition_with_projects(session, document), event, now)
     elif edition := last_edition(session, document):
         seal_edition(session, edition, EditionState.SUBMITTED, now=now)

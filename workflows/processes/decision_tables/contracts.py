@@ -29,6 +29,11 @@ class Input:
         """The values used to test a table."""
         return tuple(self.choices) or self.numbers or (False, True)
 
+    @property
+    def typical(self) -> object:
+        """The value with which a test run begins."""
+        return next(filter(None, self.numbers), self.samples[0])
+
 
 @dataclass(frozen=True, slots=True)
 class Contract:
@@ -43,6 +48,8 @@ class Contract:
     optional_outputs: tuple[str, ...] = ()
     # Labels by input or output, then by code.
     meanings: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    # If no step calls the table, the variable under which a test run keeps a sample of what the table judges.
+    subject: str = ""
 
 
 # The main kind of work in a project.
@@ -90,15 +97,21 @@ CONTRACTS: Final = {
         {"message": "string", "blocks": "boolean"},
         is_list=True,
         optional_outputs=("remedy",),
+        subject="sample_project",
     ),
     "saanphaen-readiness": Contract(
-        ACTION_PLAN, PROJECT_INPUTS, {"topic": "string", "message": "string", "blocks": "boolean"}, is_list=True
+        ACTION_PLAN,
+        PROJECT_INPUTS,
+        {"topic": "string", "message": "string", "blocks": "boolean"},
+        is_list=True,
+        subject="sample_project",
     ),
     "saanphaen-envelope": Contract(
         ACTION_PLAN,
         {"level": _LEVEL, "amount": Input("กรอบวงเงิน (สตางค์)", numbers=_AMOUNTS)},
         {"least_percent": "number", "most_percent": "number"},
         accepts=lambda row: 0 <= row["least_percent"] <= row["most_percent"] <= _MAX_PERCENT,
+        subject="sample_envelope",
     ),
     "saanphaen-change-authority": Contract(
         "project-change",

@@ -7,12 +7,14 @@ calendars, so the classes here replace it with a session of the real database.
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping, Sequence
+import json
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from saanphaen.engine import UnitOfWork, Variables
+from saanphaen.engine import EngineTables, Limits, Process, UnitOfWork, Variables, written_decisions
 from saanphaen.workflows.core.calendar import DueDates, UnitCalendar
 from saanphaen.workflows.organization.geography import areas_or_nation
 from saanphaen.workflows.organization.structure.calendar_areas import areas_of
@@ -61,7 +63,7 @@ class TrialRunEnvironment:
     files: Mapping[str, bytes]
     process_id: str
     """The process to run. If the files have no process with this ID, their first process runs."""
-    # The files of each deployed process that the draft calls.
+    # The files of each deployed process and decision that the draft calls.
     called: Sequence[Mapping[str, bytes]]
     due_dates: InstallationDueDates
     working_days: InstallationWorkingDays
@@ -75,15 +77,36 @@ def environment_for_draft(read: UnitOfWork, draft_id: int) -> TrialRunEnvironmen
     """
     files = read.drafts.files(draft_id)
     process_id = read.drafts.get(draft_id).process_id
-    return _build_environment(read, files, process_id, read.drafts.called(draft_id))
+    decisions = deployed_decisions(read.session, (bundle.process for bundle in read.drafts.bundles(draft_id)), files)
+    return _build_environment(read, files, process_id, [*read.drafts.called(draft_id), *decisions])
 
 
 def environment_for_version(read: UnitOfWork, definition_id: int) -> TrialRunEnvironment:
     """Return the environment for a test run of a deployed version. It is valid only while `read` is open."""
     process = read.deployments.process(definition_id)
-    return _build_environment(
-        read, read.deployments.files(definition_id), process.id, read.deployments.called_from([process])
-    )
+    files = read.deployments.files(definition_id)
+    called = [*read.deployments.called_from([process]), *deployed_decisions(read.session, [process], files)]
+    return _build_environment(read, files, process.id, called)
+
+
+def deployed_decisions(
+    session: Session, processes: Iterable[Process], files: Mapping[str, bytes]
+) -> list[dict[str, bytes]]:
+    """Return the files of the latest version of each decision that the processes call, but that `files` lack."""
+    tables = (content for name, content in files.items() if name.lower().endswith(".dmn"))
+    own = {decision.id for content in tables for decision in written_decisions(content, Limits())}
+    steps = (step for process in processes for step in process.elements.values())
+    versions, resources = EngineTables.decisions.c, EngineTables.resources.c
+    file_sets = []
+    for key in sorted({step.decision.decision_id.text for step in steps if step.decision} - own):
+        latest = select(versions.files).where(versions.key == key).order_by(versions.version.desc()).limit(1)
+        if hashes := session.scalar(latest):
+            contents = {
+                name: select(resources.content).where(resources.sha256 == sha)
+                for name, sha in json.loads(hashes).items()
+            }
+            file_sets.append({name: bytes(session.scalars(query).one()) for name, query in contents.items()})
+    return file_sets
 
 
 def _build_environment(

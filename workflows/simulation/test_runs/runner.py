@@ -38,8 +38,11 @@ from saanphaen.engine import (
 )
 from saanphaen.workflows.core.calendar import day_of, moment_of
 from saanphaen.workflows.install import config
+from saanphaen.workflows.plans.editions.required_files import COMMITTEE_STEP
+from saanphaen.workflows.plans.handover.ranked_list_sealing import NOT_APPROVED
 from saanphaen.workflows.processes.definitions import messages
 from saanphaen.workflows.processes.optional_variables import optional_variables
+from saanphaen.workflows.simulation.test_runs.criteria import table_results
 from saanphaen.workflows.simulation.test_runs.environment import TrialRunEnvironment
 from saanphaen.workflows.simulation.test_runs.script import (
     AdvanceClock,
@@ -100,6 +103,7 @@ class RefusalReason(StrEnum):
     TOO_LONG = "too_long"  # the test run exceeded its timeout
     NO_CHOICE = "no_choice"  # this optional step cannot be started
     REFUSED = "refused"  # the engine rejected the command
+    CRITERIA = "criteria"  # the draft's tables block the sample project
     OWN_ANSWER = "own_answer"  # no sample answer fits, so the user must answer
 
 
@@ -136,6 +140,8 @@ class Trial:
         self.applied_moves: list[AppliedMove] = []
         self.refused: MoveRefused | None = None
         """The refusal that stopped the script before its end, if any."""
+        self.table_results = list(table_results(environment.process_id, environment.files, script.variables))
+        """The results of the tables that the application itself would evaluate."""
         self._stubs = StubHandlers(script.answers)
         ports = Ports(
             calendar=environment.due_dates,
@@ -396,12 +402,19 @@ class Trial:
         if isinstance(move, OptionalStepMove):
             return self._choose(move)
         task = self.task(move)
+        if self._is_blocked_by_criteria(move):
+            raise MoveRefused(RefusalReason.CRITERIA)
         comment = move.values.get("comment")
         comment_text = comment if isinstance(comment, str) else None
         self._rehearsal.engine.complete(task.id, move.values, outcome=move.outcome, comment=comment_text)
         # Run the work that is due now, without advancing the clock.
         self._rehearsal.until(self.now)
         return task.name
+
+    def _is_blocked_by_criteria(self, answer: TaskAnswer) -> bool:
+        """Return whether an answer approves an annual list that a real committee could not approve."""
+        is_approval = answer.element_id == COMMITTEE_STEP and answer.outcome not in NOT_APPROVED
+        return is_approval and any(result.is_blocking for result in self.table_results)
 
     def _choose(self, move: OptionalStepMove) -> str:
         """Start an optional step or finish its ad hoc subprocess, and return the name of that element."""

@@ -25,7 +25,7 @@ PROVINCE: Final = "TH-52"
 # the group of provinces to which Lampang belongs
 CLUSTER: Final = "NU1"
 _COLLECTION_PERIOD: Final = dt.timedelta(days=30)  # how long a cluster's inputs are collected
-_SAMPLE_TOTAL: Final = 500_000_000
+SAMPLE_TOTAL: Final = 500_000_000
 _AGENCY: Final = {"unit": "TH-52-AGRI", "role": "agency", "name": "สำนักงานเกษตรจังหวัด", "sector": "regional"}
 _REVIEW: Final = {"body": "cabinet", "outcome": "approve", "comment": None, "final": True, "fix_by": None}
 _SUBMISSION: Final = {"edition": 1, "missing": [], "unchanged": False}
@@ -149,7 +149,7 @@ def _stub_record_review(variables: Variables) -> Mapping[str, object]:
 _OPINION: Final = {"id": 1, "speaker": "ภาคประชาสังคม", "on_what": "ร่างแผน", "text": "ความเห็นตัวอย่าง"}
 _GUEST: Final = {"id": 1, "sector_name": "ส่วนราชการในจังหวัด", "name": _AGENCY["name"], "status": None}
 _STUBS: Final[Mapping[str, Stub]] = {
-    PLAN_FACTS: lambda variables: {PLAN_TOTAL: variables.get(PLAN_TOTAL, _SAMPLE_TOTAL)},
+    PLAN_FACTS: lambda variables: {PLAN_TOTAL: variables.get(PLAN_TOTAL, SAMPLE_TOTAL)},
     "cycle.set_calendar": _empty_result,
     "cycle.record_decision": _empty_result,
     "cycle.issue": _stub_issue_cycle,

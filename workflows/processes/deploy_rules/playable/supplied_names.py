@@ -73,7 +73,7 @@ RESULTS_BY_JOB_TYPE: Final[Mapping[str, tuple[str, ...]]] = {
 def supplied_names(process: Process, files: Mapping[str, bytes], *, with_answers: bool = False) -> set[str]:
     """Return the variables that anything sets. `with_answers` adds the answers that stay inside their steps."""
     results = StepResults(process, files)
-    names = _set_by_steps(process, results) | (_given_to(process.id) if process.id in SHIPPED else _CUSTOM_START)
+    names = names_set_by_steps(process, results) | names_given_to(process.id)
     for step in process.elements.values():
         if step.call and step.call.propagate_all_child_variables and (called := step.call.process_id.text) in SHIPPED:
             names |= supplied_names(shipped_process(called), bundle(called))
@@ -103,7 +103,13 @@ def _admits_any_name(step: Element) -> bool:
     return step.kind is ElementKind.RECEIVE_TASK or (has_payload and step.kind not in _THROWING)
 
 
-def _set_by_steps(process: Process, results: StepResults) -> set[str]:
+def names_given_to(process_id: str) -> frozenset[str]:
+    """Return the variables with which the application starts a process."""
+    return _given_to(process_id) if process_id in SHIPPED else _CUSTOM_START
+
+
+def names_set_by_steps(process: Process, results: StepResults) -> set[str]:
+    """Return the variables that the steps and events of a process set."""
     names = {*results.supplier_by_variable, *process.data_objects}
     for step in process.elements.values():
         names.update(step.data_objects, (mapping.target.partition(".")[0] for mapping in step.inputs))
