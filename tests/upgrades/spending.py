@@ -110,12 +110,14 @@ class _Year:
         report(self.uow, self.year, uid, on, milestone="started", spending=spending)
 
     def allot(self, number, on, recalled):
-        """Record the totals after a letter. `recalled` has the baht that each activity has lost so far."""
-        totals = {uid: satang - recalled.get(uid, 0) * 100 for uid, satang in self.budgets.items()}
+        """Record a letter that recalls some baht from each activity in `recalled`, or else allots all budgets."""
+        amounts = {uid: -baht * 100 for uid, baht in recalled.items()} or self.budgets
+        meaning = "activity" if recalled else "new"
         lines = [
-            NewLine(uid, total, key=uid, shares={self.year.activities[uid]: total}) for uid, total in totals.items()
+            NewLine(uid, satang, key=uid, shares={self.year.activities[uid]: satang}, meaning=meaning)
+            for uid, satang in amounts.items()
         ]
-        record_statement(self.uow, self.year.id, NewStatement("allotment", on, lines, reference=number))
+        record_statement(self.uow, self.year.id, NewStatement("allotment", on, lines, number, is_partial=True))
 
 
 def _end_year(year):

@@ -120,7 +120,9 @@ def test_shares_follow_paired_lines_without_prorating(ledger):
 def test_a_late_act_counts_once_it_covers_the_moved_money(ledger):
     ledger.record("allotment", NewLine("a", 50, shares={PAVING: 50}))
     ledger.run(move_funds, [Move(PAVING, LIGHTS, 20), Move(PAVING, FREE_FUNDS, 5)], on=DAY)
-    ledger.record("allotment", NewLine("a", 50, shares={PAVING: 25, LIGHTS: 20}), days=1, last_movement=2)
+    taken = NewLine("a", -25, shares={PAVING: -25}, meaning="follows")
+    given = NewLine("b", 20, shares={LIGHTS: 20}, meaning="follows")
+    ledger.record("allotment", taken, given, days=1, is_partial=True)
     ledger.record("act", NewLine("other words", 100))
     assert [ledger.money(key).budget for key in (PAVING, LIGHTS, FREE_FUNDS)] == [25, 20, 5]
     assert ledger.position.total.budget == 50

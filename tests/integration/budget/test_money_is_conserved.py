@@ -114,7 +114,7 @@ class Simulation:
             self.record(StatementKind.ACT, corrected)
             self.act = corrected
         halves = {uid: amount // 2 for uid, amount in self.act.items()}
-        self.allotment_id = self.record(StatementKind.ALLOTMENT, halves, self.allotment_id)  # A new one would recall.
+        self.allotment_id = self.record(StatementKind.ALLOTMENT, halves, self.allotment_id)  # A new one would fall.
 
     def send(self, source, target, taken, given):
         """Take from one activity and give to another. A target of None is a new project."""

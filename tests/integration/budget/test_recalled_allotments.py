@@ -1,4 +1,4 @@
-"""Recalled money counts as returned until it is allotted again."""
+"""A letter is its own signed lines, and each minus line says whose money it returns. Amounts are in millions of baht."""
 
 import datetime as dt
 from contextlib import closing
@@ -7,17 +7,25 @@ import pytest
 from lxml import html
 
 from saanphaen.workflows.budget.contracts.commands import record_contract
-from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.balances import load_year_position, load_year_positions
 from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
-from saanphaen.workflows.budget.ledger.funds import Move, last_transfer_id, move_funds, reserve_funds
-from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.errors import (
+    FallUnexplained,
+    InsufficientFunds,
+    MeaningMissing,
+    StatementReplaced,
+)
+from saanphaen.workflows.budget.ledger.funds import Move, append_moves, move_funds, reserve_funds
+from saanphaen.workflows.budget.ledger.shares import confirm_shares
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
+from saanphaen.workflows.budget.ledger.states import MovementKind
 from saanphaen.workflows.budget.monitoring.year_end.commands import settle_year
 from saanphaen.workflows.budget.monitoring.year_end.errors import BelowRecall
 from saanphaen.workflows.budget.monitoring.year_end.settlement import SettlementDecision
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.progress import ReportOffice
 
-PAVING, WEIR = 1, 3  # Their budgets are 6 and 4 million baht.
+PAVING, LIGHTS, WEIR = 1, 2, 3  # The budgets of the paving and the weir are 6 and 4.
 
 
 @pytest.fixture
@@ -31,128 +39,198 @@ def run(office, command, *arguments, **options):
         return command(uow, *arguments, **options)
 
 
-def allot(office, day, weir, *, paving=6, is_matched=True, **options):
-    lines = [
-        NewLine("ถนน", paving * MILLION, shares={PAVING: paving * MILLION}),
-        NewLine(
-            "ฝาย" if is_matched else "ฝายน้ำล้น", weir * MILLION, shares={WEIR: weir * MILLION} if is_matched else None
-        ),
-    ]
-    statement = NewStatement("allotment", dt.date(2027, 1, day), lines, **options)
-    return run(office, lambda uow: record_statement(uow, 1, statement).statement.id)
+def record(office, day, lines, kind="allotment", **options):
+    statement = NewStatement(kind, dt.date(2027, 1, day), lines, **options)
+    return run(office, record_statement, 1, statement).statement.id
 
 
-def weir(office):
-    return run(office, lambda uow: load_year_position(uow.session, 1).activities[WEIR])
+def line(activity, amount, meaning=None):
+    return NewLine(f"งาน {activity}", amount * MILLION, shares={activity: amount * MILLION}, meaning=meaning)
+
+
+def letter(office, day, *lines, **options):
+    return record(office, day, [line(*parts) for parts in lines], is_partial=True, **options)
+
+
+def file(office, day, weir, paving=6):
+    return record(office, day, [line(WEIR, weir), line(PAVING, paving)])
+
+
+def move(office, source, target, amount, kind=MovementKind.TRANSFER):
+    run(office, move_funds, 1, [Move(source, target, amount * MILLION, kind)])
+
+
+def position(office):
+    return run(office, lambda uow: load_year_position(uow.session, 1))
+
+
+def figures(office, activity, *names):
+    money = position(office).activity_or_pool(activity)
+    return tuple(getattr(money, name) / MILLION for name in names)
+
+
+def history(office, project_id):
+    page = html.fromstring(office.browser("planner").get(f"/budget/1/projects/{project_id}").text)
+    return " ".join(page.get_element_by_id("history").itertext())
 
 
 @pytest.mark.both_databases
 def test_recalled_money_cannot_be_contracted_unnoticed(office):
-    allot(office, 4, 4)
-    allot(office, 20, 3)
-    run(
-        office,
-        record_contract,
-        2,
-        Terms(4 * MILLION, dt.date(2027, 2, 1), shares={ShareKey(2570, "weir"): 4 * MILLION}),
-    )
-    money = weir(office)
-    assert (money.budget, money.returned, money.shortfall) == (4 * MILLION, MILLION, MILLION)
+    letter(office, 4, (WEIR, 4), (PAVING, 6))
+    letter(office, 20, (WEIR, -1, "activity"))
+    terms = Terms(4 * MILLION, dt.date(2027, 2, 1), shares={ShareKey(2570, "weir"): 4 * MILLION})
+    run(office, record_contract, 2, terms)
+    assert figures(office, WEIR, "budget", "allotted", "returned", "shortfall") == (4, 3, 1, 1)
+    assert ["20 ม.ค." in history(office, project_id) for project_id in (1, 2)] == [False, True]
 
-    planner = office.browser("planner")
-    histories = [
-        " ".join(html.fromstring(planner.get(f"/budget/1/projects/{key}").text).get_element_by_id("history").itertext())
-        for key in (1, 2)
-    ]
-    assert ["20 ม.ค." in history for history in histories] == [False, True]
-
-    allot(office, 25, 4)
-    assert (weir(office).returned, weir(office).shortfall) == (0, 0)
+    letter(office, 25, (WEIR, 1, "activity"))
+    move(office, PAVING, WEIR, 1)
+    assert figures(office, WEIR, "budget", "returned", "available") == (5, 0, 1)
 
 
-def test_instalments_corrections_transfers_and_unmatched_lines_recall_nothing(office):
-    allot(office, 2, 3)
-    allot(office, 4, 3, paving=5, is_matched=False)
-    assert weir(office).returned == 0
-
-    latest = allot(office, 6, 3)
-    allot(office, 6, 2, supersedes_id=latest)
-    assert weir(office).returned == 0
-
-    run(office, move_funds, 1, [Move(WEIR, PAVING, MILLION)], on=dt.date(2027, 1, 7))
-    allot(office, 8, 1, paving=7, last_movement=run(office, lambda uow: last_transfer_id(uow.session, 1)))
-    assert (weir(office).budget, weir(office).returned) == (3 * MILLION, 0)
+def test_a_minus_line_needs_its_meaning(office):
+    with pytest.raises(MeaningMissing):
+        letter(office, 4, (WEIR, -1))
 
 
-@pytest.mark.parametrize(
-    ("paving_before", "paving", "remaining", "recalled"),
-    [(6, 7, 3, 0), (3, 4, 3, 0), (3, 7, 3, 0), (6, 7, 1, 2), (3, 6, 2, 2)],
-    ids=["move", "move within the budget", "move and instalment", "move and recall", "recall and instalment"],
-)
-def test_a_letter_may_move_money_before_its_project_change(office, paving_before, paving, remaining, recalled):
-    allot(office, 4, 4, paving=paving_before)
-    allot(office, 20, remaining, paving=paving)
-    assert weir(office).returned == recalled * MILLION
-    assert weir(office).moved_away == (4 - remaining - recalled) * MILLION
+def test_recalled_leftover_money_cannot_be_spent_again(office):
+    letter(office, 1, (WEIR, 4))
+    move(office, WEIR, None, 3, MovementKind.RELEASE)
+    run(office, reserve_funds, 1, "change-1", {None: 2 * MILLION})
 
-    run(office, reserve_funds, 1, "change-1", {WEIR: (4 - recalled) * MILLION})
+    letter(office, 9, (WEIR, -3, "leftover"))
 
-    assert weir(office).available == 0
+    assert figures(office, None, "budget", "returned") == (3, 3)
+    assert figures(office, WEIR, "budget", "returned") == (1, 0)
+    assert position(office).leftover == 0
+    with pytest.raises(InsufficientFunds):
+        move(office, None, PAVING, 1)
 
 
-@pytest.mark.parametrize(("second", "third", "recalled"), [((3, 6), (4, 5), 0), ((3, 7), (3, 6), 1)])
-def test_a_recall_after_a_restored_or_moved_allotment_counts(office, second, third, recalled):
-    for day, (remaining, paving) in zip((4, 10, 20), ((4, 6), second, third), strict=True):
-        allot(office, day, remaining, paving=paving)
-    position = run(office, lambda uow: load_year_position(uow.session, 1))
-    assert (weir(office).returned, position.total.returned) == (recalled * MILLION, MILLION)
+def moving(day, amount, source=WEIR, target=PAVING):
+    return day, (source, -amount, "follows"), (target, amount)
 
 
-@pytest.mark.parametrize("is_included", [False, True])
-def test_a_recall_counts_after_the_project_change_that_a_letter_anticipated(office, is_included):
-    allot(office, 4, 4)
-    allot(office, 6, 6, paving=4)
-    run(office, move_funds, 1, [Move(PAVING, WEIR, 2 * MILLION)], on=dt.date(2027, 1, 7))
-    transfer_id = run(office, lambda uow: last_transfer_id(uow.session, 1))
-    allot(office, 8, 5, paving=4, **({"last_movement": transfer_id} if is_included else {}))
-
-    total = run(office, lambda uow: load_year_position(uow.session, 1).total)
-    assert (weir(office).returned, total.returned, total.moved_away) == (MILLION, MILLION, 0)
+def recall(day, amount, activity=WEIR):
+    return day, (activity, -amount, "activity")
 
 
-def test_a_move_to_an_activity_with_a_recall_keeps_the_returned_total(office):
-    def returned():
-        return run(office, lambda uow: load_year_position(uow.session, 1).total.returned)
-
-    for day, remaining, paving in ((2, 4, 6), (4, 3, 6), (6, 6, 3)):
-        allot(office, day, remaining, paving=paving)
-    assert returned() == MILLION
-    run(office, move_funds, 1, [Move(PAVING, WEIR, 3 * MILLION)], on=dt.date(2027, 1, 7))
-    assert returned() == MILLION
-    allot(office, 8, 4, paving=3)
-    assert returned() == 3 * MILLION
+def more(day, amount):
+    return day, (PAVING, amount)
 
 
-def test_recalls_add_up_across_other_letters(office):
-    for day, remaining, paving in ((2, 4, 1), (4, 3, 1), (6, 3, 2), (8, 3, 4), (10, 2, 4), (12, 2, 6)):
-        allot(office, day, remaining, paving=paving)
+TO_PAVING = Move(WEIR, PAVING, MILLION)
+# The paving's first allotment, later entries, and the weir's and the paving's returned and awaited money.
+STORIES = {
+    "recall after a transfer": (6, [TO_PAVING, recall(8, 2)], (2, 0, 0, 0)),
+    "recall beside a transfer": (6, [TO_PAVING, (*moving(8, 1), (WEIR, -2, "activity"))], (2, 0, 0, 0)),
+    "restored recall": (6, [recall(20, 1), recall(25, -1)], (0, 0, 0, 0)),
+    "move after its transfer": (6, [TO_PAVING, moving(8, 1)], (0, 0, 0, 0)),
+    "move before its transfer": (6, [moving(20, 1)], (0, 0, 1, 1)),
+    "move within the budget": (3, [moving(20, 1)], (0, 0, 1, 0)),
+    "move and instalment": (3, [moving(20, 1), more(20, 3)], (0, 0, 1, 1)),
+    "move and recall": (6, [moving(20, 1), recall(20, 2)], (2, 0, 1, 1)),
+    "recall and instalment": (3, [recall(20, 2), more(20, 3)], (2, 0, 0, 0)),
+    "recall changes hands": (6, [recall(10, 1), recall(20, -1), recall(20, 1, PAVING)], (0, 1, 0, 0)),
+    "recall of moved money": (6, [moving(10, 1), recall(20, 1, PAVING)], (0, 1, 1, 1)),
+    "move to a recalled activity": (6, [recall(5, 1), moving(7, 3, PAVING, WEIR)], (1, 0, 3, 3)),
+    "and its transfer": (
+        6,
+        [recall(5, 1), moving(7, 3, PAVING, WEIR), Move(PAVING, WEIR, 3 * MILLION), recall(8, 2)],
+        (3, 0, 0, 0),
+    ),
+    "recalls add up": (1, [recall(5, 1), more(6, 1), more(8, 2), recall(10, 1), more(12, 2)], (2, 0, 0, 0)),
+    "letter after a return": (
+        6,
+        [Move(WEIR, None, 2 * MILLION, MovementKind.RETURN), (20, (WEIR, -2, "follows"))],
+        (2, 0, 0, 0),
+    ),
+}
 
-    assert weir(office).returned == 2 * MILLION
+
+@pytest.mark.parametrize("story", STORIES)
+def test_returned_and_awaited_money(office, story):
+    paving, entries, expected = STORIES[story]
+    letter(office, 4, (WEIR, 4), (PAVING, paving))
+    for entry in entries:
+        if isinstance(entry, Move):
+            run(office, append_moves, 1, [entry], basis="คำสั่ง")
+        else:
+            letter(office, *entry)
+
+    both = [position(office).activities[key] for key in (WEIR, PAVING)]
+    amounts = (*(money.returned for money in both), *(money.moved_away + money.moved_in for money in both))
+    assert amounts == tuple(amount * MILLION for amount in expected)
+    assert ("data-awaits-transfer" in office.browser("planner").get("/budget/1").text) == any(expected[2:])
 
 
-def test_a_correction_can_move_a_recall_to_the_right_activity(office):
-    allot(office, 4, 4)
-    allot(office, 20, 3, supersedes_id=allot(office, 20, 4, paving=5))
+def test_a_withdrawn_or_corrected_letter_leaves_nothing_behind(office):
+    letter(office, 1, (WEIR, 2), (PAVING, 6))
+    mistyped = letter(office, 5, (WEIR, -2, "activity"))
+    letter(office, 9, (WEIR, 2))
 
-    assert weir(office).returned == MILLION
+    corrected = letter(office, 6, (WEIR, -1, "activity"), supersedes_id=mistyped)
+    assert figures(office, WEIR, "allotted", "returned") == (3, 1)
+    assert "5 ม.ค." not in history(office, 2)
+    with pytest.raises(StatementReplaced):
+        run(office, withdraw_statement, 1, mistyped, "บันทึกผิด")
+
+    run(office, withdraw_statement, 1, corrected, "บันทึกผิด")
+    assert figures(office, WEIR, "allotted", "returned") == (4, 0)
+    assert "6 ม.ค." not in history(office, 2)
 
 
-def test_the_higher_of_a_recall_and_a_recorded_return_counts(office):
-    allot(office, 4, 4)
-    allot(office, 20, 3)
+def test_a_file_is_a_total_and_returns_nothing(office):
+    file(office, 4, 4)
+    file(office, 20, 2)
+    file(office, 20, 3)  # It replaces the other file of its day.
+    move(office, PAVING, None, 1, MovementKind.RELEASE)
+    assert figures(office, WEIR, "allotted", "returned") == (3, 0)
+    assert "data-unexplained-fall" in office.browser("planner").get("/budget/1/projects/2").text
+    for giver in (WEIR, None):
+        with pytest.raises(FallUnexplained):
+            move(office, giver, LIGHTS, 1)
+
+    letter(office, 20, (WEIR, -1, "activity"))
+    assert figures(office, WEIR, "allotted", "returned") == (3, 1)
+    move(office, WEIR, LIGHTS, 1)
+
+    letter(office, 21, (WEIR, -1, "follows"))
+    assert figures(office, WEIR, "allotted", "returned", "available") == (2, 1, 2)
+    quick = run(office, lambda uow: load_year_positions(uow.session, [1], all_sheets=False)[1])
+    assert quick.activities == position(office).activities
+
+
+def test_without_an_act_new_money_is_the_budget(office):
+    run(office, withdraw_statement, 1, position(office).basis.id, "ยังไม่มี")
+    letter(office, 1, (WEIR, 4), (PAVING, 6))
+    move(office, PAVING, WEIR, 2)
+
+    letter(office, 8, (PAVING, -2, "follows"), (WEIR, 2, "follows"), (PAVING, -1, "activity"), (WEIR, 1))
+
+    assert figures(office, PAVING, "allotted", "budget", "returned", "moved_away") == (3, 4, 1, 0)
+    assert figures(office, WEIR, "allotted", "budget", "moved_in") == (7, 7, 0)
+
+
+def test_a_recall_from_a_shared_line_holds_its_activities_until_it_is_divided(office):
+    record(office, 1, [NewLine("ถนน", 8 * MILLION, shares={PAVING: 6 * MILLION, LIGHTS: 2 * MILLION})])
+    record(office, 5, [NewLine("ถนน", -MILLION, meaning="activity")], is_partial=True)
+    assert position(office).total.returned == MILLION
+    with pytest.raises(FallUnexplained):
+        move(office, LIGHTS, WEIR, 1)
+
+    run(office, confirm_shares, 1, {position(office).undivided_recalls[0].line.id: {LIGHTS: -MILLION}})
+
+    assert figures(office, LIGHTS, "allotted", "returned", "available") == (1, 1, 1)
+    move(office, LIGHTS, WEIR, 1)
+
+
+def test_the_year_end_adds_its_return_to_the_recalls(office):
+    letter(office, 4, (WEIR, 4))
+    letter(office, 20, (WEIR, -1, "activity"))
     with pytest.raises(BelowRecall):
         run(office, settle_year, 1, {WEIR: SettlementDecision(0, 0, "ส่งคืน")}, unknown_is_zero=True)
 
-    run(office, settle_year, 1, {WEIR: SettlementDecision(0, 2 * MILLION, "ส่งคืน")}, unknown_is_zero=True)
+    run(office, settle_year, 1, {WEIR: SettlementDecision(0, 3 * MILLION, "ส่งคืน")}, unknown_is_zero=True)
 
-    assert weir(office).returned == 2 * MILLION
+    assert figures(office, WEIR, "returned", "recalled", "recorded_return") == (3, 1, 2)

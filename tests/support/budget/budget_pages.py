@@ -41,8 +41,14 @@ def named(values):
 
 
 def send(browser, *amounts, day=20, url=ENTRY, **values):
-    """Fill in the entry form, with the amounts in its first rows."""
+    """Fill in the entry form, with the amounts in its first rows. An amount and its meaning come as a pair."""
     (form,) = html.fromstring(browser.get(url).text).xpath("//main//form")
-    typed = dict(zip(form.xpath(".//td/input/@name"), amounts, strict=False))
+    typed = {}
+    for name, amount in zip(form.xpath(".//td/input/@name"), amounts, strict=False):
+        typed |= (
+            {name: amount[0], name.replace("line", "meaning"): amount[1]}
+            if isinstance(amount, tuple)
+            else {name: amount}
+        )
     date = {"as_of:day": day, "as_of:month": 10, "as_of:year": 2569}
     return browser.post(form.action, dict(form.form_values()) | typed | named(date | values))

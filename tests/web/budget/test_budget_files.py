@@ -20,7 +20,7 @@ from saanphaen.workflows.imports.reading import read_table
 from saanphaen.workflows.imports.store import add_import
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.budget_files import ACT, BILL, FARMING, SERVICES
-from tests.support.budget.budget_pages import submit, upload
+from tests.support.budget.budget_pages import ENTRY, send, submit, upload
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.imports.list_files import workbook
 from tests.support.pages.flashed import DONE_THEN_NOT, tones_of_two_tabs
@@ -160,23 +160,84 @@ def test_bad_input_is_explained_and_kept(office):
     assert office.browser("governor").get(url).status_code == 403
 
 
-@pytest.mark.parametrize("reflects", [True, False])
-def test_an_allotment_counts_a_transfer_once(office, reflects):
-    planner = office.browser("planner")
-    imported(planner, "allotment", BILL)
+def answers_to(browser, url, **answers):
+    """Return the inputs that answer the preview's questions about the lines whose names contain the keys."""
+    page = html.fromstring(browser.get(url).text)
+    assert not page.xpath("//input[starts-with(@name, 'v:meaning')][@checked]")
+    path = "//fieldset[legend[contains(., $name)]]//input[@type='radio']/@name"
+    return {page.xpath(path, name=name)[0]: answer for name, answer in answers.items()}
+
+
+def earlier_allotment(planner):
+    url = upload(planner, "allotment", BILL).location
+    date = {"v:as_of:day": "1", "v:as_of:month": "9", "v:as_of:year": "2569"}
+    assert submit(planner, url, url.replace("imports", "import"), **date).status_code == 303
     submit(planner, MATCHING, "matching")
+
+
+def letter_of(day, number="นร 0716/245"):
+    return {"v:letter_number": number, "v:letter_day:day": day, "v:letter_day:month": 9, "v:letter_day:year": 2569}
+
+
+@pytest.mark.both_databases
+def test_a_file_that_lowers_a_total_asks_for_the_letter_and_is_undone_with_it(office):
+    planner = office.browser("planner")
+    earlier_allotment(planner)
+    url = upload(planner, "allotment", ACT).location  # The weir's line is one million lower.
+    action = url.replace("imports", "import")
+    recall = answers_to(planner, url, ฝาย="activity")
+    for incomplete in (letter_of(2), recall, recall | letter_of(1), recall | letter_of(2, "ไม่มี")):
+        assert submit(planner, url, action, **incomplete).status_code == 422
+
+    assert submit(planner, url, action, **recall, **letter_of(2)).status_code == 303
+    weir = position(office).activities[3]
+    assert (weir.allotted, weir.budget, weir.returned) == (3 * MILLION, 4 * MILLION, MILLION)
+
+    submit(planner, f"{url}/undo", "undo", reason="ผิดไฟล์")
+    assert (position(office).total.allotted, position(office).total.returned) == (12 * MILLION, 0)
+
+
+def test_a_file_without_its_letter_returns_nothing(office):
+    planner = office.browser("planner")
+    earlier_allotment(planner)
+    url = upload(planner, "allotment", [BILL[0], BILL[2], ACT[3]]).location
+
+    submit(planner, url, url.replace("imports", "import"), **answers_to(planner, url, ฝาย="unknown"))
+
+    assert (position(office).total.allotted, position(office).total.returned) == (11 * MILLION, 0)
+    assert "data-unexplained-fall" in planner.get("/budget/1").text
+
+
+def test_a_file_counts_a_transfer_once_without_an_act(office):
+    planner = office.browser("planner")
+    earlier_allotment(planner)
     with office.engine.unit_of_work() as uow:
-        move_funds(uow, 1, [Move(3, None, MILLION * 3 // 2, "release"), Move(None, 1, MILLION)])
-    url = upload(planner, "allotment", ACT).location  # the weir's line is one million lower
-    unticked = {} if reflects else {"v:includes_transfers": []}
-    assert submit(planner, url, url.replace("imports", "import"), **unticked).status_code == 303
+        move_funds(uow, 1, [Move(3, 4, MILLION)])
+    url = upload(planner, "allotment", [*ACT[:1], (*ACT[1][:3], 1_000_000), *ACT[2:]]).location
+    action = url.replace("imports", "import")
+    assert submit(planner, url, action, **answers_to(planner, url, ฝาย="follows"), **letter_of(2)).status_code == 422
+
+    submit(planner, url, action, **answers_to(planner, url, ฝาย="follows", รถพยาบาล="follows"), **letter_of(2))
     with office.engine.unit_of_work() as uow:
-        line = next(one.line for one in load_year_position(uow.session, 1).lines["allotment"] if one.remainder)
-        confirm_shares(uow, 1, {line.id: {1: MILLION, 4: line.amount - MILLION}})
-    halves = [position(office).activity_or_pool(key).budget * 2 // MILLION for key in (1, 3, None)]
-    assert halves == ([14, 5, 1] if reflects else [16, 3, 1])
-    form = html.fromstring(planner.get("/budget/1/statements/new?correct=1").text)
-    assert bool(form.xpath("//*[@name='v:includes_transfers'][@checked]")) == reflects
+        lines = load_year_position(uow.session, 1).lines["allotment"]
+        confirm_shares(uow, 1, {assigned.line.id: {4: MILLION} for assigned in lines if assigned.remainder})
+
+    year = position(office)
+    assert [money.budget // MILLION for money in (year.activities[3], year.activities[4], year.total)] == [3, 1, 12]
+
+
+@pytest.mark.parametrize("is_matched", [True, False])
+def test_correcting_an_imported_act_shows_each_line_once(office, is_matched):
+    planner = office.browser("planner")
+    name = "ก่อสร้างฝายน้ำล้น 1 แห่ง" if is_matched else "ก่อสร้างฝายน้ำล้น"
+    imported(planner, "act", [BILL[0], (*BILL[1][:2], name, 4_000_000)])
+    if is_matched:
+        submit(planner, MATCHING, "matching")
+    url = f"{ENTRY}?kind=act"
+    assert [text for text in fetch_texts(planner, url, "//tbody//label") if "ฝาย" in text] == [name]
+
+    assert send(planner, "3,900,000", url=url).status_code == 303
+    assert position(office).total.act == 3_900_000_00
 
 
 def spending_line(office, line):

@@ -36,10 +36,10 @@ def test_letters_add_up_and_can_be_corrected_or_withdrawn(office):
     planner = planner_with_year(office)
     assert send(planner, "1,000.29", "๕๐๐", reference="1").status_code == 303
     assert send(planner, "1,000.29", reference="1").status_code == 422
-    assert send(planner, "", "-100", reference="2", day=2).status_code == 303
+    assert send(planner, "", ("-100", "follows"), reference="2", day=2).status_code == 303
     assert total(office).allotted == 1400_29
-    assert send(planner, "900", url=f"{ENTRY}?correct=1", revision="1").status_code == 409
-    send(planner, "900", url=f"{ENTRY}?correct=1")
+    assert send(planner, "900", url=f"{ENTRY}?letter=2").status_code == 303
+    assert send(planner, "800", url=f"{ENTRY}?letter=2", reference="9").status_code == 409
     last = send(planner, reference="3", in_full="1").location
     assert total(office).allotted == 12 * MILLION
     planner.post(f"/take-back/statement/{last.rpartition('/')[2]}", {"reason": "ผิดปี"})

@@ -1,14 +1,10 @@
-"""The form for typing a statement: an amount for each known line, and any further lines.
-
-A statement is the budget bill, the budget act or the allotments to date. It records the last transfer between projects
-that its amounts already include, so that the ledger does not count that transfer twice.
-"""
+"""The form for typing a statement: an amount for each known line, and any further lines."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from dataclasses import replace
-from typing import TYPE_CHECKING, Final, cast
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from typing import ClassVar, Final, cast
 
 from flask import request
 from flask_babel import gettext as _
@@ -18,7 +14,7 @@ from typing_extensions import override
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.forms.confirm_questions import amount_question
-from saanphaen.web.core.inputs import Button, OneOf, Query
+from saanphaen.web.core.inputs import OneOf, Query, RecordId
 from saanphaen.web.core.record_forms import (
     Checkbox,
     FieldSet,
@@ -35,8 +31,7 @@ from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
 from saanphaen.workflows.budget.ledger.command_support import MAX_TEXT
 from saanphaen.workflows.budget.ledger.errors import BudgetChanged, TotalMismatch
 from saanphaen.workflows.budget.ledger.follow_up import DOCUMENTS
-from saanphaen.workflows.budget.ledger.funds import last_transfer_id
-from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement
 from saanphaen.workflows.budget.ledger.statements import (
     NewLine,
     NewStatement,
@@ -44,24 +39,53 @@ from saanphaen.workflows.budget.ledger.statements import (
     usual_statement_day,
 )
 from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.ledger.typed.manual_entry import (
+    EntryRow,
+    large_amounts,
+    record_typed_statement,
+    typing_mistakes,
+)
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.core.typed_values.numbers import parse_baht
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
-if TYPE_CHECKING:
-    from saanphaen.workflows.budget.ledger.typed.manual_entry import EntryRow
-
 MAX_ROWS: Final = 600
-INCLUDES_TRANSFERS: Final = _l("The allotted amounts already reflect the recorded transfers")
 
 
 class EntryQuery(Query):
-    """The kind of statement, and whether the entry corrects the current one."""
+    """The kind of statement, and the id of the letter that the entry corrects."""
 
     kind = OneOf(DOCUMENTS, default=StatementKind.ALLOTMENT)
-    correct = Button()
+    letter = RecordId()
+
+
+@dataclass(slots=True)
+class AmountInput:
+    """The input for a line's amount, and in a letter the answer about its meaning."""
+
+    name: str
+    text: str = ""
+    satang: int | None = None
+    meaning: str = ""
+    error: str = ""
+    meaning_error: str = ""
+
+    @classmethod
+    def sent(cls, name: str) -> AmountInput:
+        """Read an input from the request."""
+        typed = cls(name, request.form.get(name, "").strip())
+        typed.meaning = request.form.get(typed.meaning_name, "")
+        if not is_blank_cell(typed.text):
+            typed.satang = parse_baht(typed.text, signed=True)
+            typed.error = str(INVALID_AMOUNT) if typed.satang is None else ""
+        return typed
+
+    @property
+    def meaning_name(self) -> str:
+        """The name of the input for the meaning."""
+        return f"meaning-{self.name.removeprefix('line-')}"
 
 
 class FurtherLine(FieldSet):
@@ -80,11 +104,9 @@ class PastedLines(Rows[FurtherLine]):
 
 
 class EntryForm(Form):
-    """The form for entering a budget statement by hand.
+    """The form for entering the bill or the act, which replaces the statement `corrected`. Letters extend it."""
 
-    An allotment letter adds to the earlier letters. Any other entry replaces the current statement of its kind.
-    """
-
+    is_letter: ClassVar[bool] = False
     name_prefix = "v:"
 
     revision = Hidden(int)
@@ -92,66 +114,59 @@ class EntryForm(Form):
     as_of = PastDay(_l("Document date"))
     stated_total = Money(_l("Total in the document (baht)"), required=False, signed=True)
     in_full = Checkbox(_l("Lines that I leave empty receive their full amount"))
-    includes_transfers = Checkbox(INCLUDES_TRANSFERS)
     lines = PastedLines(_l("Further lines"), FurtherLine, required=False)
 
     _entered: NewStatement  # Set by `check`.
 
-    def __init__(self, read: Reading, year: BudgetYear) -> None:
-        from saanphaen.workflows.budget.ledger.typed.manual_entry import entry_rows
-
-        query = EntryQuery()
-        self.kind = query.kind
-        self.previous, self.rows = entry_rows(read.session, year.id, self.kind)
-        self.previous_id = self.previous.id if self.previous else 0
-        self.is_letter = self.kind == StatementKind.ALLOTMENT and not (self.previous and query.correct)
-        # The statement that this entry corrects, if any.
-        self.corrected = None if self.is_letter else self.previous
-        self.is_too_long = len(self.rows) > MAX_ROWS
-        self.typed = {
-            row.name: format_baht(row.recorded) for row in self.rows if self.corrected and row.recorded is not None
-        }
-        self.amount_errors: dict[str, str] = {}
+    def __init__(
+        self,
+        read: Reading,
+        year: BudgetYear,
+        kind: StatementKind,
+        rows: Sequence[EntryRow],
+        corrected: LedgerStatement | None,
+    ) -> None:
+        self.kind = kind
+        self.rows = rows
+        self.corrected = corrected
+        self.is_too_long = len(rows) > MAX_ROWS
         self._year_id = year.id
-        self._included_movement_id = self.previous.last_movement if self.previous else 0
-        self._last_transfer_id = last_transfer_id(read.session, year.id) if self.kind == StatementKind.ALLOTMENT else 0
-        self._included_all_transfers = bool(self.corrected and self._included_movement_id == self._last_transfer_id)
-        corrected = self.corrected
+        self._corrected_id = corrected.id if corrected else 0
         values = {"as_of": corrected.as_of, "reference": corrected.reference} if corrected else {}
-        super().__init__({**values, "includes_transfers": self._included_all_transfers, "revision": self.previous_id})
+        super().__init__({**values, "revision": self._corrected_id})
         self.change("reference", required=self.is_letter)
         today = day_of(read.now)
         self.change(
             "as_of",
-            after=[earliest_statement_day(self.kind, year.fiscal_year, today)],
-            usually_after=[usual_statement_day(self.kind, year.fiscal_year, today)],
+            after=[earliest_statement_day(kind, year.fiscal_year, today)],
+            usually_after=[usual_statement_day(kind, year.fiscal_year, today)],
             stored_days=[corrected.as_of] if corrected else [],
         )
-        if not self._last_transfer_id:
-            self.omit("includes_transfers")
-        self._amounts: dict[str, int | None] = {}
-        if request.method == "POST":
-            self.typed = {row.name: request.form.get(row.name, "").strip() for row in self.rows}
-            self._amounts = {row.name: self._read_amount(row) for row in self.rows}
+        read_inputs = self._sent_inputs if request.method == "POST" else self._stored_inputs
+        self.inputs = {row.name: read_inputs(row) for row in rows}
 
     @property
     @override
     def errors(self) -> tuple[FormError, ...]:
-        return (*super().errors, *(FormError(name, message) for name, message in self.amount_errors.items()))
+        line_errors = (
+            FormError(name, message)
+            for inputs in self.inputs.values()
+            for typed in inputs
+            for name, message in ((typed.name, typed.error), (typed.meaning_name, typed.meaning_error))
+            if message
+        )
+        return (*super().errors, *line_errors)
 
     @override
     def check(self, read: Reading, /) -> None:
-        from saanphaen.workflows.budget.ledger.typed.manual_entry import statement_to_record, typing_mistakes
-
-        lines = [row.with_amount(amount) for row in self.rows if (amount := self._amount(row)) is not None]
         self._entered = NewStatement(
             self.kind,
             self.as_of,
-            [*lines, *(NewLine(line.text, line.amount) for line in self.lines)],
+            [*self._lines(), *(NewLine(line.text, line.amount) for line in self.lines)],
             reference=self.reference,
             stated_total=self.stated_total,
-            supersedes_id=self.corrected.id if self.corrected else None,
-            last_movement=self._last_movement(read),
+            supersedes_id=self._corrected_id or None,
+            is_partial=self.is_letter,
         )
         if self.in_full and any(row.recorded and row.expected is None for row in self.rows):
             self.add_error(
@@ -159,15 +174,8 @@ class EntryForm(Form):
             )
         for mistake in typing_mistakes(self._entered):
             self.show_refusal(mistake)
-        if self.errors:
-            return
-        if not self.is_letter and self.revision != self.previous_id:
-            self.refuse(BudgetChanged())
-            return
-        try:  # A repeated letter is refused before the form asks to confirm its amounts.
-            statement_to_record(read.session, self.previous, self.rows, self._entered)
-        except DomainError as error:
-            self.refuse(error)
+        if not self.errors:
+            self._check_conflicts(read)
 
     @override
     def show_refusal(self, error: DomainError) -> None:
@@ -179,40 +187,31 @@ class EntryForm(Form):
 
     def save(self, uow: UnitOfWork) -> tuple[int, bool]:
         """Record the statement, and return its id and whether it is new."""
-        from saanphaen.workflows.budget.ledger.typed.manual_entry import record_typed_statement
-
-        recorded, created = record_typed_statement(uow, self._year_id, self._entered, seen_id=self.previous_id)
+        recorded, created = record_typed_statement(uow, self._year_id, self._entered, seen_id=self._corrected_id)
         return recorded.id, created
 
     @override
     def questions(self, read: Reading, /) -> list[str]:
-        from saanphaen.workflows.budget.ledger.typed.manual_entry import large_amounts
-
-        statement = self._entered
-        large = large_amounts(read.session, self._year_id, self.rows, statement.lines, is_additive=self.is_letter)
+        large = large_amounts(read.session, self._year_id, self.rows, self._entered.lines, is_additive=self.is_letter)
         return [amount_question(amount.line or _("Total"), amount.satang, amount.reference) for amount in large]
 
-    def _last_movement(self, read: Reading) -> int:
-        """Return the id of the last movement that the statement's amounts already include."""
-        if self.includes_transfers:
-            return max(self._included_movement_id, last_transfer_id(read.session, self._year_id, self.as_of))
-        return 0 if self._included_all_transfers else self._included_movement_id
+    def _stored_inputs(self, row: EntryRow) -> list[AmountInput]:
+        return [AmountInput(row.name, "" if row.recorded is None else format_baht(row.recorded))]
 
-    def _amount(self, row: EntryRow) -> int | None:
-        if self.in_full and not self.typed[row.name]:
-            return max(0, (row.expected or 0) - self._already_recorded(row)) or None
-        return self._amounts[row.name]
+    def _sent_inputs(self, row: EntryRow) -> list[AmountInput]:
+        typed = AmountInput.sent(row.name)
+        if (typed.satang or 0) < 0:
+            typed.error = _("A line's total cannot fall below zero. Check the amount.")
+        return [typed]
 
-    def _already_recorded(self, row: EntryRow) -> int:
-        return (row.recorded or 0) if self.is_letter else 0
+    def _lines(self) -> Iterator[NewLine]:
+        for row in self.rows:
+            (typed,) = self.inputs[row.name]
+            satang = (row.expected or None) if self.in_full and not typed.text else typed.satang
+            if satang is not None:
+                yield row.with_amount(satang)
 
-    def _read_amount(self, row: EntryRow) -> int | None:
-        amount_text = self.typed[row.name]
-        if is_blank_cell(amount_text):
-            return None
-        amount = parse_baht(amount_text, signed=True)
-        if amount is None:
-            self.amount_errors[row.name] = str(INVALID_AMOUNT)
-        elif self._already_recorded(row) + amount < 0:
-            self.amount_errors[row.name] = _("A line's total cannot fall below zero. Check the amount.")
-        return amount
+    def _check_conflicts(self, _read: Reading, /) -> None:
+        """Refuse what somebody has recorded in the meantime, before the form asks to confirm any amount."""
+        if self.revision != self._corrected_id:
+            self.refuse(BudgetChanged())

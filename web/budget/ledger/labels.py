@@ -10,8 +10,14 @@ from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.budget.labels import EXCESSES, PARTS, STATUSES
 from saanphaen.web.budget.labels import amount as amount  # noqa: PLC0414
-from saanphaen.workflows.budget.ledger.models import YearEvent
-from saanphaen.workflows.budget.ledger.states import LedgerAction, ProjectState, ScreeningOutcome, StatementKind
+from saanphaen.workflows.budget.ledger.models import StatementLine, YearEvent
+from saanphaen.workflows.budget.ledger.states import (
+    LedgerAction,
+    LineMeaning,
+    ProjectState,
+    ScreeningOutcome,
+    StatementKind,
+)
 from saanphaen.workflows.budget.monitoring.project_groups import ProjectGroup
 from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus
 
@@ -21,6 +27,17 @@ KINDS: Final[Mapping[str, LazyString]] = {
     StatementKind.ALLOTMENT: _l("Allotment"),
     StatementKind.REGISTERED: _l("Registered project list"),
     StatementKind.SPENDING: _l("Spending report"),
+}
+MINUS_MEANINGS: Final[Mapping[str, LazyString]] = {
+    LineMeaning.ACTIVITY: _l("Returns the activity's money"),
+    LineMeaning.LEFTOVER: _l("Returns leftover money"),
+    LineMeaning.FOLLOWS: _l("Follows a transfer or a recorded return"),
+}
+PLUS_MEANINGS: Final[Mapping[str, LazyString]] = {
+    LineMeaning.NEW: _l("New money"),
+    LineMeaning.ACTIVITY: _l("Gives back the activity's returned money"),
+    LineMeaning.LEFTOVER: _l("Gives back returned leftover money"),
+    LineMeaning.FOLLOWS: _l("Follows a transfer"),
 }
 AMOUNTS: Final = {
     "requested": _l("Budget request"),
@@ -81,6 +98,13 @@ ACTIONS: Final[Mapping[str, LazyString]] = {
     LedgerAction.CONTRACT_LAPSE: AMOUNTS["lapsed_contract"],
     LedgerAction.RETURN: AMOUNTS["returned"],
 }
+
+
+def meaning(line: StatementLine) -> str:
+    """Return what a line of a letter does, or nothing for a line that simply allots money."""
+    if line.amount < 0 and line.meaning:
+        return str(MINUS_MEANINGS.get(line.meaning) or _l("Lowers the earlier total"))
+    return "" if line.meaning in {None, LineMeaning.NEW} else str(PLUS_MEANINGS[line.meaning or ""])
 
 
 def detail(event: YearEvent) -> str:

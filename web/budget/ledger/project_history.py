@@ -17,10 +17,10 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.permissions.visibility import sight
 from saanphaen.web.core.withdrawals.kinds import take_back_url
 from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition
-from saanphaen.workflows.budget.ledger.balances.allotments import allotment_changes
+from saanphaen.workflows.budget.ledger.balances.letters import allotment_changes
 from saanphaen.workflows.budget.ledger.models import LedgerStatement, Movement, YearProject
 from saanphaen.workflows.budget.ledger.origins import ProjectOrigin
-from saanphaen.workflows.budget.ledger.states import MovementKind, StatementKind
+from saanphaen.workflows.budget.ledger.states import LineMeaning, MovementKind, StatementKind
 from saanphaen.workflows.budget.monitoring.project_rows import ProjectSummary
 from saanphaen.workflows.budget.monitoring.public_commitments import Promise
 from saanphaen.workflows.core.calendar import day_of
@@ -40,8 +40,7 @@ def ledger_history(
         yield HistoryEntry("origin", origin.plan.announced_on, _("Included in the development plan"))
     yield from _stage_entries(read, frame, row)
     yield from _registration_entries(frame, ledger, row.project.id)
-    if ledger.has_several_allotments:
-        yield from _allotment_entries(read, row.project.year_id, ledger, row.project.id)
+    yield from _allotment_entries(frame, ledger, row.project.id)
     yield from _movement_entries(read, frame, row.project)
     yield from _year_end_entries(ledger, row.position)
 
@@ -55,12 +54,12 @@ def _stage_entries(read: Reading, frame: YearFrame, row: ProjectSummary) -> Iter
     ledger = frame.ledger(read)
     for stage in STAGES:
         satang = getattr(row.position, stage)
-        if satang is None or stage not in ledger.dates or (stage == "allotted" and ledger.has_several_allotments):
+        if satang is None or stage not in ledger.dates or stage == "allotted":
             continue
         if stage == "supported":
             yield _money_entry(ledger.dates[stage], AMOUNTS[stage], satang, _screening_links(read, frame, row))
         elif satang:
-            statement = ledger.statements.get(StatementKind.ALLOTMENT if stage == "allotted" else stage)
+            statement = ledger.statements.get(stage)
             yield _money_entry(ledger.dates[stage], AMOUNTS[stage], satang, _statement_links(frame, statement))
 
 
@@ -89,14 +88,30 @@ def _screening_links(read: Reading, frame: YearFrame, row: ProjectSummary) -> li
     return [ProjectLink(_("Screening results"), url_for("screening.page", document_id=document_id))]
 
 
-def _allotment_entries(read: Reading, year_id: int, ledger: YearPosition, project_id: int) -> Iterator[HistoryEntry]:
-    """Yield what the letters of each day allotted, recalled or otherwise took away."""
-    amounts: Counter[tuple[dt.date, str]] = Counter()
-    for change in allotment_changes(read.session, year_id, ledger):
-        if ledger.activity_projects[change.activity_id] == project_id:
-            amounts[change.day, str(AMOUNTS["allotted"])] += change.amount + change.recalled
-            amounts[change.day, _("Allotment recalled")] += change.recalled
-    yield from (_money_entry(day, text, satang) for (day, text), satang in amounts.items() if satang)
+def _allotment_entries(frame: YearFrame, ledger: YearPosition, project_id: int) -> Iterator[HistoryEntry]:
+    """Yield what each letter and file allotted, recalled or otherwise took away."""
+    amounts: Counter[tuple[LedgerStatement, str]] = Counter()
+    for statement, activity_id, satang, meaning in allotment_changes(ledger.allotments):
+        if activity_id and ledger.activity_projects[activity_id] == project_id:
+            if meaning == LineMeaning.NEW or (satang > 0 and meaning in {None, LineMeaning.FOLLOWS}):
+                amounts[statement, str(AMOUNTS["allotted"])] += satang
+            else:
+                amounts[statement, _change_title(satang, meaning)] += abs(satang)
+    for (statement, title), satang in amounts.items():
+        if satang:
+            yield _money_entry(statement.as_of, title, satang, _statement_links(frame, statement))
+
+
+def _change_title(satang: int, meaning: LineMeaning | None) -> str:
+    if satang > 0:
+        return _("Recalled money allotted again")
+    titles = {
+        LineMeaning.ACTIVITY: _("Allotment recalled"),
+        LineMeaning.LEFTOVER: _("Leftover money recalled"),
+        LineMeaning.FOLLOWS: _("Allotment lowered for a transfer or return"),
+        None: _("Allotment lowered without a letter"),
+    }
+    return titles[meaning]
 
 
 def _year_end_entries(ledger: YearPosition, money: BudgetPosition) -> Iterator[HistoryEntry]:

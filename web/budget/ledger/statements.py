@@ -6,6 +6,8 @@ remainder is not assigned yet.
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from flask import Blueprint, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -13,18 +15,26 @@ from sqlalchemy import select
 from werkzeug.wrappers import Response
 
 from saanphaen.web.budget.layout import load_readable_year, load_writable_year
-from saanphaen.web.budget.ledger.entry_form import EntryForm
-from saanphaen.web.core.composition import directory, reading
+from saanphaen.web.core.composition import Reading, directory, reading
 from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.pagination import int_cursor, offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.follow_up import DOCUMENTS
 from saanphaen.workflows.budget.ledger.lines import load_statement_lines
-from saanphaen.workflows.budget.ledger.models import Withdrawal
-from saanphaen.workflows.budget.ledger.statements import get_ledger_statement, why_not_withdraw_statement
+from saanphaen.workflows.budget.ledger.models import BudgetYear, Withdrawal
+from saanphaen.workflows.budget.ledger.statements import (
+    get_ledger_statement,
+    replacing_letter,
+    why_not_withdraw_statement,
+)
+from saanphaen.workflows.budget.ledger.states import StatementKind
 from saanphaen.workflows.budget.ledger.years import activities_of
+
+if TYPE_CHECKING:
+    from saanphaen.web.budget.ledger.entry_form import EntryForm
 
 
 def add_routes(blueprint: Blueprint) -> None:
@@ -68,6 +78,7 @@ def statement(year_id: int, statement_id: int) -> str:
                 session, frame.access, frame.year, frame.ledger(read), statement_id
             ),
             author=directory().names_of(session, {stored_statement.recorded_by}).get(stored_statement.recorded_by),
+            replacement=replacing_letter(session, statement_id),
             is_document=stored_statement.kind in DOCUMENTS,
         )
 
@@ -78,7 +89,7 @@ def entry(year_id: int) -> str:
     """Show the form for typing or correcting a statement."""
     with reading() as read:
         frame = load_writable_year(read, year_id)
-        return render_template("budget/entry.html", frame=frame, entry=EntryForm(read, frame.year))
+        return render_template("budget/entry.html", frame=frame, entry=_entry_form(read, frame.year))
 
 
 @signed_in
@@ -87,7 +98,7 @@ def record(year_id: int) -> Response | tuple[str, int]:
     """Record a manually entered statement, unless the statement that it builds on has changed."""
     with reading() as read:
         frame = load_writable_year(read, year_id)
-        form = EntryForm(read, frame.year)
+        form = _entry_form(read, frame.year)
         form.validate()
     if not (saved := form.submit(form.save)):
         with reading():
@@ -95,3 +106,16 @@ def record(year_id: int) -> Response | tuple[str, int]:
     statement_id, created = saved.result
     confirm_outcome(created, _("The statement was recorded."), otherwise=_("This statement is already recorded."))
     return redirect(url_for(".statement", year_id=year_id, statement_id=statement_id), 303)
+
+
+def _entry_form(read: Reading, year: BudgetYear) -> EntryForm:
+    from saanphaen.web.budget.ledger.entry_form import EntryForm, EntryQuery
+    from saanphaen.web.budget.ledger.letter_form import LetterForm
+    from saanphaen.workflows.budget.ledger.typed.manual_entry import entry_rows
+
+    query = EntryQuery()
+    if query.kind == StatementKind.ALLOTMENT:
+        return LetterForm(read, year, query.letter)
+    position = load_year_position(read.session, year.id)
+    rows = entry_rows(position, activities_of(read.session, year.id).values(), query.kind)
+    return EntryForm(read, year, query.kind, rows, position.statements.get(query.kind))

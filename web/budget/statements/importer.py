@@ -17,13 +17,12 @@ from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.budget.layout import load_writable_year
-from saanphaen.web.budget.ledger.entry_form import INCLUDES_TRANSFERS
 from saanphaen.web.budget.monitoring.withdrawal_figures import year_figures, year_undo_warnings
 from saanphaen.web.budget.statements import labels
 from saanphaen.web.budget.statements.comparison import StatementComparison, statement_label
+from saanphaen.web.budget.statements.details_form import DetailsForm, sent_day
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.inputs import Parameter, QueryOrAction
-from saanphaen.web.core.record_forms import Checkbox, Form, PastDay, Text
 from saanphaen.web.core.text.formatting import bangkok_date
 from saanphaen.web.core.text.imports.causes import notices, visible_warnings
 from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding
@@ -32,10 +31,6 @@ from saanphaen.web.imports.importer import ImportPage, TableImporter
 from saanphaen.web.imports.pages import reasons_workbook
 from saanphaen.workflows.budget.ledger import imports
 from saanphaen.workflows.budget.ledger.command_support import writable_year
-from saanphaen.workflows.budget.ledger.funds import last_transfer_id
-from saanphaen.workflows.budget.ledger.lines import current_statements, load_statement_lines
-from saanphaen.workflows.budget.ledger.models import BudgetYear
-from saanphaen.workflows.budget.ledger.statements import earliest_statement_day, usual_statement_day
 from saanphaen.workflows.budget.ledger.states import StatementKind
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.readers.findings import Code
@@ -49,27 +44,6 @@ class StageChoice(QueryOrAction):
 
     stage = Parameter(str)
     kind = Parameter(str)
-
-
-class DetailsForm(Form):
-    """The details of the document that a file holds."""
-
-    name_prefix = "v:"
-
-    as_of = PastDay(_l("Date of the document"))
-    reference = Text(_l("Reference number"), limit=300, required=False)
-    includes_transfers = Checkbox(INCLUDES_TRANSFERS)
-    shown = Parameter(str, default="")  # The effect that the preview showed.
-
-    def __init__(self, read: Reading, stored: StoredImport, *, has_transfers: bool) -> None:
-        today = bangkok_date(read.now)
-        super().__init__({"as_of": today, "includes_transfers": True})
-        kind = imports.stage_of(stored)
-        year = read.session.get_one(BudgetYear, int(stored.scope)).fiscal_year
-        self.change("as_of", after=[earliest_statement_day(kind, year, today)])
-        self.change("as_of", usually_after=[usual_statement_day(kind, year, today)])
-        if not has_transfers:
-            self.omit("includes_transfers")
 
 
 class BudgetImporter(TableImporter):
@@ -129,19 +103,21 @@ class BudgetImporter(TableImporter):
         )
         replaces = base is not None and base.kind == stage
         compared = StatementComparison(
-            [assigned.line for assigned in load_statement_lines(read.session, base)] if base else [],
+            imports.total_lines(read.session, base) if base else [],
             imports.paired_lines(read.session, stored, related),
             is_instalment=stage is StatementKind.ALLOTMENT and not replaces,
         )
-        has_transfers = stage is StatementKind.ALLOTMENT and bool(last_transfer_id(read.session, self.year_id))
+        form = self._details or DetailsForm(read, stored, bangkok_date(read.now))
         effect = self._effect(read, stored)
+        latest = imports.latest_totals(read.session, self.year_id, stage)
         context = {
             "compared": compared,
             "base_label": statement_label(base) if base else "",
             "replaces": replaces,
             "effect": effect,
-            "is_unseen": self._details is not None and self._details.shown not in {"", effect},
-            "details_form": self._details or DetailsForm(read, stored, has_transfers=has_transfers),
+            "is_unseen": self._details is not None and not form.was_shown(effect),
+            "details_form": form,
+            "latest_label": statement_label(latest) if latest else "",
         }
         return ImportPage("budget/statements/preview.html", context | _findings_context(stored))
 
@@ -152,9 +128,8 @@ class BudgetImporter(TableImporter):
 
     def accepts_details(self, read: Reading, stored: StoredImport) -> bool:
         """Validate the preview's fields, which `apply` or the next `preview` then uses."""
-        has_transfers = bool(last_transfer_id(read.session, self.year_id))
-        self._details = DetailsForm(read, stored, has_transfers=has_transfers)
-        return self._details.validate() and self._details.shown in {"", self._effect(read, stored)}
+        self._details = DetailsForm(read, stored, sent_day() or bangkok_date(read.now))
+        return self._details.validate() and self._details.was_shown(self._effect(read, stored))
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
@@ -164,11 +139,11 @@ class BudgetImporter(TableImporter):
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         form = self._details
         assert form is not None
-        imports.apply_statement(uow, stored, form.as_of, form.reference, includes_transfers=form.includes_transfers)
+        imports.apply_statement(uow, stored, form.as_of, form.reference, letter=form.letter)
 
     @override
     def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
-        current = current_statements(read.session, [self.year_id])[self.year_id].get(imports.stage_of(stored))
+        current = imports.latest_totals(read.session, self.year_id, imports.stage_of(stored))
         other_current_label = statement_label(current) if current and current.file_sha256 != stored.sha256 else ""
         return ImportPage(
             "budget/statements/result.html",

@@ -40,8 +40,8 @@ from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
 from saanphaen.web.imports import flow, pages
 from saanphaen.workflows.budget.ledger.command_support import MAX_TEXT
 from saanphaen.workflows.budget.ledger.errors import BudgetChanged
-from saanphaen.workflows.budget.ledger.imports import stage_of, stage_statements
-from saanphaen.workflows.budget.ledger.lines import AssignedLine, Portion, current_statements, load_statement_lines
+from saanphaen.workflows.budget.ledger.imports import latest_totals, stage_of, stage_statements, total_lines
+from saanphaen.workflows.budget.ledger.lines import AssignedLine, Portion, load_statement_lines
 from saanphaen.workflows.budget.ledger.matching.commands import (
     add_project_for_line,
     confirm_matches,
@@ -187,7 +187,7 @@ def apply(year_id: int, import_id: int) -> Response | tuple[str, int]:
     result = flow.apply(importer, import_id)
     with reading() as read:
         stored = importer.find(read, import_id)
-        statement = current_statements(read.session, [year_id])[year_id].get(stage_of(stored))
+        statement = latest_totals(read.session, year_id, stage_of(stored))
         if stored.is_preview or statement is None or statement.file_sha256 != stored.sha256:
             return result
         if not any(line.remainder for line in load_statement_lines(read.session, statement)):
@@ -215,9 +215,7 @@ def comparison(year_id: int) -> str:
             for name, default in zip(("before", "after"), statements[-2:], strict=False)
         ]
         if pair[1:]:
-            before, after = (
-                [assigned.line for assigned in load_statement_lines(read.session, statement)] for statement in pair
-            )
+            before, after = (total_lines(read.session, statement) for statement in pair)
             compared = StatementComparison(
                 before, after, is_instalment=pair[0].kind != pair[1].kind == StatementKind.ALLOTMENT
             )

@@ -85,7 +85,31 @@ class AlreadyRecorded(DomainError):
 
     code = "budget_letter_recorded"
     user_message = N_(
-        "The totals already include a letter with this number, even if it was later withdrawn or renumbered. To "
-        "change its amounts, open the latest allotment and choose “Correct this statement”. If this is a different "
-        "letter, add its year in brackets after the number."
+        "A letter or file with this number is already recorded. To change a letter, open it and choose “Correct this "
+        "statement”. If this is a different letter, add its year in brackets after the number."
     )
+
+
+class MeaningMissing(InvalidEntry):
+    """A minus line of a letter does not say what it means. The fact `name` is the line's text."""
+
+    code = "budget_letter_meaning_missing"
+    user_message = N_("Choose what this minus line does.")
+
+
+class FallUnexplained(DomainError):
+    """The money may have been recalled, because a fall in the allotments lacks its letter or its activities."""
+
+    code = "budget_fall_unexplained"
+    user_message = N_(
+        "An allotment has fallen, so this money may have been recalled. A planner must first record the letter and "
+        "assign its lines."
+    )
+
+
+class StatementReplaced(DomainError):
+    """A letter has replaced this statement for good, so withdrawing it would change nothing."""
+
+    code = "budget_statement_replaced"
+    status = HTTPStatus.CONFLICT
+    user_message = N_("A letter has replaced this statement. Withdraw that letter instead.")

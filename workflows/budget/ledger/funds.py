@@ -24,7 +24,7 @@ from saanphaen.workflows.budget.ledger.command_support import (
     lock_year,
     log_year_event,
 )
-from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, InsufficientFunds, InvalidEntry
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, FallUnexplained, InsufficientFunds, InvalidEntry
 from saanphaen.workflows.budget.ledger.models import BudgetYear, CheckSchedule, Movement, Reservation, YearEnd
 from saanphaen.workflows.budget.ledger.states import LedgerAction, MovementKind
 from saanphaen.workflows.core.calendar import day_of
@@ -139,19 +139,15 @@ def append_moves(
             )
 
 
-def last_transfer_id(session: Session, year_id: int, until: dt.date = dt.date.max) -> int:
-    """Return the id of the last transfer that took effect up to a day, or 0 if there is none."""
-    query = select(func.max(Movement.id)).where(Movement.year_id == year_id, Movement.kind == MovementKind.TRANSFER)
-    return session.scalar(query.where(Movement.effective_on <= until)) or 0
-
-
 def why_not_give(
     position: YearPosition, needed: Mapping[int | None, int], *, may_use_reserved: bool = False
-) -> InsufficientFunds | None:
+) -> InsufficientFunds | FallUnexplained | None:
     """Return the refusal for the first giver that does not have its amount free."""
     for activity_id, amount in needed.items():
         if activity_id is not None and activity_id not in position.activities:
             raise BudgetNotFound(activity_id=activity_id)
+        if amount > 0 and position.may_be_recalled(activity_id):
+            return FallUnexplained(activity_id=activity_id)
         source = position.activity_or_pool(activity_id)
         # Negative (reversed) payments raise `available`, but must not add budget.
         unspent = (source.budget or 0) - source.reserved - source.lapsed - source.returned

@@ -18,11 +18,12 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.balances.letters import allotted_lines, line_totals
 from saanphaen.workflows.budget.ledger.command_support import writable_year
-from saanphaen.workflows.budget.ledger.funds import last_transfer_id
 from saanphaen.workflows.budget.ledger.lines import current_statements, load_statement_lines, statement_is_valid
 from saanphaen.workflows.budget.ledger.matching.pairing import assign_pairing_keys
-from saanphaen.workflows.budget.ledger.models import LedgerStatement
+from saanphaen.workflows.budget.ledger.models import LedgerStatement, StatementLine
 from saanphaen.workflows.budget.ledger.statements import (
     NewLine,
     NewStatement,
@@ -31,6 +32,7 @@ from saanphaen.workflows.budget.ledger.statements import (
     record_statement,
 )
 from saanphaen.workflows.budget.ledger.states import Expense, StatementKind
+from saanphaen.workflows.budget.ledger.typed.manual_entry import record_typed_statement
 from saanphaen.workflows.budget.readers.budget.reader import BudgetLine, read_budget
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
@@ -65,9 +67,10 @@ class BudgetFile:
 
 @dataclass(frozen=True, slots=True)
 class StatementRecord:
-    """The statement that an import added, if any."""
+    """The statement that an import added, if any, and the letter that explains the file's falls."""
 
     statement_id: int | None
+    letter_id: int | None = None
 
 
 class BudgetReader(TableReader):
@@ -134,13 +137,28 @@ def related_statements(session: Session, year_id: int, stage: StatementKind) -> 
     return [current[kind] for kind in order if kind in current]
 
 
+def total_lines(session: Session, statement: LedgerStatement) -> list[StatementLine]:
+    """Return the lines of a statement. For a valid letter, return all that was allotted up to it."""
+    if not statement.is_letter:
+        return [assigned.line for assigned in load_statement_lines(session, statement)]
+    allotments = load_year_position(session, statement.year_id).allotments
+    count = [allotment.statement for allotment in allotments].index(statement) + 1
+    return [total.line for total in line_totals(allotted_lines(allotments[:count]))]
+
+
+def latest_totals(session: Session, year_id: int, stage: StatementKind) -> LedgerStatement | None:
+    """Return the latest valid statement of a stage that lists the whole year, which a letter does not."""
+    query = select(LedgerStatement).filter_by(year_id=year_id, kind=stage, is_partial=False).where(statement_is_valid())
+    return session.scalar(query.order_by(LedgerStatement.as_of.desc(), LedgerStatement.id.desc()).limit(1))
+
+
 def paired_lines(session: Session, stored: StoredImport, statements: Sequence[LedgerStatement]) -> list[NewLine]:
     """Return the file's lines with the keys through which they inherit confirmed shares.
 
     A row with an unreadable amount keeps its lines from the current statement of the same stage.
     """
     file = load_budget_file(stored)
-    earlier = ([assigned.line for assigned in load_statement_lines(session, statement)] for statement in statements)
+    earlier = (total_lines(session, statement) for statement in statements)
     lines = assign_pairing_keys([_new_line(line) for line in file.lines], earlier)
     if file.unreadable_lines and statements and statements[0].kind == stage_of(stored):
         lines += _kept_lines(session, statements[0], file.unreadable_lines, {line.key for line in lines})
@@ -151,8 +169,7 @@ def _kept_lines(
     session: Session, statement: LedgerStatement, unreadable: Sequence[BudgetLine], used_keys: Collection[str]
 ) -> list[NewLine]:
     """Return copies of a statement's unused lines that have the code or the text of an unreadable row."""
-    unused = [assigned.line for assigned in load_statement_lines(session, statement)]
-    unused = [line for line in unused if line.key not in used_keys]
+    unused = [line for line in total_lines(session, statement) if line.key not in used_keys]
     keys = {line.key for line in assign_pairing_keys([_new_line(line) for line in unreadable], [unused])}
     names = {(line.project, line.text) for line in unreadable}  # A row has a line for each of its money columns.
     return [
@@ -174,9 +191,10 @@ def _kept_lines(
 def is_kept_as_history(session: Session, stored: StoredImport, as_of: dt.date) -> bool:
     """Return whether a file of this date would not count, because a newer document of its stage does."""
     stage = stage_of(stored)
-    related = related_statements(session, int(stored.scope), stage)
-    if not any(other.kind == stage and other.as_of > as_of for other in related):
+    latest = latest_totals(session, int(stored.scope), stage)
+    if latest is None or latest.as_of <= as_of:
         return False
+    related = related_statements(session, int(stored.scope), stage)
     return _replaced_statement(related, NewStatement(stage, as_of, paired_lines(session, stored, related))) is None
 
 
@@ -189,9 +207,12 @@ def _replaced_statement(related: Sequence[LedgerStatement], new: NewStatement) -
 
 
 def apply_statement(
-    uow: UnitOfWork, stored: StoredImport, as_of: dt.date, reference: str = "", *, includes_transfers: bool = True
+    uow: UnitOfWork, stored: StoredImport, as_of: dt.date, reference: str = "", *, letter: NewStatement | None = None
 ) -> None:
-    """Record the file, unless the ledger has the same lines under this date. A bill or act can replace another."""
+    """Record the file, unless the ledger has the same lines under this date. A bill or act can replace another.
+
+    A file of allotments returns no money. `letter` says why its totals have fallen, and is recorded with it.
+    """
     session = uow.session
     year_id = int(stored.scope)
     stage = stage_of(stored)
@@ -202,17 +223,16 @@ def apply_statement(
     related = related_statements(session, year_id, stage)
     lines = paired_lines(session, stored, related)
     new_statement = NewStatement(stage, as_of, lines, reference, stored.name, stored.sha256 or "")
-    if stage is StatementKind.ALLOTMENT and includes_transfers:
-        new_statement = replace(new_statement, last_movement=last_transfer_id(session, year_id, as_of))
+    letter_id = record_typed_statement(uow, year_id, letter).statement.id if letter else None
     replaced = _replaced_statement(related, new_statement)
     if replaced and not find_duplicate_statement(session, year_id, new_statement):
         new_statement = replace(new_statement, supersedes_id=replaced.id)
         if replaced.sha256 == new_statement.sha256:  # A corrected date keeps the document's number.
             new_statement = replace(new_statement, reference=reference or replaced.reference)
     statement, created = record_statement(uow, year_id, new_statement)
-    outcome = {"created": created, "lines": len(lines), "total": statement.total}
+    outcome = {"created": created or letter is not None, "lines": len(lines), "total": statement.total}
     mark_applied(stored, outcome=outcome, rejected=dump(replace(load_budget_file(stored), lines=())), now=uow.now)
-    stored.undo = dump(StatementRecord(statement.id if created else None))
+    stored.undo = dump(StatementRecord(statement.id if created else None, letter_id))
 
 
 def _new_line(line: BudgetLine) -> NewLine:

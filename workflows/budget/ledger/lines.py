@@ -23,7 +23,7 @@ from saanphaen.workflows.budget.ledger.models import (
     Withdrawal,
     YearProject,
 )
-from saanphaen.workflows.budget.ledger.states import ProjectState, StatementKind
+from saanphaen.workflows.budget.ledger.states import LineMeaning, ProjectState, StatementKind
 from saanphaen.workflows.core.fiscal_years import fiscal_year_end
 
 
@@ -55,12 +55,29 @@ class AssignedLine:
         return self.line.amount - sum(portion.amount for portion in self.portions.values())
 
 
+class Allotment(NamedTuple):
+    """An allotment letter or a file of totals, with its lines."""
+
+    statement: LedgerStatement
+    lines: Sequence[AssignedLine]
+
+
+class AllotmentChange(NamedTuple):
+    """What a letter or file added to an activity's allotment. A file's change has no meaning."""
+
+    statement: LedgerStatement
+    activity_id: int | None
+    amount: int
+    meaning: LineMeaning | None = None
+
+
 class _Confirmation(NamedTuple):
     """The shares that a planner last confirmed for one line."""
 
     version: int
     line_amount: int
     portions: dict[int, Portion]
+    is_of_letter: bool
 
 
 @cache
@@ -71,7 +88,9 @@ def statement_is_valid() -> ColumnElement[bool]:
 
 def _is_valid_despite(withdrawn: Select[int] | CompoundSelect[int]) -> ColumnElement[bool]:
     later = aliased(LedgerStatement)
-    superseded = exists().where(later.supersedes_id == LedgerStatement.id, later.id.not_in(withdrawn))
+    # What a letter has replaced stays replaced, because withdrawing a letter must take all its amounts away.
+    is_letter = (later.kind == StatementKind.ALLOTMENT) & later.is_partial
+    superseded = exists().where(later.supersedes_id == LedgerStatement.id, is_letter | later.id.not_in(withdrawn))
     return LedgerStatement.id.not_in(withdrawn) & ~superseded
 
 
@@ -109,6 +128,7 @@ def statements_in_force(
     """Return each year's latest complete statement of each kind and all its partial ones, oldest first.
 
     A spending statement that was replaced after 30 September is included, because the year end rests on it.
+    So are all allotment files, because each shows whether a total has fallen.
     The statement with the id `without_statement` counts as withdrawn.
     """
     replaced_kinds = set()
@@ -116,7 +136,7 @@ def statements_in_force(
     query = _valid_statements_query(omits_statement=without_statement is not None)
     values = {"year_ids": list(year_ids), "without_statement": without_statement}
     for statement, fiscal_year in session.execute(query, values):
-        if statement.is_partial:
+        if statement.is_partial or statement.kind == StatementKind.ALLOTMENT:
             statements.append(statement)
         elif (statement.year_id, statement.kind) not in replaced_kinds:
             statements.append(statement)
@@ -129,7 +149,10 @@ def current_statements(session: Session, year_ids: Collection[int]) -> dict[int,
     """Return the latest valid statement of each kind, by year id and kind."""
     statements: dict[int, dict[str, LedgerStatement]] = {year_id: {} for year_id in year_ids}
     for statement in statements_in_force(session, year_ids):
-        statements[statement.year_id][statement.kind] = statement
+        latest = statements[statement.year_id].get(statement.kind)
+        is_in_file = statement.is_letter and latest and not latest.is_letter and latest.as_of == statement.as_of
+        if not is_in_file:
+            statements[statement.year_id][statement.kind] = statement
     return statements
 
 
@@ -176,7 +199,7 @@ def _shares_query(*, by_activity: bool) -> Executable:
     is_confirmed = exists().where(Share.line_id == StatementLine.id).correlate(StatementLine)
     is_inherited = StatementLine.key.in_(select(StatementLine.key).where(is_own, ~is_confirmed).correlate(None))
     query = (
-        select(Share.year_id, StatementLine.key, StatementLine.id, StatementLine.amount)
+        select(Share.year_id, StatementLine.key, StatementLine.id, StatementLine.amount, StatementLine.meaning)
         .add_columns(Share.version, Share.activity_id, Share.amount, Share.committed, Share.paid)
         .join_from(Share, StatementLine)
         # This join only keeps PostgreSQL from reading the lines of all years.
@@ -192,10 +215,10 @@ def _confirmations(shares: Sequence[Sequence[Any]]) -> dict[tuple[int, str], dic
     """Return the last confirmation of each line, grouped by year and pairing key."""
     confirmations: defaultdict[tuple[int, str], dict[int, _Confirmation]] = defaultdict(dict)
     for row in shares:
-        year_id, key, line_id, line_amount, version, activity_id, amount, committed, paid = row
+        year_id, key, line_id, line_amount, meaning, version, activity_id, amount, committed, paid = row
         paired = confirmations[year_id, key]
         if line_id not in paired or paired[line_id].version != version:
-            paired[line_id] = _Confirmation(version, line_amount, {})
+            paired[line_id] = _Confirmation(version, line_amount, {}, meaning is not None)
         if activity_id is not None:
             paired[line_id].portions[activity_id] = Portion(amount, committed, paid)
     return confirmations
@@ -208,6 +231,9 @@ def _resolve_shares(line: StatementLine, paired: Mapping[int, _Confirmation]) ->
     if not paired:
         return AssignedLine(line, {}, 0, {})
     newest_first = sorted(paired.values(), key=lambda confirmation: -confirmation.version)
+    if line.meaning or all(confirmation.is_of_letter for confirmation in newest_first):
+        return _inherit_with_letters(line, newest_first)
+    newest_first = [confirmation for confirmation in newest_first if not confirmation.is_of_letter]
     # A first instalment may cover only some activities of a line, so prefer a split of the same amount.
     newest_activities = newest_first[0].portions.keys()
     same_amount = (
@@ -229,3 +255,25 @@ def _resolve_shares(line: StatementLine, paired: Mapping[int, _Confirmation]) ->
     elif not min(0, line.amount) <= sum(shares.values()) <= max(0, line.amount):
         shares = {}
     return AssignedLine(line, {activity: Portion(amount) for activity, amount in shares.items()}, 0, previous)
+
+
+def _inherit_with_letters(line: StatementLine, newest_first: Sequence[_Confirmation]) -> AssignedLine:
+    """Return a line that inherits to or from a letter, which holds only a part of its budget line.
+
+    It belongs to the one activity that has the whole budget line. A shared line is divided only like a total of the
+    same amount.
+    """
+    totals = [confirmation for confirmation in newest_first if not confirmation.is_of_letter]
+    # A letter may have divided the line since its latest total was assigned.
+    relevant = [known for known in newest_first if not totals or known.version >= totals[0].version]
+    previous = {key: abs(portion.amount) for known in reversed(relevant) for key, portion in known.portions.items()}
+    is_whole = [portion.amount for portion in relevant[-1].portions.values()] == [relevant[-1].line_amount]
+    # A first instalment may cover only one activity of a shared line.
+    is_shared = any(len(total.portions) > 1 and total.line_amount > totals[0].line_amount for total in totals)
+    portions = {}
+    if len(previous) == 1 and is_whole and not is_shared:
+        portions = dict.fromkeys(previous, Portion(line.amount))
+    elif totals and totals[0].line_amount == abs(line.amount):
+        sign = -1 if line.amount < 0 else 1
+        portions = {key: Portion(sign * portion.amount) for key, portion in totals[0].portions.items()}
+    return AssignedLine(line, portions, 0, previous)

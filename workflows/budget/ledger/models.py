@@ -26,7 +26,7 @@ from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, aliased, column_property, mapped_column, relationship
 
 from saanphaen.engine import Base
-from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.ledger.states import ProjectState, StatementKind
 from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.plans.models import Document
@@ -158,7 +158,7 @@ class LedgerRecord(Base):
 
 
 class LedgerStatement(LedgerRecord):
-    """A document that lists a year's money up to a date, such as the bill, the act or an allotment."""
+    """A document that lists a year's money, such as the bill, the act, an allotment letter or a file of allotments."""
 
     __tablename__ = "budget_statement"
 
@@ -171,13 +171,16 @@ class LedgerStatement(LedgerRecord):
     total: Mapped[Amount]
     stated_total: Mapped[Amount | None]
     supersedes_id: Mapped[Ref | None] = mapped_column(ForeignKey("budget_statement.id"), index=True)
-    last_movement: Mapped[Ref]  # The id of the last transfer up to `as_of` that the lines include, or 0.
-    # A partial statement holds only the rows of one spending sheet. Any other lists the whole year.
+    # Version 1.1.0 stored the id of the last transfer that the lines include. Only the upgrade reads it.
+    last_movement: Mapped[Ref] = mapped_column(default=0)
+    # A partial statement holds only the rows of one spending sheet or allotment letter. Any other lists the whole year.
     is_partial: Mapped[bool] = mapped_column(server_default=false())
+    is_inferred: Mapped[bool] = mapped_column(server_default=false())  # An upgrade derived this letter from totals.
 
-    def includes(self, move: Movement) -> bool:
-        """Return whether the lines already show a transfer."""
-        return move.id <= self.last_movement and move.effective_on <= self.as_of
+    @property
+    def is_letter(self) -> bool:
+        """Whether this is an allotment letter, whose signed lines add to the allotments before it."""
+        return self.is_partial and self.kind == StatementKind.ALLOTMENT
 
 
 class Withdrawal(LedgerRecord):
@@ -211,6 +214,7 @@ class StatementLine(Base):
     paid: Mapped[Amount | None]
     # Whether `committed` is the value of the contracts, including payments that the line does not state.
     includes_paid: Mapped[bool] = mapped_column(server_default=false())
+    meaning: Mapped[Txt | None]  # The `LineMeaning` of a letter's line. Other lines have none.
 
 
 class Share(LedgerRecord):

@@ -63,7 +63,8 @@ def announce_statements(uow: Context, year_id: int, before: YearPosition, after:
     if day_of(uow.now) > after.last_day:
         return
     for event, amounts_of in ((BudgetEvent.ACT, _act_cuts), (BudgetEvent.ALLOTMENT, _allotments)):
-        statement_ids = [position.statements[event].id for position in (before, after) if event in position.statements]
+        statements = (*before.counted_statements.values(), *after.counted_statements.values())
+        statement_ids = [statement.id for statement in statements if statement.kind == event]
         if statement_ids:
             _announce_changes(uow, year_id, event, str(max(statement_ids)), (amounts_of(before), amounts_of(after)))
 

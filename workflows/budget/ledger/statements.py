@@ -31,12 +31,19 @@ from saanphaen.workflows.budget.ledger.command_support import (
     reschedule_checks,
     writable_year,
 )
-from saanphaen.workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry, TotalMismatch
+from saanphaen.workflows.budget.ledger.errors import (
+    BudgetChanged,
+    BudgetNotFound,
+    InvalidEntry,
+    MeaningMissing,
+    StatementReplaced,
+    TotalMismatch,
+)
 from saanphaen.workflows.budget.ledger.lines import statement_is_valid
 from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement, StatementLine, Withdrawal
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from saanphaen.workflows.budget.ledger.shares import Shares, append_shares
-from saanphaen.workflows.budget.ledger.states import Expense, LedgerAction, StatementKind
+from saanphaen.workflows.budget.ledger.states import Expense, LedgerAction, LineMeaning, StatementKind
 from saanphaen.workflows.core.calendar.recorded_dates import EventDay, start_of_fiscal_year
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
 from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
@@ -67,11 +74,12 @@ class NewLine:
     shares: Shares | None = None
     as_of: dt.date | None = None
     includes_paid: bool = False
+    meaning: LineMeaning | None = None  # Only for a letter. Its plus lines are new money unless this says otherwise.
 
 
 @dataclass(frozen=True, slots=True)
 class NewStatement:
-    """A statement to record. Its amounts are cumulative."""
+    """A statement to record. Its amounts are cumulative, unless it is a letter: an allotment that is partial."""
 
     kind: StatementKind
     as_of: dt.date
@@ -81,14 +89,20 @@ class NewStatement:
     file_sha256: str = ""
     stated_total: int | None = None
     supersedes_id: int | None = None
-    last_movement: int = 0  # The id of the last transfer that the amounts already include, or 0.
     is_partial: bool = False
+
+    @property
+    def is_letter(self) -> bool:
+        """Whether this is an allotment letter, whose signed lines add to the allotments before it."""
+        return self.is_partial and self.kind == StatementKind.ALLOTMENT
 
     @property
     def sha256(self) -> str:
         """The hash of the lines' content, regardless of their order."""
         lines = sorted(json.dumps(_columns(line), sort_keys=True, default=str) for line in self.lines)
-        if self.is_partial:  # The same rows are a new fact if they belong to other activities.
+        if self.is_letter:
+            lines += sorted(f"{line.text}|{line.amount}|{line.meaning or LineMeaning.NEW}" for line in self.lines)
+        elif self.is_partial:  # The same rows are a new fact if they belong to other activities.
             lines += sorted(repr((line.key, line.includes_paid, sorted(line.shares or ()))) for line in self.lines)
         return hashlib.sha256("\n".join(lines).encode()).hexdigest()
 
@@ -109,13 +123,14 @@ def find_duplicate_statement(session: Session, year_id: int, new: NewStatement) 
     query = select(LedgerStatement).where(
         LedgerStatement.year_id == year_id, LedgerStatement.kind == new.kind, statement_is_valid()
     )
+    if new.kind == StatementKind.ALLOTMENT:
+        query = query.where(LedgerStatement.is_partial == new.is_partial)
     if new.supersedes_id:
         query = query.where(
             (LedgerStatement.id == new.supersedes_id) | (LedgerStatement.supersedes_id == new.supersedes_id)
         )
         # The number is compared as typed, because a correction may change only its spelling.
         query = query.where(LedgerStatement.as_of == new.as_of, LedgerStatement.reference == new.reference.strip())
-        query = query.where(LedgerStatement.last_movement == new.last_movement)
     elif new.kind != StatementKind.REGISTERED:
         query = query.where(LedgerStatement.as_of == new.as_of)
     last = session.scalar(query.order_by(LedgerStatement.as_of.desc(), LedgerStatement.id.desc()).limit(1))
@@ -144,28 +159,33 @@ def record_statement(uow: UnitOfWork, year_id: int, new: NewStatement) -> Record
         **{name: checked_text(getattr(new, name), name) for name in ("reference", "file_name", "file_sha256")},
         **{name: getattr(new, name) for name in ("kind", "as_of", "sha256", "stated_total", "supersedes_id")},
         total=total,
-        last_movement=new.last_movement,
         is_partial=new.is_partial,
     )
     with protect_funds_in_use(uow, year_id):
-        session.add(statement)
-        session.flush()
-        lines = {
-            StatementLine(
-                statement_id=statement.id,
-                position=position,
-                key=key,
-                includes_paid=line.includes_paid,
-                **_columns(line),
-            ): line.shares
-            for position, (line, key) in enumerate(zip(new.lines, _pairing_keys(new.lines), strict=True), 1)
-        }
-        session.add_all(lines)
-        session.flush()
-        append_shares(uow, year_id, {line: shares for line, shares in lines.items() if shares is not None})
+        append_lines(uow, statement, new.lines)
     log_year_event(uow, year_id, LedgerAction.STATEMENT_RECORDED, statement.kind, total)
     follow_up.synchronize_year_process(uow, year)
     return RecordedStatement(statement, created=True)
+
+
+def append_lines(uow: UnitOfWork, statement: LedgerStatement, new_lines: Sequence[NewLine]) -> None:
+    """Store a new statement with its lines and their shares. The caller has checked them under the year's lock."""
+    uow.session.add(statement)
+    uow.session.flush()
+    lines = {
+        StatementLine(
+            statement_id=statement.id,
+            position=position,
+            key=key,
+            includes_paid=line.includes_paid,
+            meaning=(line.meaning or LineMeaning.NEW) if statement.is_letter else None,
+            **_columns(line),
+        ): line.shares
+        for position, (line, key) in enumerate(zip(new_lines, pairing_keys(new_lines), strict=True), 1)
+    }
+    uow.session.add_all(lines)
+    uow.session.flush()
+    append_shares(uow, statement.year_id, {line: shares for line, shares in lines.items() if shares is not None})
 
 
 def get_ledger_statement(session: Session, year_id: int, statement_id: int) -> LedgerStatement:
@@ -176,6 +196,12 @@ def get_ledger_statement(session: Session, year_id: int, statement_id: int) -> L
     return statement
 
 
+def replacing_letter(session: Session, statement_id: int) -> LedgerStatement | None:
+    """Return the letter that corrected a statement, or into which an upgrade converted it."""
+    query = select(LedgerStatement).filter_by(supersedes_id=statement_id, kind=StatementKind.ALLOTMENT, is_partial=True)
+    return session.scalar(query)
+
+
 def why_not_withdraw_statement(
     session: Session, access: BudgetAccess, year: BudgetYear, position: YearPosition, statement_id: int
 ) -> DomainError | NotAuthorized | None:
@@ -184,11 +210,13 @@ def why_not_withdraw_statement(
         return refusal
     if session.scalar(select(Withdrawal.id).where(Withdrawal.statement_id == statement_id)):
         return NothingToWithdraw()
+    if replacing_letter(session, statement_id):
+        return StatementReplaced()
     return funds_in_use(position, load_budgets(session, [year.id], without_statement=statement_id)[year.id])
 
 
 def withdraw_statement(uow: UnitOfWork, year_id: int, statement_id: int, reason: str) -> None:
-    """Mark a statement as recorded in error, so that the previous one counts again. Repeating this changes nothing."""
+    """Mark a statement as recorded in error, so that it no longer counts. Repeating this changes nothing."""
     follow_up.lock_year_process(uow, year_id)
     year = writable_year(uow, year_id)
     statement = get_ledger_statement(uow.session, year_id, statement_id)
@@ -211,7 +239,9 @@ def _checked_total(new: NewStatement) -> int:
         raise InvalidEntry(field="lines")
     for line in new.lines:
         for amount in (line.amount, line.committed or 0, line.paid or 0):
-            check_amount(amount, signed=new.kind == StatementKind.SPENDING)
+            check_amount(amount, signed=new.is_letter or new.kind == StatementKind.SPENDING)
+        if new.is_letter and line.amount < 0 and line.meaning in {None, LineMeaning.NEW}:
+            raise MeaningMissing(name=line.text)
     total = sum(line.amount for line in new.lines)
     if new.stated_total not in {None, total}:
         raise TotalMismatch(field="stated_total", total=total, stated=new.stated_total)
@@ -226,7 +256,7 @@ def _columns(line: NewLine) -> dict[str, object]:
     }
 
 
-def _pairing_keys(lines: Sequence[NewLine]) -> list[str]:
+def pairing_keys(lines: Sequence[NewLine]) -> list[str]:
     """Return each line's pairing key. Lines with identical texts are numbered in their order."""
     existing_keys = {line.key for line in lines}
     counts: Counter[str] = Counter()

@@ -6,13 +6,22 @@ from enum import StrEnum
 
 
 class StatementKind(StrEnum):
-    """The kinds of document in the ledger. Of each kind, only the latest statement counts."""
+    """The kinds of document in the ledger. The latest one that lists the whole year replaces those before it."""
 
     BILL = "bill"
     ACT = "act"
     ALLOTMENT = "allotment"
     REGISTERED = "registered"  # the office's own list of a running year
     SPENDING = "spending"
+
+
+class LineMeaning(StrEnum):
+    """What a line of an allotment letter does. A plus line restores what a minus line of the same meaning recalls."""
+
+    NEW = "new"  # Allots new money.
+    ACTIVITY = "activity"  # Returns the activity's money.
+    LEFTOVER = "leftover"  # Returns leftover money.
+    FOLLOWS = "follows"  # Follows a transfer or a recorded return, which has changed the budget itself.
 
 
 class Expense(StrEnum):

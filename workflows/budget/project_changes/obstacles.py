@@ -11,6 +11,7 @@ import datetime as dt
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.errors import FallUnexplained, InsufficientFunds
 from saanphaen.workflows.budget.ledger.funds import why_not_give
 from saanphaen.workflows.budget.ledger.years import activities_of
 from saanphaen.workflows.budget.project_changes.compensation import debt_of
@@ -59,13 +60,17 @@ def why_not_move_money(session: Session, change: ProjectChange, decided_on: dt.d
     if refusal := why_year_is_over(position, proposal):
         return refusal
     if lack := why_not_give(position, losses_by_activity_id(session, change), may_use_reserved=True):
-        refusal_type = MoneyGone if lack.facts["name"] else LeftoverGone
-        return refusal_type(name=lack.facts["name"], baht=format_baht(int(str(lack.facts["missing"]))))
+        return lack if isinstance(lack, FallUnexplained) else _money_gone(lack)
     if proposal.compensation and (debt := debt_of(session, proposal.compensation)) < proposal.compensation.amount:
         return DebtFell(baht=format_baht(debt))
     if decided_on > position.last_day:
         return DecidedTooLate(field=LETTER_DATE_FIELD, limit=position.last_day)
     return None
+
+
+def _money_gone(lack: InsufficientFunds) -> DomainError:
+    refusal_type = MoneyGone if lack.facts["name"] else LeftoverGone
+    return refusal_type(name=lack.facts["name"], baht=format_baht(int(str(lack.facts["missing"]))))
 
 
 def uncovered_givers(session: Session, change: ProjectChange) -> list[tuple[str, int]]:

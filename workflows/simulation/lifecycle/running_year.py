@@ -45,7 +45,10 @@ def budget(simulation: Simulation) -> None:
             lines = [
                 NewLine(activity.name, amount, shares={activity.id: amount}) for activity, amount in amounts.items()
             ]
-            record_statement(uow, _year_id(uow), NewStatement(kind, simulation.today, lines, SOURCE))
+            is_letter = kind == StatementKind.ALLOTMENT
+            record_statement(
+                uow, _year_id(uow), NewStatement(kind, simulation.today, lines, SOURCE, is_partial=is_letter)
+            )
 
 
 def partnership(simulation: Simulation) -> None:

@@ -86,7 +86,7 @@ TABLES: Final = (
     ),
     table("signal_check", Treatment.NONE, "plain:coverage", NO_PERSONAL_DATA),
     table("signal_item", Treatment.NONE, "plain:key,name,evidence,first_evidence", NO_PERSONAL_DATA),
-    table("budget_line", Treatment.NONE, "plain:key,text,umbrella,category,code,expense", NO_PERSONAL_DATA),
+    table("budget_line", Treatment.NONE, "plain:key,text,umbrella,category,code,expense,meaning", NO_PERSONAL_DATA),
     *(
         table(name, Treatment.BY_LAW, f"{columns} person:recorded_by", _LEDGER_TERMS)
         for name, columns in (

@@ -33,7 +33,8 @@ from saanphaen.web.core.task_forms import FormError
 from saanphaen.web.core.task_panels.registry import Panels
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
-from saanphaen.workflows.budget.ledger.balances import YearPosition
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.balances.letters import inferred_minus_lines
 from saanphaen.workflows.budget.ledger.breakdown import budget_breakdown
 from saanphaen.workflows.budget.ledger.command_support import checked_text
 from saanphaen.workflows.budget.ledger.follow_up import RECORD_YEAR_END, REVIEW_AMOUNTS, REVIEW_YEAR_END, requested_step
@@ -276,7 +277,9 @@ def _year_end_panel(read: Reading, task: Task) -> Contribution | None:
         return None
     if action == REVIEW_AMOUNTS:
         changes = read.instances.get(task.instance_id).variables.get("changes", ())
-        return Contribution("monitoring/year_end/slots/changed_amounts.html", {"year_id": year.id, "changes": changes})
+        minus_lines = inferred_minus_lines(load_year_position(read.session, year.id))
+        context = {"year_id": year.id, "changes": changes, "minus_lines": minus_lines}
+        return Contribution("monitoring/year_end/slots/changed_amounts.html", context)
     return Contribution("monitoring/year_end/slots/list.html", {"year_id": year.id})
 
 

@@ -10,6 +10,7 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.conversions.changed_figures import ask_to_review, changed_figures
 from saanphaen.web.conversions.conversion import Installation
 from saanphaen.web.conversions.steps.step_005_changed_amounts.former_rule import former_position
+from saanphaen.web.conversions.steps.step_017_allotment_letters.years import convert_allotments
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.command_support import lock_year
 from saanphaen.workflows.budget.ledger.follow_up import lock_year_process
@@ -37,6 +38,7 @@ def _announce_changed_amounts(uow: UnitOfWork, year: BudgetYear, *, last_report:
 
     A project with a report from after the upgrade is left out, because version 1.0.0 never had its figures.
     """
+    convert_allotments(uow, year.id)  # Today's rules need letters to count the recalls, which 1.0.0 ignored.
     former = former_position(uow.session, year.id)
     current = load_year_position(uow.session, year.id)
     reported_since = {

@@ -7,7 +7,9 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Final
 
+from saanphaen.workflows.budget.ledger.balances.letters import answered_amounts, new_money_lines
 from saanphaen.workflows.budget.ledger.balances.positions import YearPosition, add_amount
+from saanphaen.workflows.budget.ledger.lines import AssignedLine
 from saanphaen.workflows.budget.ledger.models import LedgerStatement, Movement
 from saanphaen.workflows.budget.ledger.states import MovementKind, StatementKind
 
@@ -35,6 +37,13 @@ def derive_budgets(year: YearPosition) -> None:
     for kind in STAGES.keys() & year.statements.keys():
         _distribute_statement(year, kind, STAGES[kind])
     _set_budget(year, year.transfers)
+
+
+def basis_lines(year: YearPosition) -> Sequence[AssignedLine]:
+    """Return the lines from which the budgets start, before any transfer."""
+    if year.basis is None:
+        return ()
+    return new_money_lines(year) if year.basis.kind == StatementKind.ALLOTMENT else year.lines[year.basis.kind]
 
 
 def apply_movement(year: YearPosition, move: Movement) -> None:
@@ -91,37 +100,17 @@ def _set_budget(year: YearPosition, transfers: Sequence[Movement]) -> None:
 
 
 def _apply_basis(year: YearPosition, basis: LedgerStatement | None, transfers: Sequence[Movement]) -> None:
-    """Set every budget to the statement's amount plus the transfers that the statement does not include."""
+    """Set every budget to the statement's amount plus the transfers. Of the allotments, only new money is budget."""
     for position in (*year.activities.values(), year.pool, year.unassigned):
         position.budget = None
     year.basis = basis
     if basis:
         _distribute_statement(year, basis.kind, "budget")
         year.pool.budget = 0
-    freed = []
+    if basis and basis.kind == StatementKind.ALLOTMENT:
+        for activity_id, amount in answered_amounts(year).items():
+            add_amount(year.unassigned if activity_id is None else year.activities[activity_id], "budget", -amount)
     for move in transfers:
-        included = basis and basis.includes(move)
         year.dates["budget"] = max(move.effective_on, year.dates.get("budget", dt.date.min))
-        for activity_id, amount in ((move.source_id, -move.amount), (move.target_id, move.amount)):
-            if not included:
-                add_amount(year.activity_or_pool(activity_id), "budget", amount)
-            elif activity_id is None:  # a statement shows the pool as money without an activity
-                add_amount(year.pool, "budget", amount)
-                add_amount(year.unassigned, "budget", -amount)
-        if included and move.target_id is None:
-            freed.append(move)
-    _deduct_unused(year, freed)
-
-
-def _deduct_unused(year: YearPosition, freed: Sequence[Movement]) -> None:
-    """Cover a negative unassigned budget from the activities that gave money to the pool, latest first.
-
-    Their lines in the statement still include the freed money that no other activity has used.
-    """
-    freed_by_activity: Counter[int | None] = Counter()
-    for move in reversed(freed):
-        freed_by_activity[move.source_id] += move.amount
-    for activity_id, amount in freed_by_activity.items():
-        if (deduction := min(amount, -(year.unassigned.budget or 0))) > 0:
-            add_amount(year.activity_or_pool(activity_id), "budget", -deduction)
-            add_amount(year.unassigned, "budget", deduction)
+        add_amount(year.activity_or_pool(move.source_id), "budget", -move.amount)
+        add_amount(year.activity_or_pool(move.target_id), "budget", move.amount)

@@ -9,14 +9,14 @@ from functools import cache
 from sqlalchemy import Executable, Select, bindparam, case, func, select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.budget.ledger.balances.allotments import HAS_SEVERAL_ALLOTMENTS, set_recalls
 from saanphaen.workflows.budget.ledger.balances.budgets import TRANSFERS, apply_movement, derive_budgets
+from saanphaen.workflows.budget.ledger.balances.letters import allotted_lines, apply_letters, in_counting_order
 from saanphaen.workflows.budget.ledger.balances.positions import BudgetPosition, YearPosition
 from saanphaen.workflows.budget.ledger.balances.spending import derive_spending
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
 from saanphaen.workflows.budget.ledger.contracts.loading import HAS_CONTRACTS, load_contracts
 from saanphaen.workflows.budget.ledger.lapses import CarryException, YearEndDecision
-from saanphaen.workflows.budget.ledger.lines import assigned_lines, statements_in_force
+from saanphaen.workflows.budget.ledger.lines import Allotment, assigned_lines, statements_in_force
 from saanphaen.workflows.budget.ledger.models import (
     BudgetYear,
     LedgerStatement,
@@ -48,11 +48,12 @@ def load_year_positions(
 ) -> dict[int, YearPosition]:
     """Return the positions of any number of years, with a fixed number of queries.
 
-    Without `all_sheets`, the figures are the same and load faster, but `sheets` may lack the earlier ones.
+    Without `all_sheets`, the figures are the same and load faster, but `sheets` may lack the earlier ones, and
+    `unexplained_falls` is not reliable.
     """
     years = load_budgets(session, year_ids, all_sheets=all_sheets)
-    set_recalls(session, years)
     for year in years.values():
+        apply_letters(year)
         derive_spending(year)
     return years
 
@@ -63,9 +64,9 @@ def load_budgets(
     """Return positions that have their budgets and all dated facts, but neither recalls nor spending yet."""
     session.flush()
     statements = statements_in_force(session, year_ids, without_statement=without_statement)
-    years = _read_statements(
-        session, year_ids, statements if all_sheets else _without_restated_sheets(session, statements)
-    )
+    if not all_sheets:
+        statements = _without_earlier_files(_without_restated_sheets(session, statements))
+    years = _read_statements(session, year_ids, statements)
     _read_activities(session, years)
     values = {"year_ids": list(year_ids)}
     for year_id, activity_id, amount in session.execute(_reservations_query(), values):
@@ -97,9 +98,7 @@ def _movements_query() -> Select[Movement]:
 
 @cache
 def _years_query() -> Executable:
-    query = select(
-        BudgetYear.id, BudgetYear.fiscal_year, BudgetYear.opened_at, HAS_CONTRACTS, HAS_SEVERAL_ALLOTMENTS, YearEnd
-    )
+    query = select(BudgetYear.id, BudgetYear.fiscal_year, BudgetYear.opened_at, HAS_CONTRACTS, YearEnd)
     query = query.outerjoin_from(BudgetYear, YearEnd)
     return query.where(BudgetYear.id.in_(bindparam("year_ids", expanding=True))).order_by(YearEnd.id)
 
@@ -127,7 +126,13 @@ def _read_statements(
         year.lines[statement.kind] = lines[statement.id]
         if statement.kind == StatementKind.SPENDING:
             year.sheets.append(SpendingSheet(statement, lines[statement.id]))
+        elif statement.kind == StatementKind.ALLOTMENT:
+            year.allotments.append(Allotment(statement, lines[statement.id]))
     for year in years.values():
+        if year.allotments:
+            year.allotments = in_counting_order(year.allotments)
+            year.statements[StatementKind.ALLOTMENT] = year.allotments[-1].statement
+            year.lines[StatementKind.ALLOTMENT] = allotted_lines(year.allotments)
         year.replaced_sheets = [sheet for sheet in year.sheets if not sheet.statement.is_partial][:-1]
         year.sheets = [sheet for sheet in year.sheets if sheet not in year.replaced_sheets]
         if any(sheet.statement.is_partial for sheet in year.sheets):
@@ -146,12 +151,9 @@ def _read_decision(row: YearEnd | None) -> YearEndDecision | None:
 
 def _read_activities(session: Session, years: Mapping[int, YearPosition]) -> None:
     values = {"year_ids": list(years)}
-    for year_id, fiscal_year, opened_at, has_contracts, has_allotments, year_end in session.execute(
-        _years_query(), values
-    ):
+    for year_id, fiscal_year, opened_at, has_contracts, year_end in session.execute(_years_query(), values):
         years[year_id].dates["requested"] = day_of(opened_at)
         years[year_id].has_contracts = has_contracts
-        years[year_id].has_several_allotments = has_allotments
         years[year_id].last_day = fiscal_year_end(fiscal_year)
         years[year_id].year_end = _read_decision(year_end)
     for row in session.execute(_activities_query(), values).all():
@@ -198,6 +200,13 @@ def _add_reports(session: Session, years: Mapping[int, YearPosition]) -> None:
             total += ActivitySpending((), omitted, omitted).contracted(row.as_of)
         figure = SpendingFigure(row.as_of, None if total is None else max(0, total - row.paid), row.paid, row.report_id)
         year.reported.setdefault(row.activity_id, []).append(figure)
+
+
+def _without_earlier_files(statements: Sequence[LedgerStatement]) -> Sequence[LedgerStatement]:
+    """Leave out the allotment files before each year's latest, which cannot change a figure."""
+    files = [item for item in statements if item.kind == StatementKind.ALLOTMENT and not item.is_letter]
+    earlier = set(files) - set({file.year_id: file for file in files}.values())
+    return [statement for statement in statements if statement not in earlier]
 
 
 def _without_restated_sheets(session: Session, statements: Sequence[LedgerStatement]) -> Sequence[LedgerStatement]:

@@ -11,7 +11,7 @@ from typing import Any, Final
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending, Disagreement, in_order
 from saanphaen.workflows.budget.ledger.contracts.values import YearContracts
 from saanphaen.workflows.budget.ledger.lapses import YearEndDecision
-from saanphaen.workflows.budget.ledger.lines import AssignedLine
+from saanphaen.workflows.budget.ledger.lines import Allotment, AllotmentChange, AssignedLine
 from saanphaen.workflows.budget.ledger.models import LedgerStatement, Movement
 from saanphaen.workflows.budget.ledger.reconciliation import (
     SpendingFigure,
@@ -42,10 +42,11 @@ class BudgetPosition:
     carried: int = 0
     # Expired without being paid.
     lapsed: int = 0
-    returned: int = 0  # The higher of the next two amounts.
+    returned: int = 0  # The sum of the next two amounts.
     recorded_return: int = 0
     recalled: int = 0  # Recalled by an allotment letter, and not allotted again.
     moved_away: int = 0  # Moved to other activities by a letter, which no project change has followed yet.
+    moved_in: int = 0  # Allotted beyond the budget, which no project change has raised yet.
     released: int = 0  # Released as leftover money, and no longer part of the activity's budget.
     lapsed_contract: int = 0  # the part of `lapsed` that was committed
     stated_committed: int | None = None  # unlike `committed`, this includes what has lapsed
@@ -131,7 +132,9 @@ class YearPosition:
     unattributed: Sequence[UnattributedSpending] = ()
     has_contracts: bool = False
     contracts: YearContracts = field(default_factory=YearContracts)
-    has_several_allotments: bool = False
+    allotments: list[Allotment] = field(default_factory=list)  # The letters and files that count, in their order.
+    unexplained_falls: list[AllotmentChange] = field(default_factory=list)  # The falls in files that lack a letter.
+    undivided_recalls: list[AssignedLine] = field(default_factory=list)  # Those not yet assigned to activities.
     transfers: list[Movement] = field(default_factory=list)
     disagreements: dict[int, Disagreement] = field(default_factory=dict)
     # The activities whose figures of 30 September disagree, although the year end has no decision about them.
@@ -191,10 +194,18 @@ class YearPosition:
 
     @property
     def counted_statements(self) -> dict[int, LedgerStatement]:
-        """The statements that have a line that counts, by id."""
+        """The statements that have a line that counts, by id. A letter counts even if a later file includes it."""
         ids = {assigned.line.statement_id for lines in self.lines.values() for assigned in lines}
         statements = (*self.statements.values(), *(sheet.statement for sheet in self.sheets))
-        return {statement.id: statement for statement in statements if statement.id in ids}
+        allotments = {item.id: item for item, _lines in self.allotments if item.is_letter or item.id in ids}
+        return {statement.id: statement for statement in statements if statement.id in ids} | allotments
+
+    def may_be_recalled(self, activity_id: int | None) -> bool:
+        """Return whether an allotment has fallen that may prove to be the money of an activity, or of the pool."""
+        if activity_id is None:
+            return bool(self.unexplained_falls)
+        has_fallen = any(fall.activity_id == activity_id for fall in self.unexplained_falls)
+        return has_fallen or any(activity_id in recall.previous for recall in self.undivided_recalls)
 
     def activity_dates(self) -> dict[int, dt.date]:
         """Return the date of each activity's oldest spending figure. Later sheets may omit an activity."""

@@ -21,8 +21,8 @@ from saanphaen.workflows.budget.ledger.states import StatementKind
 
 def derive_spending(year: YearPosition) -> None:
     """Complete the positions of a year whose budgets and facts are set, and add up the totals."""
-    for position in (*year.activities.values(), year.pool):
-        position.returned = max(position.recorded_return, position.recalled)
+    for position in (*year.activities.values(), year.pool, year.unassigned):
+        position.returned = position.recorded_return + position.recalled
     _set_spending(year)
     _set_year_end(year)
     for activity_id in year.disagreements:
@@ -131,7 +131,8 @@ def _set_year_end(year: YearPosition) -> None:
                 year.disagreements[activity_id] = amounts.disagreement
     pool = year.pool
     for name in ("lapsed", "returned"):
-        excess = min(getattr(pool, name), max(0, -(pool.available or 0)))
+        # Recalled leftover money stays missing from the pool, even if a request has reserved it.
+        excess = min(getattr(pool, name), max(0, -(pool.available or 0) - min(pool.reserved, pool.recalled)))
         add_amount(pool, name, -excess)
         add_amount(year.unassigned, name, excess)
     year.leftover = max(0, min(year.leftover - pool.reserved, pool.available or 0))

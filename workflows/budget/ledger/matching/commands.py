@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
+from typing import Final
 
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.balances.letters import answered_lines
 from saanphaen.workflows.budget.ledger.command_support import checked_text, writable_year
 from saanphaen.workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound
 from saanphaen.workflows.budget.ledger.lines import AssignedLine, load_statement_lines
@@ -22,6 +24,8 @@ from saanphaen.workflows.core.database.ids import is_valid_id
 from saanphaen.workflows.imports.readers.values.areas import DISTRICT, AreaLookup
 from saanphaen.workflows.organization.geography import provinces_overlapping
 
+_ADDED_UP: Final = (StatementKind.SPENDING, StatementKind.ALLOTMENT)
+
 
 def statement_containing_line(
     session: Session, year_id: int, line_id: int
@@ -35,10 +39,13 @@ def statement_containing_line(
 
 
 def lines_to_match(session: Session, statement: LedgerStatement) -> list[AssignedLine]:
-    """Return the lines of a statement. For spending, return the stored lines of all sheets that still count."""
-    if statement.kind != StatementKind.SPENDING:
+    """Return the lines of a statement. For spending and allotments, return the stored lines that still count."""
+    if statement.kind not in _ADDED_UP:
         return load_statement_lines(session, statement)
     position = load_year_position(session, statement.year_id)
+    if statement.kind == StatementKind.ALLOTMENT:
+        lines = (*position.lines.get(statement.kind, ()), *answered_lines(position))
+        return list({assigned.line.id: assigned for assigned in lines}.values())
     stored = {assigned.line.id: assigned for sheet in position.sheets for assigned in sheet.lines}
     return [stored[assigned.line.id] for assigned in position.lines.get(statement.kind, ())]
 
@@ -57,7 +64,7 @@ def confirm_matches(
     if not line_ids:
         return 0
     statement, lines = statement_containing_line(uow.session, year_id, min(line_ids))
-    if statement.kind == StatementKind.SPENDING:
+    if statement.kind in _ADDED_UP:
         lines = {assigned.line.id: assigned for assigned in lines_to_match(uow.session, statement)}
     untouched = [member for line_id, member in lines.items() if line_id not in line_ids]
     targets = {target.activity.id: target for target in load_match_targets(uow.session, year_id, untouched)}

@@ -1,19 +1,17 @@
-"""Prepares the lines of a statement that a person types, and turns an allotment letter into totals to date.
-
-A statement lists the budget lines at one stage: the bill, the act or the allotments. Each allotment letter states only
-its own amounts, whereas the ledger stores the cumulative totals.
-"""
+"""Prepares and records a statement that a person types: the bill, the act or an allotment letter."""
 
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import UnitOfWork
-from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.balances.letters import line_totals
 from saanphaen.workflows.budget.ledger.command_support import writable_year
 from saanphaen.workflows.budget.ledger.errors import (
     AlreadyRecorded,
@@ -23,23 +21,24 @@ from saanphaen.workflows.budget.ledger.errors import (
     TotalMismatch,
 )
 from saanphaen.workflows.budget.ledger.follow_up import DOCUMENTS, lock_year_process
-from saanphaen.workflows.budget.ledger.lines import AssignedLine
-from saanphaen.workflows.budget.ledger.models import LedgerStatement
+from saanphaen.workflows.budget.ledger.lines import AssignedLine, current_statements, statement_is_valid
+from saanphaen.workflows.budget.ledger.models import LedgerStatement, YearActivity
 from saanphaen.workflows.budget.ledger.statements import (
     NewLine,
     NewStatement,
     RecordedStatement,
     earliest_statement_day,
+    find_duplicate_statement,
+    get_ledger_statement,
     record_statement,
 )
-from saanphaen.workflows.budget.ledger.states import Expense, ProjectState, ScreeningOutcome, StatementKind
-from saanphaen.workflows.budget.ledger.typed.repeated_letters import repeats_counted_letter
-from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.budget.ledger.states import Expense, LineMeaning, ProjectState, ScreeningOutcome, StatementKind
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.core.errors import DomainError
-from saanphaen.workflows.core.letter_numbers import letter_number_key
+from saanphaen.workflows.core.letter_numbers import is_same_letter_number, letter_number_key
 from saanphaen.workflows.core.money import is_implausible
+from saanphaen.workflows.imports.readers.budget_names import folded
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,8 +47,9 @@ class EntryRow:
 
     line: NewLine
     expected: int | None  # The amount at the previous stage.
-    recorded: int | None = None  # The amount in the current statement of the same kind.
+    recorded: int | None = None  # The amount in the current statement of the same kind, or allotted so far.
     activity_id: int | None = None  # Set if the row represents an activity.
+    activity_ids: frozenset[int] = frozenset()  # The activities that the line pays for.
 
     @property
     def name(self) -> str:
@@ -94,37 +94,62 @@ def large_amounts(
     return suspicious
 
 
-def entry_rows(session: Session, year_id: int, kind: StatementKind) -> tuple[LedgerStatement | None, list[EntryRow]]:
-    """Return the current statement of a kind, and the rows of its entry form.
+def entry_rows(position: YearPosition, activities: Iterable[YearActivity], kind: StatementKind) -> list[EntryRow]:
+    """Return the rows of the entry form for a kind of statement, with each line once.
 
-    The rows combine the statement's lines with those of the previous stage, or with the activities if no earlier stage
-    is recorded.
+    The rows combine the recorded lines with those of the previous stage, or with the activities if no earlier stage is
+    recorded. A recorded line that pairs with none of these takes the place of the rows that it pays for or is named as.
     """
-    position = load_year_position(session, year_id)
-    stages = (StatementKind.BILL, StatementKind.REGISTERED, *DOCUMENTS[1:])
-    earlier_stage = next((stage for stage in reversed(stages[: stages.index(kind)]) if stage in position.lines), "")
-    rows = {
-        assigned.line.key: EntryRow(_copy_line(assigned), assigned.line.amount)
-        for assigned in position.lines.get(earlier_stage, ())
-    }
-    recorded_lines = position.lines.get(kind, ())
-    for activity in () if earlier_stage else activities_of(session, year_id).values():
-        if activity.state == ProjectState.ACTIVE:
-            key = f"activity-{activity.id}"
-            # Expect the request before screening, the supported amount after the rating Y1, and otherwise nothing.
-            expected = {None: activity.requested, ScreeningOutcome.Y1.value: activity.supported}.get(activity.outcome)
-            rows[key] = EntryRow(NewLine(activity.name, 0, key=key), expected, activity_id=activity.id)
-    for assigned in recorded_lines:
+    rows = _expected_rows(position, activities, kind)
+    recorded = _recorded_lines(position, kind)
+    unpaired = [assigned for assigned in recorded if assigned.line.key not in rows]
+    covered = {activity_id for assigned in unpaired for activity_id in assigned.portions}
+    names = {folded(assigned.line.text) for assigned in unpaired}
+    for key in rows.keys() - {assigned.line.key for assigned in recorded}:
+        activity_ids = rows[key].activity_ids
+        if (activity_ids and activity_ids <= covered) or folded(rows[key].line.text) in names:
+            del rows[key]
+    for assigned in recorded:
         paired = rows.get(assigned.line.key)
         rows[assigned.line.key] = EntryRow(
-            _copy_line(assigned), paired.expected if paired else None, assigned.line.amount
+            copy_line(assigned),
+            paired.expected if paired else None,
+            assigned.line.amount,
+            activity_ids=frozenset(assigned.portions),
         )
-    return position.statements.get(kind), list(rows.values())
+    return sorted(rows.values(), key=lambda row: row.recorded is None and bool(unpaired))
+
+
+def _expected_rows(
+    position: YearPosition, activities: Iterable[YearActivity], kind: StatementKind
+) -> dict[str, EntryRow]:
+    stages = (StatementKind.BILL, StatementKind.REGISTERED, *DOCUMENTS[1:])
+    if earlier_stage := next(
+        (stage for stage in reversed(stages[: stages.index(kind)]) if stage in position.lines), ""
+    ):
+        return {
+            assigned.line.key: EntryRow(
+                copy_line(assigned), assigned.line.amount, activity_ids=frozenset(assigned.portions)
+            )
+            for assigned in position.lines[earlier_stage]
+        }
+    rows = {}
+    for activity in (activity for activity in activities if activity.state == ProjectState.ACTIVE):
+        # Expect the request before screening, the supported amount after the rating Y1, and otherwise nothing.
+        expected = {None: activity.requested, ScreeningOutcome.Y1.value: activity.supported}.get(activity.outcome)
+        line = NewLine(activity.name, 0, key=f"activity-{activity.id}")
+        rows[line.key] = EntryRow(line, expected, activity_id=activity.id, activity_ids=frozenset([activity.id]))
+    return rows
+
+
+def _recorded_lines(position: YearPosition, kind: StatementKind) -> Sequence[AssignedLine]:
+    lines = position.lines.get(kind, ())
+    return line_totals(lines) if kind == StatementKind.ALLOTMENT else lines
 
 
 def typing_mistakes(typed: NewStatement) -> Iterator[DomainError]:
     """Yield all that is wrong with a typed statement itself, so that a form can show it at once."""
-    if _is_letter(typed) and not letter_number_key(typed.reference):
+    if typed.is_letter and not letter_number_key(typed.reference):
         yield LetterNumberMissing()
     total = sum(line.amount for line in typed.lines)
     if not typed.lines:
@@ -133,57 +158,53 @@ def typing_mistakes(typed: NewStatement) -> Iterator[DomainError]:
         yield TotalMismatch(field="stated_total", total=total, stated=typed.stated_total)
 
 
-def record_typed_statement(uow: UnitOfWork, year_id: int, typed: NewStatement, *, seen_id: int) -> RecordedStatement:
-    """Record a typed statement. An allotment letter adds to the earlier ones, unless it supersedes their totals.
+def record_typed_statement(
+    uow: UnitOfWork, year_id: int, typed: NewStatement, *, seen_id: int = 0
+) -> RecordedStatement:
+    """Record a typed statement. A letter adds to the other allotments, and replaces the letter that it supersedes.
 
-    `seen_id` is the id of the current statement of this kind from which the user started, or 0.
+    For a bill or an act, `seen_id` is the id of the current statement from which the user started, or 0.
     """
     lock_year_process(uow, year_id)
     year = writable_year(uow, year_id)
     for mistake in typing_mistakes(typed):
         raise mistake
-    previous, rows = entry_rows(uow.session, year_id, typed.kind)
+    if not typed.is_letter:
+        current = current_statements(uow.session, [year_id])[year_id].get(typed.kind)
+        if seen_id != (current.id if current else 0):
+            raise BudgetChanged
+    corrected = get_ledger_statement(uow.session, year_id, typed.supersedes_id) if typed.supersedes_id else None
     today = day_of(uow.now)
     earliest = earliest_statement_day(typed.kind, year.fiscal_year, today)
-    ensure_recorded_date(typed.as_of, today, earliest, field="as_of", stored=previous.as_of if previous else None)
-    if seen_id != (previous.id if previous else 0):
-        raise BudgetChanged
-    return record_statement(uow, year_id, statement_to_record(uow.session, previous, rows, typed))
+    ensure_recorded_date(typed.as_of, today, earliest, field="as_of", stored=corrected.as_of if corrected else None)
+    if typed.is_letter:
+        unchanged = find_duplicate_statement(uow.session, year_id, typed) if corrected else None
+        if unchanged and not unchanged.is_inferred:  # Saving an inferred letter confirms it.
+            return RecordedStatement(unchanged, created=False)
+        if is_number_taken(uow.session, year_id, typed):
+            raise AlreadyRecorded(field="reference")
+    return record_statement(uow, year_id, typed)
 
 
-def statement_to_record(
-    session: Session, previous: LedgerStatement | None, rows: Sequence[EntryRow], typed: NewStatement
-) -> NewStatement:
-    """Return the totals to date, or raise `AlreadyRecorded` if they already count the number of an allotment letter."""
-    if previous is None:
-        return typed
-    totals = _totals_after_letter(previous, rows, typed) if _is_letter(typed) else typed
-    if totals.kind == StatementKind.ALLOTMENT and repeats_counted_letter(session, previous, totals):
-        raise AlreadyRecorded(field="reference")
-    return totals
+def is_number_taken(session: Session, year_id: int, letter: NewStatement) -> bool:
+    """Return whether another letter has a letter's number, or a file of an earlier day, whose totals would include it.
+
+    A correction may keep its number, even if an earlier version let two letters share it.
+    """
+    query = select(LedgerStatement).filter_by(year_id=year_id, kind=StatementKind.ALLOTMENT).where(statement_is_valid())
+    namesakes = [other for other in session.scalars(query) if is_same_letter_number(other.reference, letter.reference)]
+    if any(other.id == letter.supersedes_id for other in namesakes):
+        return False
+    return any(other.is_letter or other.as_of < letter.as_of for other in namesakes)
 
 
-def _is_letter(typed: NewStatement) -> bool:
-    return typed.kind == StatementKind.ALLOTMENT and typed.supersedes_id is None
-
-
-def _totals_after_letter(previous: LedgerStatement, rows: Sequence[EntryRow], letter: NewStatement) -> NewStatement:
-    """Add the amounts of one allotment letter to the earlier allotments. A negative amount recalls money."""
-    added = {line.key: line.amount for line in letter.lines}
-    lines = [
-        row.with_amount((row.recorded or 0) + added.get(row.line.key, 0))
-        for row in rows
-        if row.recorded is not None or row.line.key in added
-    ]
-    lines += [line for line in letter.lines if not line.key]
-    return replace(letter, lines=lines, stated_total=None, as_of=max(letter.as_of, previous.as_of))
-
-
-def _copy_line(assigned: AssignedLine) -> NewLine:
+def copy_line(assigned: AssignedLine) -> NewLine:
+    """Return a stored line as a new one, with the shares that were confirmed for it."""
     line = assigned.line
     names = ("text", "amount", "umbrella", "category", "code", "item_count", "key")
     return NewLine(
         **{name: getattr(line, name) for name in names},
         expense=Expense(line.expense) if line.expense else None,
         shares=assigned.shares if assigned.version else None,
+        meaning=LineMeaning(line.meaning) if line.meaning else None,
     )

@@ -19,6 +19,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.ledger.balances.budgets import basis_lines
 from saanphaen.workflows.budget.ledger.command_support import lock_year
 from saanphaen.workflows.budget.ledger.follow_up import lock_year_process
 from saanphaen.workflows.budget.ledger.imports import mask_except_codes
@@ -222,7 +223,7 @@ def _record_rows(
     if lines := budget_lines(preview, targets, matched):
         budget = replace(blank, kind=StatementKind.REGISTERED, lines=lines)
         if current := targets.balances.statements.get(budget.kind):
-            budget = replace(budget, as_of=max(as_of, current.as_of), last_movement=current.last_movement)
+            budget = replace(budget, as_of=max(as_of, current.as_of))
         statements.insert(0, budget)
     reports = list(_progress_reports([*earlier, *latest], targets))
     repeats_money = all(find_duplicate_statement(uow.session, year_id, statement) for statement in statements)
@@ -284,8 +285,7 @@ def budget_lines(preview: SheetPreview, targets: RowTargets, matched: Mapping[st
         if (amount := received_budget(line)) is not None and (key in preview.new or matched.get(key) in updated)
     ]
     replaced = {activity_id for line in lines for activity_id in line.shares or ()}
-    basis = targets.balances.basis
-    earlier = targets.balances.lines[basis.kind] if basis and lines and not preview.registers_year else ()
+    earlier = basis_lines(targets.balances) if lines and not preview.registers_year else ()
     remaining = (line_without_activities(assigned, replaced) for assigned in earlier)
     return [*(_copy_budget_line(assigned) for assigned in remaining if assigned), *lines]
 

@@ -158,7 +158,7 @@ def settle_year(
             if is_returned:
                 is_recorded = True
                 explained.add(row.key)
-                returned = decisions[row.key].returned - row.money.recorded_return
+                returned = decisions[row.key].returned - row.money.returned
                 append_moves(uow, year_id, [Move(row.key, None, returned, MovementKind.RETURN)], basis=reasons[row.key])
         position = settlement.position
         decided = [row for row in settlement.rows if settlement.needs_decision(row)]

@@ -1,7 +1,6 @@
-"""Finds what each allotment letter gave to an activity or recalled from it.
+"""A frozen copy of how version 1.1.0 inferred recalls from the running totals of allotments. Amounts are in satang.
 
-The ledger stores the totals to date, so a letter's amounts are the differences from the letter before it. Amounts are
-in satang.
+It keeps that version's faults, because the upgrade must reproduce the figures that people saw.
 
 A letter moves money between activities if its total stays the same, or if it gives another activity more than its
 budget. A move that is split over two letters therefore counts as a recall. If a return is recorded as well as a recall,
@@ -15,27 +14,20 @@ from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import pairwise
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.budget.ledger.balances.positions import YearPosition
+from saanphaen.workflows.budget.ledger.balances.loading import load_budgets
+from saanphaen.workflows.budget.ledger.balances.positions import YearPosition, add_amount
+from saanphaen.workflows.budget.ledger.balances.spending import derive_spending
 from saanphaen.workflows.budget.ledger.lines import AssignedLine, assigned_lines, statement_is_valid
-from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement, Movement, StatementLine
+from saanphaen.workflows.budget.ledger.models import LedgerStatement, Movement, StatementLine
 from saanphaen.workflows.budget.ledger.states import MovementKind, StatementKind
 
-HAS_SEVERAL_ALLOTMENTS: Final = (
-    select(func.count())
-    .where(LedgerStatement.year_id == BudgetYear.id, LedgerStatement.kind == StatementKind.ALLOTMENT)
-    .correlate(BudgetYear)
-    .scalar_subquery()
-    > 1
-)
-"""Whether a budget year can have a recall. Any other year needs no further query."""
 
-
-class AllotmentChange(NamedTuple):
+class _Change(NamedTuple):
     """The rise or fall of an activity's allotted total with one letter, and the part of a fall that is a recall."""
 
     day: dt.date
@@ -54,7 +46,7 @@ class _Letter(NamedTuple):
 class _History(NamedTuple):
     """What a year's letters have done. The counters are by activity id."""
 
-    changes: list[AllotmentChange]
+    changes: list[_Change]
     moved: Counter[int]  # moved to an activity ahead of a transfer, or from it if negative
     outstanding: Counter[int]  # recalled and not allotted again
 
@@ -63,15 +55,41 @@ _Letters = Mapping[int, Sequence[_Letter]]  # By year id, oldest first.
 _Lines = Mapping[int, Sequence[AssignedLine]]  # By statement id.
 
 
-def allotment_changes(session: Session, year_id: int, year: YearPosition) -> list[AllotmentChange]:
-    """Return the changes of a year's allotments, the earliest first."""
-    letters = _load_letters(session, [year_id])
-    changes = _replay(letters[year_id], _load_lines(session, letters, {year_id: year}), year).changes
-    return [change for change in changes if change.amount]
+def former_position(session: Session, year_id: int) -> YearPosition:
+    """Return the position of a year without letters, as version 1.1.0 calculated its allotments."""
+    year = load_budgets(session, [year_id])[year_id]
+    if year.basis and year.basis.kind == StatementKind.ALLOTMENT:
+        _leave_out_transfers(year, [move for move in year.transfers if _includes(year.basis, move)])
+    _set_recalls(session, {year_id: year})
+    for money in year.activities.values():  # The higher amount counted, whereas the two now add up.
+        money.recalled = max(0, money.recalled - money.recorded_return)
+    derive_spending(year)
+    return year
 
 
-def set_recalls(session: Session, years: Mapping[int, YearPosition]) -> None:
-    """Set the money that letters have recalled or moved away, up to each activity's unallotted budget.
+def _includes(statement: LedgerStatement, move: Movement) -> bool:
+    return move.id <= statement.last_movement and move.effective_on <= statement.as_of
+
+
+def _leave_out_transfers(year: YearPosition, included: Sequence[Movement]) -> None:
+    """Take the transfers that the allotments include out of the budgets.
+
+    The allotments show the pool as money without an activity, or else still in the lines of those who freed it.
+    """
+    freed: Counter[int | None] = Counter()
+    for move in reversed(included):
+        for activity_id, amount in ((move.source_id, move.amount), (move.target_id, -move.amount)):
+            add_amount(year.unassigned if activity_id is None else year.activities[activity_id], "budget", amount)
+        if move.target_id is None:
+            freed[move.source_id] += move.amount
+    for activity_id, amount in freed.items():
+        if (deduction := min(amount, -(year.unassigned.budget or 0))) > 0:
+            add_amount(year.activity_or_pool(activity_id), "budget", -deduction)
+            add_amount(year.unassigned, "budget", deduction)
+
+
+def _set_recalls(session: Session, years: Mapping[int, YearPosition]) -> None:
+    """Set the money that letters have recalled, up to each activity's unallotted budget.
 
     A fall is no recall if a correction added it to a letter that recalled nothing, if the letter includes a transfer
     that explains it, if the letter moves the money to other activities, or if the money may be in a line that nobody
@@ -88,20 +106,19 @@ def set_recalls(session: Session, years: Mapping[int, YearPosition]) -> None:
         recalled: Counter[int] = Counter()
         for change in changes:
             recalled[change.activity_id] += change.recalled
-        gains = transferred_since(year.statements[StatementKind.ALLOTMENT], year.transfers)
+        gains = _transferred_since(year.statements[StatementKind.ALLOTMENT], year.transfers)
         for activity_id, amount in unallotted[year_id].items():
             # A later transfer brings its allotment along, unless a letter has already moved it.
             free = max(0, amount - max(0, gains[activity_id] - max(0, moved[activity_id])))
             money = year.activities[activity_id]
             money.recalled = min(recalled[activity_id], max(free, min(outstanding[activity_id], amount)))
-            money.moved_away = max(0, min(min(0, gains[activity_id]) - moved[activity_id], free - money.recalled))
 
 
-def transferred_since(statement: LedgerStatement, transfers: Sequence[Movement]) -> Counter[int | None]:
+def _transferred_since(statement: LedgerStatement, transfers: Sequence[Movement]) -> Counter[int | None]:
     """Return what each activity has gained by the transfers that a statement does not include."""
     gains: Counter[int | None] = Counter()
     for move in transfers:
-        if move.kind == MovementKind.TRANSFER and not statement.includes(move):
+        if move.kind == MovementKind.TRANSFER and not _includes(statement, move):
             gains[move.source_id] -= move.amount
             gains[move.target_id] += move.amount
     return gains
@@ -109,7 +126,7 @@ def transferred_since(statement: LedgerStatement, transfers: Sequence[Movement])
 
 def _unallotted_budgets(year: YearPosition) -> dict[int, int]:
     """Return the budgets that exceed their allotments, by activity id. A year end that is stored as amounts stays."""
-    if not year.has_several_allotments or StatementKind.ALLOTMENT not in year.statements:
+    if StatementKind.ALLOTMENT not in year.statements:
         return {}
     unallotted = {
         activity_id: (money.budget or 0) - money.allotted
@@ -197,7 +214,7 @@ class _Replay:
         self.history.outstanding.update(+recalls)
         self._allotted.update(differences.amounts)
         self.history.changes.extend(
-            AllotmentChange(letter.statement.as_of, activity_id, amount, recalls[activity_id])
+            _Change(letter.statement.as_of, activity_id, amount, recalls[activity_id])
             for activity_id, amount in differences.amounts.items()
         )
         self._previous = letter.statement
@@ -212,8 +229,8 @@ class _Replay:
         was_recall = bool(self._allotted - (totals if original is statement else _totals(self._lines[original.id])))
         recallable = _activities_of_falling_lines(earlier_lines, lines) if was_recall else set()
         unmatched = max(0, _remainder(lines) - _remainder(earlier_lines))
-        later_gains = transferred_since(statement, self._year.transfers)
-        gains = transferred_since(self._previous or statement, self._year.transfers)
+        later_gains = _transferred_since(statement, self._year.transfers)
+        gains = _transferred_since(self._previous or statement, self._year.transfers)
         gains.subtract(later_gains)
         outstanding = self.history.outstanding
         differences = _Differences()
