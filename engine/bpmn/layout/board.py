@@ -83,8 +83,9 @@ class Board:
         ]
         other_edges = [points for name, points in self.drawing.edges.items() if name != flow_id]
         from_boundary = source in self.hosts
+        # The source's own label gives way afterwards, so that each of its flows can have a side of its own.
         label_boxes = event_and_gateway_label_boxes(
-            {key: shape for key, shape in shapes.items() if key != source or not from_boundary}, self.labels
+            {key: shape for key, shape in shapes.items() if key != source}, self.labels
         )
         points = route_edge(
             shapes[source],
@@ -225,14 +226,14 @@ class Board:
         if make_space:
             self._open_gap(RIGHT, predecessor.right, frame.width + _GAP)
         entry_y = predecessor.middle[1] + row * (frame.height + _GAP)
+        if source in self.hosts:  # Beside a boundary event, the block would seem to follow the event's step.
+            entry_y += 2 * _GAP
         return self._add_if_free(self._grow_containers(source, block.at(predecessor.right + _GAP, entry_y)))
 
     def _add_if_free(self, block: LayoutBlock, *ignored_edges: str) -> bool:
         """Add a block if it overlaps no shape and no edge except `ignored_edges`. Return whether it was added."""
         frame = block.bounding_box
-        padded_frame = DiagramShape(
-            frame.x - _CLEARANCE, frame.y - _CLEARANCE, frame.width + 2 * _CLEARANCE, frame.height + 2 * _CLEARANCE
-        )
+        padded_frame = frame.widened(_CLEARANCE)
         for shape in self.drawing.shapes.values():
             if shape.kind == "group" or (shape.kind in CONTAINER_KINDS and shape.contains(frame)):
                 continue
@@ -240,7 +241,7 @@ class Board:
                 return False
         for name, points in self.drawing.edges.items():
             if name not in ignored_edges and any(
-                segment_crosses_shape(start, end, frame) for start, end in pairwise(points)
+                segment_crosses_shape(start, end, padded_frame) for start, end in pairwise(points)
             ):
                 return False
         self.drawing.shapes |= block.drawing.shapes

@@ -52,6 +52,10 @@ class DiagramShape:
         """The centre point."""
         return (self.x + self.width / 2, self.y + self.height / 2)
 
+    def widened(self, margin: float) -> DiagramShape:
+        """Return a rectangle that is larger by a margin on each side."""
+        return DiagramShape(self.x - margin, self.y - margin, self.width + 2 * margin, self.height + 2 * margin)
+
     def contains(self, other: DiagramShape) -> bool:
         """Return whether another shape lies entirely inside this one."""
         return self.x <= other.x and self.y <= other.y and other.right <= self.right and other.bottom <= self.bottom

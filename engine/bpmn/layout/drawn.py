@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import pairwise
 from typing import Final
 
@@ -17,6 +17,7 @@ from lxml import etree
 from saanphaen.engine.bpmn.layout.board import Board
 from saanphaen.engine.bpmn.layout.drawing import DiagramShape, Drawing
 from saanphaen.engine.bpmn.layout.grid import Point
+from saanphaen.engine.bpmn.layout.labels import MAX_SYMBOL_WIDTH, default_label
 from saanphaen.engine.bpmn.vocabulary import BPMN, BPMNDI, DIAGRAM, bpmn, reference
 from saanphaen.engine.bpmn.xml_editing import insert_element, remove_element
 
@@ -58,6 +59,8 @@ class DiagramPlane:
     before: Drawing
     # Holds the copy that callers edit.
     board: Board
+    # The space that each name outside a shape took when the plane was read.
+    labels: Mapping[str, DiagramShape]
 
     @classmethod
     def containing(cls, root: etree._Element, element_id: str) -> DiagramPlane | None:
@@ -71,16 +74,10 @@ class DiagramPlane:
         """Read a plane. Shapes and edges without usable coordinates are skipped and stay unchanged."""
         elements_by_id = {str(xml.get("id")): xml for xml in root.iter(f"{{{BPMN}}}*") if xml.get("id")}
         before = Drawing(depicted_element_id(plane))
-        labels: dict[str, DiagramShape] = {}
         for xml in plane.iterchildren(SHAPE):
             shape = _read_shape(xml, elements_by_id)
             if shape is not None:
                 before.shapes.setdefault(depicted_element_id(xml), shape)
-                label = xml.find(_LABEL)
-                if label is not None and (box := _read_shape(label, {})):
-                    labels[depicted_element_id(xml)] = DiagramShape(
-                        box.x - shape.x, box.y - shape.y, box.width, box.height
-                    )
         for xml in plane.iterchildren(EDGE):
             points = [
                 point
@@ -96,7 +93,19 @@ class DiagramPlane:
         }
         hosts = {name: host for name, xml in elements_by_id.items() if (host := reference(xml.get("attachedToRef")))}
         drawing = Drawing(before.plane, dict(before.shapes), dict(before.edges))
-        return cls(plane, before, Board(drawing, ends, hosts, labels))
+        labels = _read_labels(plane, before, elements_by_id)
+        offsets = {
+            name: replace(box, x=box.x - shape.x, y=box.y - shape.y)
+            for name, box in labels.items()
+            if (shape := before.shapes.get(name))
+        }
+        return cls(plane, before, Board(drawing, ends, hosts, offsets), labels)
+
+    def write_label(self, element_id: str, box: DiagramShape) -> None:
+        """Store the position of a label. `write` then moves it with its element."""
+        xml = next(xml for xml in self.plane.iterchildren(SHAPE, EDGE) if depicted_element_id(xml) == element_id)
+        label = xml.find(_LABEL)
+        _set_shape(insert_element(xml, etree.Element(_LABEL)) if label is None else label, box)
 
     def write(self) -> None:
         """Write the changes to the XML. Colours, IDs and unmoved shapes stay as they are."""
@@ -168,6 +177,23 @@ def _read_shape(xml: etree._Element, elements_by_id: Mapping[str, etree._Element
     kind = "" if element is None else _KINDS.get(str(element.tag), "")
     x, y, width, height = numbers
     return DiagramShape(x, y, width, height, kind or ("expanded" if xml.get("isExpanded") == "true" else ""))
+
+
+def _read_labels(
+    plane: etree._Element, drawing: Drawing, elements_by_id: Mapping[str, etree._Element]
+) -> dict[str, DiagramShape]:
+    """Return the stored or default label of each event, gateway and flow that has a name."""
+    labels: dict[str, DiagramShape] = {}
+    for xml in plane.iterchildren(SHAPE, EDGE):
+        element_id = depicted_element_id(xml)
+        shape = drawing.shapes.get(element_id)
+        is_named_outside = shape.width <= MAX_SYMBOL_WIDTH if shape else element_id in drawing.edges
+        name = elements_by_id[element_id].get("name", "").strip() if element_id in elements_by_id else ""
+        if name and is_named_outside:
+            label = xml.find(_LABEL)
+            stored = None if label is None else _read_shape(label, {})
+            labels.setdefault(element_id, stored or default_label(drawing, element_id, name))
+    return labels
 
 
 def _read_numbers(xml: etree._Element, *names: str) -> tuple[float, ...] | None:

@@ -14,6 +14,7 @@ from typing import Final
 
 from saanphaen.engine.bpmn.layout.drawing import DiagramShape
 from saanphaen.engine.bpmn.layout.grid import Point, straightened
+from saanphaen.engine.bpmn.layout.labels import MAX_SYMBOL_WIDTH
 
 _MIN_SEGMENT: Final = 20.0  # length of an edge before its first turn
 _CLEARANCE: Final = 15.0  # between a line and the shapes that it passes
@@ -23,7 +24,6 @@ _OVERLAP_COST: Final = 900.0  # for running on top of another edge
 _CROSSING_COST: Final = 150.0
 _OTHER_SIDE_COST: Final = 25.0  # for not leaving to the right, or not entering from the left
 _GRAZING_DISTANCE: Final = 8.0  # any closer, and an edge seems to run along a shape's border
-_MAX_SYMBOL_WIDTH: Final = 50.0  # shapes up to this width are events or gateways, labelled below
 _LABEL_SIZE: Final = (90.0, 56.0)  # width and height of a three-line label
 _GRAZING_COST: Final = 600.0  # for running along a shape's border or through a label
 
@@ -49,13 +49,17 @@ def route_edge(
         from_boundary: Whether the source is a boundary event.
         labels: The labels that it should not cross.
     """
-    avoided_boxes = [*labels, *(_widened(shape) for shape in obstacles if shape not in (source, target))]
+    avoided_boxes = [
+        *labels,
+        *(shape.widened(_GRAZING_DISTANCE) for shape in obstacles if shape not in (source, target)),
+    ]
     segments = [(segment, points[-1]) for points in other_edges for segment in pairwise(points)]
 
     @cache
     def penalty(start: Point, stop: Point, route_end: Point) -> float:
         """Return the extra cost of the segment from `start` to `stop`, or infinity if it is not allowed."""
-        if container is not None and not container.contains(_widened(DiagramShape(*stop, 0, 0))) and stop != route_end:
+        corner = DiagramShape(*stop, 0, 0).widened(_GRAZING_DISTANCE)
+        if container is not None and not container.contains(corner) and stop != route_end:
             return math.inf
         if any(segment_crosses_shape(start, stop, shape) for shape in obstacles):
             return math.inf
@@ -162,19 +166,10 @@ def event_and_gateway_label_boxes(
     """Return the label boxes of events and gateways. `labels` has the known ones, relative to their shapes."""
     boxes = []
     for key, shape in shapes.items():
-        if shape.width <= _MAX_SYMBOL_WIDTH:
+        if shape.width <= MAX_SYMBOL_WIDTH:
             label = labels.get(key, DiagramShape((shape.width - _LABEL_SIZE[0]) / 2, shape.height, *_LABEL_SIZE))
             boxes.append(DiagramShape(shape.x + label.x, shape.y + label.y, label.width, label.height))
     return boxes
-
-
-def _widened(shape: DiagramShape) -> DiagramShape:
-    return DiagramShape(
-        shape.x - _GRAZING_DISTANCE,
-        shape.y - _GRAZING_DISTANCE,
-        shape.width + 2 * _GRAZING_DISTANCE,
-        shape.height + 2 * _GRAZING_DISTANCE,
-    )
 
 
 def _length(line: Sequence[Point]) -> float:

@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterable
+from functools import cached_property
 from typing import Final
 
 from lxml import etree
 
 from saanphaen.engine.bpmn.flow_names import write_generated_flow_ids
 from saanphaen.engine.bpmn.hardened_xml import parse
+from saanphaen.engine.bpmn.layout.collisions import Collision
 from saanphaen.engine.bpmn.layout.drawing import draw
 from saanphaen.engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, depicted_element_id, replace_layout
 from saanphaen.engine.bpmn.layout.scene import read_scene
+from saanphaen.engine.bpmn.layout.untangling import collisions_in, untangle
 from saanphaen.engine.bpmn.limits import Limits
 from saanphaen.engine.bpmn.model import Definitions
 from saanphaen.engine.bpmn.parse_context import text_of
@@ -56,6 +59,7 @@ class BpmnDocument:
         self._id_suffix = hashlib.sha256(data).hexdigest()[:8]
         if any(not flow.get("id") for flow in self.root.iter(SEQUENCE_FLOW)):
             write_generated_flow_ids(self.root, read(data, file, limits))
+        self._untangled_drawing = self._serialised_drawing()
         has_flow_refs = next(self.root.iter(INCOMING, OUTGOING), None) is not None
         # Whether steps list their flows in `incoming` and `outgoing` children, which BPMN makes optional.
         self._lists_flows = has_flow_refs or next(self.root.iter(SEQUENCE_FLOW), None) is None
@@ -144,6 +148,19 @@ class BpmnDocument:
         drawing = draw(definitions, read_scene(self.root, definitions))
         if drawing.plane and drawing.shapes:
             replace_layout(self.root, drawing)
+
+    def untangle(self) -> None:
+        """Remove the collisions that the edits have caused, if they have changed the drawing."""
+        if self._serialised_drawing() != self._untangled_drawing:
+            untangle(self.root, self._original_collisions)
+            self._untangled_drawing = self._serialised_drawing()
+
+    @cached_property
+    def _original_collisions(self) -> set[Collision]:
+        return collisions_in(self.original())
+
+    def _serialised_drawing(self) -> list[bytes]:
+        return [etree.tostring(diagram) for diagram in self.root.iterchildren(DIAGRAM)]
 
     def _add_flow_reference(self, step: str, tag: str, flow: str) -> None:
         """Add an incoming or outgoing reference to a step, if the file uses such references."""

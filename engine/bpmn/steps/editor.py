@@ -74,7 +74,8 @@ class DiagramSteps:
         self._document = BpmnDocument(data, file, limits)
 
     def written(self) -> bytes:
-        """Return the BPMN file with all edits applied."""
+        """Return the BPMN file with all edits applied, and without the collisions that they caused in its drawing."""
+        self._document.untangle()
         return self._document.to_bytes()
 
     def parsed(self) -> Definitions:

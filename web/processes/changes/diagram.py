@@ -14,6 +14,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from saanphaen.engine import Change, ChangeKind
+from saanphaen.web.processes.changes.approvals import describe_added_approval, is_told_by_approval
 from saanphaen.web.processes.text.expressions.diagram_values import read_due, read_wait
 from saanphaen.web.processes.text.versions import (
     LATE_SETTING,
@@ -65,7 +66,7 @@ def describe_diagram_changes(
 ) -> list[ChangeDescription]:
     """Describe each change in one sentence, using the names from the version that it refers to.
 
-    A new conditional step is one change, which includes its gateways and its condition.
+    A new approval or conditional step is one change, which includes its gateways, its paths and its condition.
     """
     guard_parts = {
         part
@@ -77,7 +78,7 @@ def describe_diagram_changes(
         for change in _with_late_choices(
             [*_without_loop_details(changes, before, after), *after.paths_of_new_steps(before)], before, after
         )
-        if not _is_same_default_flow(change, before, after)
+        if not _is_same_default_flow(change, before, after) and not is_told_by_approval(change, before, after)
         if change.kind is not ChangeKind.ADDED or change.element_id not in guard_parts
     )
     return [
@@ -230,7 +231,9 @@ def _change_text(change: Change, before: VersionDescriber, after: VersionDescrib
     details = version.describe_path_condition(change.element_id) if change.target else version.task(element_id)
     guard = after.new_guards(before).get(change.element_id)
     condition = after.describe_path_condition(guard.applying_flow.id) if guard else ""
-    return " · ".join(filter(None, [message, details, condition]))
+    approval = after.added_approvals(before).get(change.element_id)
+    message, powers = describe_added_approval(approval, after) if approval else (message, "")
+    return " · ".join(filter(None, [message, details, condition, powers]))
 
 
 def _parse_duration(text: str) -> tuple[int, str, str] | None:

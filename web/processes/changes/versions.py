@@ -78,7 +78,8 @@ def _file_changes(
 ) -> Iterator[ChangeDescription]:
     old = _supporting_files(before)
     new = _supporting_files(after)
-    for key in sorted(old.keys() | new.keys()):
+    standard_forms = {approval.standard_form for approval in later.added_approvals(earlier).values()}
+    for key in sorted(old.keys() | (new.keys() - standard_forms)):
         old_file = old.get(key)
         new_file = new.get(key)
         if old_file is not None and new_file is not None and old_file.sha256 == new_file.sha256:

@@ -15,6 +15,7 @@ from flask import flash, redirect, render_template, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import (
@@ -81,6 +82,11 @@ def describe_other_drafts(read: Reading, draft: Draft) -> list[str]:
     names = directory().names_of(read.session, {other.created_by for other in others})
     return [
         _(
+            "You have another draft of this process: “%(title)s”. Whichever comes later has to be merged.",
+            title=other.title,
+        )
+        if other.created_by == current_user.person_id
+        else _(
             "%(name)s has a draft of this process open, too: “%(title)s”. Whichever comes later has to be merged.",
             name=names.get(other.created_by, other.created_by),
             title=other.title,

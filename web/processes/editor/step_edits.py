@@ -123,6 +123,8 @@ def _preview(draft_id: int, asked: StepRequest) -> Response:
         return jsonify(sentences=[form.first_message])
     settings = form.settings()
     sentences = describe_step(settings, choices, form.name_th)
+    if NEW_ROLE in settings.roles:
+        settings = form.settings(new_role=choices.stand_in_for_new_role(form.level, settings) or NEW_ROLE)
     if NEW_ROLE in settings.roles or not (settings.role or choices.current_assignee) or settings.notice == "":
         return jsonify(sentences=sentences, impact="")
     tried = form.attempt(lambda: _insert_or_change(files, file, asked, replace(settings, name=settings.name or "…")))

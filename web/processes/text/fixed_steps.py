@@ -31,6 +31,7 @@ class FixedNote(TypedDict):
 
     what: str
     why: str
+    must_stay: bool  #: A step that only the law requires can go, if the proposal cites the change of that law.
 
 
 class EditorAction(TypedDict):
@@ -124,6 +125,7 @@ def _action_notes(contract: Contract, action: Action) -> list[FixedNote]:
         FixedNote(
             what=describe_requirement(requirement, lambda other: translated(contract.title(other)), brief=True),
             why=_localized_reason(requirement.reason),
+            must_stay=isinstance(requirement, Required),
         )
         for requirement in contract.requirements
         if requirement.action == action
@@ -140,7 +142,9 @@ def _law_notes(read: Reading, process_id: str) -> dict[str, FixedNote]:
     laws = laws_by_step(read.deployments.process(in_force[0].id)) if in_force else {}
     return {
         step: FixedNote(
-            what=_("The law requires this step: %(law)s.", law=translated(law)), why=describe_legal_requirement()
+            what=_("The law requires this step: %(law)s.", law=translated(law)),
+            why=describe_legal_requirement(),
+            must_stay=False,
         )
         for step, law in laws.items()
     }

@@ -14,7 +14,7 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from saanphaen.engine import Bundle, Change, ChangeKind, Element, form_ids, walk_from
+from saanphaen.engine import Bundle, Change, ChangeKind, Element, ElementKind, form_ids, walk_from
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.text.areas import area_name
 from saanphaen.web.core.text.escalation import role_display_name
@@ -121,11 +121,13 @@ class VersionDescriber:
     def __init__(self, read: Reading, bundle: Bundle) -> None:
         files = {name: file.content for name, file in bundle.files.items()}
         self._read = read
+        self._bundle = bundle
         self._process = bundle.process
         self._files = files
         self._known_values = KnownValues([bundle.process], files)
         load_office_names(read, self._files)
         self._names = element_names_in(files)
+        self._added_approvals: dict[VersionDescriber, Mapping[str, step_edits.AddedApproval]] = {}
 
     def name(self, element_id: str) -> str:
         """Return the display name of a step, a path or the process."""
@@ -211,6 +213,25 @@ class VersionDescriber:
         old = other._process.elements.keys()
         guards = guards_of(self._process)
         return {step: guard for step, guard in guards.items() if old.isdisjoint([step, *guard.element_ids])}
+
+    def added_approvals(self, other: VersionDescriber) -> Mapping[str, step_edits.AddedApproval]:
+        """Return the approvals that the other version lacks, by ID."""
+        from saanphaen.workflows.processes.step_edits import added_approvals
+
+        if other not in self._added_approvals:
+            self._added_approvals[other] = added_approvals(self._bundle, other._process)
+        return self._added_approvals[other]
+
+    def step_of(self, element_id: str) -> str:
+        """Return the step that a guard or the gateway after a task serves. Any other element stands for itself."""
+        for step, guard in guards_of(self._process).items():
+            if element_id in guard.element_ids:
+                return step
+        gateway = self._process.elements.get(element_id)
+        if gateway and gateway.kind is ElementKind.EXCLUSIVE_GATEWAY and len(gateway.incoming) == 1:
+            source = self._process.elements[self._process.flows[gateway.incoming[0]].source]
+            return source.id if source.user_task else element_id
+        return element_id
 
     def name_in_path(self, element_id: str, other: VersionDescriber) -> str:
         """Name one end of a path. The gateways of a new conditional step are named after that step."""

@@ -1,6 +1,7 @@
 """Common edits of a draft, each as one function of its files: insert, read, change and remove a step."""
 
 from saanphaen.workflows.processes.step_conditions import Condition, read_conditions
+from saanphaen.workflows.processes.step_edits.added_approvals import AddedApproval, added_approvals
 from saanphaen.workflows.processes.step_edits.assignees import (
     candidate_group_of_task,
     first_role_in,
@@ -45,6 +46,7 @@ __all__ = [
     "PLAN_FACTS_FRAGMENT",
     "TOTAL",
     "UNIT",
+    "AddedApproval",
     "Condition",
     "Edit",
     "NewStep",
@@ -54,6 +56,7 @@ __all__ = [
     "StepSettings",
     "Subject",
     "UnitDue",
+    "added_approvals",
     "candidate_group_of_task",
     "change_step",
     "condition_subjects",

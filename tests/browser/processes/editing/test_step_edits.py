@@ -119,6 +119,28 @@ def test_choosing_another_place_or_pressing_escape_keeps_everything_that_was_ent
     assert step.unit_dues == (UnitDue(("TH-50",), "working-days:5"),)
 
 
+def test_the_form_of_a_step_leads_back_to_its_dialog_with_the_entries(desk, address, product):
+    admin = product.holder("system_admin@TH").actor
+    with product.engine.unit_of_work(admin) as uow:
+        draft = uow.drafts.create(bundle("provincial-plan"), base_id=uow.deployments.latest("provincial-plan").id).id
+    sign_in(desk, address, person=admin.id)
+    open_editor(desk, address, draft, view="")
+    dialog = desk.locator("#step-dialog")
+    desk.locator("[data-open-step=sign_submission]").click()
+    dialog.locator("[name=name]").fill(REVIEW)
+    dialog.locator("[name=due_kind]").select_option("calendar-days")
+    expect(dialog.locator("[data-remove-step]")).to_be_hidden()  # The governor's signature must stay.
+
+    for go_back in (desk.get_by_role("link", name="กลับไปที่กระบวนการ").first.click, desk.go_back):
+        dialog.get_by_role("link", name="แก้ไขแบบฟอร์มนี้").click()
+        desk.wait_for_url("**/form?*")
+        go_back()
+
+        expect(dialog.locator("[name=name]")).to_have_value(REVIEW, timeout=20_000)
+        expect(dialog.locator("[name=due_kind]")).to_have_value("calendar-days")
+        expect(desk.locator("[data-editor]")).to_have_attribute("data-view", "whole")
+
+
 def test_each_edit_is_one_undo_and_earlier_changes_can_still_be_undone(desk, address, office):
     plan = process("own", "จัดทำแผน").start().user_task("work_plan", name="วางแผนงาน", groups=PLANNERS, form="decide")
     plan.user_task("sign", name="ลงนาม", groups=GOVERNOR, form="decide").end()

@@ -90,7 +90,37 @@ def test_the_preview_shows_the_deadline_impact_of_a_complete_step(dialog):
     assert "ลำปาง" in warning.text_content()
     assert "notice-late" not in impact({"kind": "notify", "notice": "แผนพร้อมลงนาม"})
     assert impact({"name": ""}) == ""
+    new_role = {"role": "+", "name_th": "นิติกร", "level": "province", "unit_dues.0.due": "90"}
+    assert impact(new_role) == impact({"unit_dues.0.due": "90"})
     assert dialog.files() == PLAN
+
+
+def test_each_added_approval_is_one_change(dialog):
+    plain = {key: value for key, value in REVIEW.items() if not key.startswith("only_if")} | {"return_to": "amend"}
+    for number, fields in enumerate((plain, REVIEW, plain)):
+        dialog.send(fields | {"name": f"ตรวจครั้งที่ {number + 1}"})
+
+    lines = dialog.changes_since(PLAN).splitlines()
+
+    assert sorted(line.split("“")[1].split("”")[0] for line in lines) == [f"ตรวจครั้งที่ {n}" for n in (1, 2, 3)], lines
+    assert all("ส่งงานกลับไปที่" in line for line in lines)
+
+
+def test_an_approval_whose_decision_was_redrawn_is_listed_in_full(dialog):
+    dialog.send(REVIEW | {"who": "one"})
+    redrawn = dialog.files()[FILE].replace(b'.outcome = "return"</', b'.outcome = "never"</')
+    with dialog.product.engine.unit_of_work(dialog.product.holder(ADMIN).actor) as uow:
+        uow.drafts.save(dialog.draft, {FILE: redrawn}, revision=uow.drafts.get(dialog.draft).revision)
+
+    assert "never" in dialog.changes_since(PLAN)
+
+
+@pytest.mark.parametrize(("step", "is_offered"), [("sign_submission", False), ("analysis", True)])
+def test_the_list_offers_to_remove_only_a_step_that_may_go(dialog, step, is_offered):
+    page = dialog.admin.get(f"{dialog.url}/step?file={FILE}&step={step}")
+
+    assert page.status_code == 200
+    assert bool(html.fromstring(page.text).xpath("//input[@value='remove']")) is is_offered
 
 
 def test_a_change_of_roles_and_a_notice_are_described_without_expressions(dialog):
@@ -160,11 +190,11 @@ def test_the_english_dialog_shows_the_english_name_and_keeps_the_thai_one(dialog
 
 
 def test_the_dialog_of_a_step_links_to_its_form(dialog):
-    shown = dialog.admin.get(f"{dialog.url}/step-edit?act=change&step=analysis&editor=1").json["html"]
+    shown = dialog.admin.get(f"{dialog.url}/step-edit?act=change&step=analysis&editor=whole").json["html"]
 
     (link,) = html.fromstring(shown).xpath("//a/@href")
 
-    assert re.fullmatch(rf"{dialog.url}/form\?form=.+&step=analysis&editor=1", link)
+    assert re.fullmatch(rf"{dialog.url}/form\?form=.+&step=analysis&editor=whole", link)
     assert dialog.admin.get(link).status_code == 200
 
 

@@ -110,7 +110,7 @@ async function start() {
   modeler.on("selection.changed", updateIdleState);
   updateIdleState();
   const requestedFinding = settings.problems.find(({ mark }) => mark === settings.finding);
-  selectStep(modeler, modeler.get("elementRegistry").get(requestedFinding?.button.at ?? settings.step), () => requestedFinding && openFinding(container, requestedFinding, mend));
+  selectStep(modeler, modeler.get("elementRegistry").get(requestedFinding?.button.at ?? (container.dataset.view === "whole" ? "" : settings.step)), () => requestedFinding && openFinding(container, requestedFinding, mend));
   container.dataset.state = "ready";
   window.saanphaenEditor = { modeler, untranslated, mend };
 }

@@ -62,7 +62,7 @@ export function panelModule({ choices, levels, offices, known, pages, file, cont
   // Describes a link that edits the step's form or table, or creates one, and then returns to the step.
   function fileLink(element, field, name, [editLabel, createLabel]) {
     const used = field.get(element);
-    const query = new URLSearchParams({ ...(used && { [name]: used }), step: element.id, file, editor: "1" });
+    const query = new URLSearchParams({ ...(used && { [name]: used }), step: element.id, file, editor: "tools" });
     return { id: `${name}-page`, kind: "link", label: used ? editLabel : createLabel, get: () => `${pages[used ? name : `${name}s`]}?${query}` };
   }
 

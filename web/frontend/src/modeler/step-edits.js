@@ -2,6 +2,7 @@
 import { is } from "bpmn-js/lib/util/ModelUtil";
 import { startStepDialog } from "../steps/step-dialog.js";
 import { addTranslations } from "../viewer/names.js";
+import { fixedNotes } from "./contract.js";
 import { extensionOf } from "./extensions.js";
 import { startHistory } from "./history.js";
 import { postDiagram } from "./saving.js";
@@ -23,11 +24,13 @@ const lacksTotal = (flow) =>
 
 export function startStepEdits({ modeler, place: container, settings, saving }) {
   const result = document.querySelector("[data-step-result]");
-  const { dialog, open: openDialog, currentPlace, keepEntries, readReply, showError } = startStepDialog(settings.file, (fields) => edit(fields));
+  const { dialog, open: openDialog, currentPlace, keepEntries, leftAt, readReply, showError } = startStepDialog(settings.file, (fields) => edit(fields));
   const replace = startHistory(modeler, saving.changeForms);
   const map = container.querySelector("[data-map]");
   const shapes = modeler.get("elementRegistry");
   const places = startStepPlaces(map, dialog, (request) => open(request));
+  const whyItStays = (shape) => fixedNotes(settings.contract, shape).find((note) => note.must_stay);
+  const isRemovable = (shape) => leavesGap(shape) && !whyItStays(shape);
   let busy = false;
   let openRequest;
 
@@ -54,13 +57,14 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
   };
 
   const open = exclusively(async (request) => {
+    dialog.dataset.editor = container.dataset.view;
     const message = await openDialog(request, dialog.open);
     if (!message) openRequest = currentPlace();
     if (!dialog.open) return showMessage({ message });
     places.show(openRequest);
     const isChange = openRequest.act === "change";
     dialog.querySelector("[data-show-step]").hidden = !isChange;
-    dialog.querySelector("[data-remove-step]").hidden = !(isChange && leavesGap(shapes.get(openRequest.step)));
+    dialog.querySelector("[data-remove-step]").hidden = !(isChange && isRemovable(shapes.get(openRequest.step)));
     return message ? showError({ message }) : showMessage({});
   });
   const edit = exclusively(async (fields) => {
@@ -99,14 +103,18 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
         inserts["insert.after"] = insertEntry("after", shape);
         delete entries["append.append-task"]; // it remains where it starts a new branch
       }
+      if (whyItStays(shape)) delete entries.delete;
       if (entries.delete && leavesGap(shape)) Object.assign(entries.delete, { title: dialog.dataset.remove, action: { click: () => remove(shape) } });
       return { ...inserts, ...entries };
     },
   });
   modeler.get("keyboard").addListener(BEFORE_DEFAULT_KEYS, ({ keyEvent }) => {
     const selected = modeler.get("selection").get();
-    if (!["Delete", "Backspace"].includes(keyEvent.key) || selected.length !== 1 || !leavesGap(selected[0])) return undefined;
-    remove(selected[0]);
+    if (!["Delete", "Backspace"].includes(keyEvent.key) || selected.length !== 1) return undefined;
+    const note = whyItStays(selected[0]);
+    if (note) showMessage({ message: `${note.what} ${note.why}` });
+    else if (leavesGap(selected[0])) remove(selected[0]);
+    else return undefined;
     return true;
   });
 
@@ -119,7 +127,7 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
   startStepTools(modeler, (shape) => ({
     change: hasDialog(shape) && (() => open({ act: "change", step: shape.id })),
     after: isStep(shape) && !is(shape, "bpmn:EndEvent") && !flowsOut(shape).length && (() => open({ act: "after", step: shape.id })),
-    remove: leavesGap(shape) && (() => remove(shape)),
+    remove: isRemovable(shape) && (() => remove(shape)),
   }));
 
   // A new step goes after the selected one, or else to the likeliest place in the chosen stage or in the process.
@@ -149,4 +157,5 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
   });
   result.querySelector("button").addEventListener("click", () => showMessage({}));
   modeler.on("commandStack.changed", () => showMessage({}));
+  if (leftAt) open(leftAt);
 }

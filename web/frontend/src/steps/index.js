@@ -8,7 +8,7 @@ const { file = "", step = "" } = tools.dataset;
 let revision = tools.dataset.revision ?? "";
 let isSaving = false;
 
-const { dialog, open, post, showError } = startStepDialog(file, async (fields) => {
+const { dialog, leftAt, open, post, showError } = startStepDialog(file, async (fields) => {
   if (isSaving) return;
   isSaving = true;
   /** @type {import("./step-dialog.js").Reply & { revision?: number }} */
@@ -29,3 +29,4 @@ tools.querySelectorAll("button").forEach((button) => {
   });
 });
 tools.hidden = false;
+if (leftAt) open(leftAt);

@@ -1,6 +1,7 @@
 // @ts-check
 // The dialog that adds or edits a step, on the canvas and in the list. The server draws its fields and writes its sentences.
 import { askBeforeLeaving } from "../compat/leaving.js";
+import { storeDialog, takeStoredDialog } from "./kept-dialog.js";
 import { adaptToPlace } from "./other-place.js";
 
 /** @typedef {Record<string, string | string[]>} Fields */
@@ -97,6 +98,12 @@ export function startStepDialog(file, onSubmit) {
   let initialValues = "";
   let hasEntries = false;
   let previewTimer = 0;
+  let isStored = false;
+  const storageKey = `step-dialog:${url}:${file}`;
+  const left = takeStoredDialog(storageKey);
+  if (left) keptEntries.set(`${left.place.act}:${left.place.step}`, left);
+  /** The dialog that the user left for the step's form, if they have come back from there. */
+  const leftAt = left?.place.step === new URLSearchParams(location.search).get("step") ? left.place : undefined;
 
   /** @type {(request: Promise<Response>) => Promise<Reply>} */
   const readReply = async (request) => {
@@ -191,7 +198,9 @@ export function startStepDialog(file, onSubmit) {
   function restoreEntries(entries, html) {
     const isNew = place.act !== "change";
     if (!isNew && entries.initialValues !== initialValues) return;
+    const formLink = body.querySelector("[data-form-link]"); // The step may have got a form since.
     body.replaceChildren(...entries.nodes);
+    if (formLink) body.querySelector("[data-form-link]")?.replaceWith(formLink);
     if (isNew) adaptToPlace(body, html);
     onChanged();
   }
@@ -268,9 +277,20 @@ export function startStepDialog(file, onSubmit) {
     if (event.target === dialog) event.stopPropagation();
   });
   dialog.addEventListener("cancel", keepEntries);
-  // The link to the step's form leaves the page.
-  window.addEventListener("beforeunload", (event) => {
-    if (dialog.open && hasEntries) askBeforeLeaving(event);
+  form.addEventListener("click", (event) => {
+    const opensAnotherTab = event.ctrlKey || event.metaKey || event.shiftKey;
+    if (opensAnotherTab || !(/** @type {Element} */ (event.target).closest("[data-form-link]"))) return;
+    clearError();
+    storeDialog(storageKey, body, { place, initialValues });
+    isStored = true;
   });
-  return { dialog, open, currentPlace: () => place, keepEntries, post, readReply, showError };
+  window.addEventListener("beforeunload", (event) => {
+    if (dialog.open && hasEntries && !isStored) askBeforeLeaving(event);
+  });
+  // The browser's Back may bring the page as it was left, with the dialog still open.
+  window.addEventListener("pageshow", ({ persisted }) => {
+    if (persisted) takeStoredDialog(storageKey);
+    isStored = false;
+  });
+  return { dialog, open, currentPlace: () => place, keepEntries, leftAt, post, readReply, showError };
 }

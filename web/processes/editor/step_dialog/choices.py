@@ -176,6 +176,12 @@ class StepChoices:
         offered = offered_roles(self._selected, current_role_names().roles.values())
         return {code: role_display_name(code) for code in offered}
 
+    def stand_in_for_new_role(self, level: str, step: NewStep) -> str:
+        """Return a role of this level that the step does not name. Its due dates are those that a new role will get."""
+        roles = current_role_names().roles
+        named = {*step.roles, step.if_late.role}
+        return next((code for code in self.roles if roles[code].level == level and code not in named), "")
+
     @property
     def levels(self) -> dict[str, str]:
         """The kinds of unit in which a new role could work here."""

@@ -1,0 +1,77 @@
+"""Recognises the approvals that a version has added, with the gateways, flows and ends that were drawn for them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from saanphaen.engine import Bundle, Process, SequenceFlow
+from saanphaen.workflows.processes.requests.results import RequestResult, read_mark
+from saanphaen.workflows.processes.step_edits import templates
+from saanphaen.workflows.processes.step_edits.branch_returns import read_branch_return
+from saanphaen.workflows.processes.step_edits.outline import SelectedStep, setting_text
+from saanphaen.workflows.processes.step_edits.reading import objection_flows
+
+
+@dataclass(frozen=True, slots=True)
+class AddedApproval:
+    """A new approval that is exactly as the step dialog draws it, so that a sentence can stand for its parts."""
+
+    step: str
+    follows: str  # The element before it. This is empty if several flows lead to the approval.
+    leads_to: str
+    returns_to: str  # empty if it cannot return the work
+    can_refuse: bool
+    parts: frozenset[str]  # The IDs of its gateway, that gateway's flows, and the end of a refusal.
+    standard_form: str  # The ID of its form. This is empty if somebody has edited the form.
+
+
+def added_approvals(version: Bundle, earlier: Process) -> dict[str, AddedApproval]:
+    """Return the approvals of a version that the earlier one lacks, by ID."""
+    files = {name: file.content for name, file in version.files.items()}
+    new = version.process.elements.keys() - earlier.elements.keys()
+    tasks = (task for task in version.process.elements.values() if task.id in new and templates.result_key(task))
+    approvals = (_read_approval(SelectedStep(files, version.file, task.id), new) for task in tasks)
+    return {approval.step: approval for approval in approvals if approval}
+
+
+def _read_approval(selected: SelectedStep, new: Collection[str]) -> AddedApproval | None:
+    """Return the selected step as an approval, unless it is none or somebody has redrawn its decision."""
+    task, process = selected.step, selected.process
+    decision = selected.outcome_branching(task)
+    if decision is None or decision.gateway.id not in new or decision.gateway.default_flow != decision.approved_flow.id:
+        return None
+    key = templates.result_key(task)
+    objections = objection_flows(selected)
+    has_usual_conditions = len(objections) == len(decision.other_flows) and all(
+        setting_text(flow.condition)
+        == templates.objection_condition(key, outcome, everyone=task.multi_instance is not None)
+        for outcome, flow in objections.items()
+    )
+    refusal = objections.get(templates.REFUSAL_OUTCOME)
+    if not has_usual_conditions or (
+        refusal and read_mark(process.elements[refusal.target]) is not RequestResult.REFUSED
+    ):
+        return None
+    parts = {decision.gateway.id, *decision.gateway.outgoing}
+    if refusal and refusal.target in new:
+        parts.add(refusal.target)
+    sources = [source for flow in selected.entry.incoming if selected.is_earlier(source := process.flows[flow].source)]
+    onward = process.flows[selected.guard.merge.outgoing[0]] if selected.guard else decision.approved_flow
+    has_standard_form = selected.files.get(f"{key}.form") == templates.form(key, list(objections))
+    return AddedApproval(
+        task.id,
+        follows=sources[0] if len(sources) == 1 else "",
+        leads_to=onward.target,
+        returns_to=_return_target(process, objections.get(templates.RETURN_OUTCOME)),
+        can_refuse=refusal is not None,
+        parts=frozenset(parts),
+        standard_form=key if has_standard_form else "",
+    )
+
+
+def _return_target(process: Process, flow: SequenceFlow | None) -> str:
+    if flow is None:
+        return ""
+    deferred = read_branch_return(process, flow)
+    return (deferred.flow if deferred else flow).target
