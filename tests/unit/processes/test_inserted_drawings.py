@@ -1,5 +1,6 @@
 """What the step dialog draws lies on no other shape, flow or label."""
 
+from dataclasses import replace
 from random import Random
 
 import pytest
@@ -41,7 +42,7 @@ def test_an_approval_after_a_timer_stands_below_the_main_flow():
     diagram = DiagramSteps(drawn(TRIP)[FILE])
     timer = diagram.attach("ask", EventKind.TIMER, interrupts=True)
 
-    edit = insert_step({**TRIP, FILE: diagram.written()}, FILE, REVIEW, after=timer)
+    edit = insert_step({**TRIP, FILE: diagram.written()}, FILE, replace(REVIEW, return_to=""), after=timer)
 
     shapes = board_of(edit.files[FILE]).drawing.shapes
     assert shapes[edit.step].y > shapes["ask"].bottom

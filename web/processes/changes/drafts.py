@@ -43,20 +43,23 @@ def describe_draft_changes(read: Reading, draft_id: int, before: Files, after: F
         for files in (before, after)
     )
     changes: list[ChangeDescription] = []
-    lapse_parts = set[str]()  # They are described as a setting of their task.
+    told_parts = set[str]()  # The sentence about their task describes these elements and forms.
     for process_id, new_bundle in new_bundles.items():
         if process_id in old_bundles and (
             process_changes := differences(old_bundles[process_id].process, new_bundle.process)
         ):
             old, new = VersionDescriber(read, old_bundles[process_id]), VersionDescriber(read, new_bundle)
             changes += describe_diagram_changes(process_changes, old, new)
-            lapse_parts |= old.lapse_parts() ^ new.lapse_parts()
+            told_parts |= old.lapse_parts() ^ new.lapse_parts()
+            told_parts.update(*(guard.element_ids for guard in new.new_guards(old).values()))
+            for approval in new.added_approvals(old).values():
+                told_parts |= {*approval.parts, f"{approval.standard_form}.form"}
     for name in diagrams:
         with suppress(DeploymentRejected):
-            touched = [part for part in touched_parts(before[name], after[name], name) if part.id not in lapse_parts]
+            touched = [part for part in touched_parts(before[name], after[name], name) if part.id not in told_parts]
             changes += _describe_drawing_changes(touched, changes, {name: after[name]})
     known_values = KnownValues([bundle.process for bundle in new_bundles.values()], after)
-    for name in (name for name in changed if name not in diagrams):
+    for name in (name for name in changed if name not in diagrams and name not in told_parts):
         texts = describe_file_changes(
             name,
             _form_name(name, after if name in after else before),

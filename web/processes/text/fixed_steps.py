@@ -31,7 +31,7 @@ class FixedNote(TypedDict):
 
     what: str
     why: str
-    must_stay: bool  #: A step that only the law requires can go, if the proposal cites the change of that law.
+    must_stay: bool
 
 
 class EditorAction(TypedDict):
@@ -144,7 +144,7 @@ def _law_notes(read: Reading, process_id: str) -> dict[str, FixedNote]:
         step: FixedNote(
             what=_("The law requires this step: %(law)s.", law=translated(law)),
             why=describe_legal_requirement(),
-            must_stay=False,
+            must_stay=True,
         )
         for step, law in laws.items()
     }

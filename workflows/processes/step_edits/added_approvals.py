@@ -18,7 +18,7 @@ class AddedApproval:
     """A new approval that is exactly as the step dialog draws it, so that a sentence can stand for its parts."""
 
     step: str
-    follows: str  # The element before it. This is empty if several flows lead to the approval.
+    follows: tuple[str, ...]  # The elements that lead to it, except its own correction step.
     leads_to: str
     returns_to: str  # empty if it cannot return the work
     can_refuse: bool
@@ -56,14 +56,15 @@ def _read_approval(selected: SelectedStep, new: Collection[str]) -> AddedApprova
     parts = {decision.gateway.id, *decision.gateway.outgoing}
     if refusal and refusal.target in new:
         parts.add(refusal.target)
-    sources = [source for flow in selected.entry.incoming if selected.is_earlier(source := process.flows[flow].source)]
+    returns_to = _return_target(process, objections.get(templates.RETURN_OUTCOME))
+    sources = (process.flows[flow].source for flow in selected.entry.incoming)
     onward = process.flows[selected.guard.merge.outgoing[0]] if selected.guard else decision.approved_flow
     has_standard_form = selected.files.get(f"{key}.form") == templates.form(key, list(objections))
     return AddedApproval(
         task.id,
-        follows=sources[0] if len(sources) == 1 else "",
+        follows=tuple(source for source in sources if source != returns_to or selected.is_earlier(source)),
         leads_to=onward.target,
-        returns_to=_return_target(process, objections.get(templates.RETURN_OUTCOME)),
+        returns_to=returns_to,
         can_refuse=refusal is not None,
         parts=frozenset(parts),
         standard_form=key if has_standard_form else "",

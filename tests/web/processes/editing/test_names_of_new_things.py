@@ -21,7 +21,7 @@ def test_a_draft_says_of_which_version_it_is_one(office: Office) -> None:
             "จัดทำแผน (ร่างแก้ไขจากรุ่น 1)",
         ]
     assert "มีร่างของกระบวนการนี้ค้างอยู่" not in first.text
-    assert "มีร่างของกระบวนการนี้ค้างอยู่ คือ “จัดทำแผน (ร่างแก้ไขจากรุ่น 1)”" in second.text
+    assert "ท่านมีร่างของกระบวนการนี้ค้างอยู่ คือ “จัดทำแผน (ร่างแก้ไขจากรุ่น 1)”" in second.text
 
 
 def test_a_field_without_a_label_is_called_by_its_kind(office: Office) -> None:

@@ -98,7 +98,7 @@ def test_the_preview_shows_the_deadline_impact_of_a_complete_step(dialog):
 def test_each_added_approval_is_one_change(dialog):
     plain = {key: value for key, value in REVIEW.items() if not key.startswith("only_if")} | {"return_to": "amend"}
     for number, fields in enumerate((plain, REVIEW, plain)):
-        dialog.send(fields | {"name": f"ตรวจครั้งที่ {number + 1}"})
+        dialog.send(fields | {"name": f"ตรวจครั้งที่ {number + 1}", "who": "one", "role": "governor"})
 
     lines = dialog.changes_since(PLAN).splitlines()
 
@@ -120,7 +120,7 @@ def test_the_list_offers_to_remove_only_a_step_that_may_go(dialog, step, is_offe
     page = dialog.admin.get(f"{dialog.url}/step?file={FILE}&step={step}")
 
     assert page.status_code == 200
-    assert bool(html.fromstring(page.text).xpath("//input[@value='remove']")) is is_offered
+    assert bool(html.fromstring(page.text).xpath("//form[contains(@action, '/steps/remove')]")) is is_offered
 
 
 def test_a_change_of_roles_and_a_notice_are_described_without_expressions(dialog):

@@ -29,8 +29,10 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
   const map = container.querySelector("[data-map]");
   const shapes = modeler.get("elementRegistry");
   const places = startStepPlaces(map, dialog, (request) => open(request));
-  const whyItStays = (shape) => fixedNotes(settings.contract, shape).find((note) => note.must_stay);
-  const isRemovable = (shape) => leavesGap(shape) && !whyItStays(shape);
+  const reasonsToStay = (shape) => fixedNotes(settings.contract, shape).filter((note) => note.must_stay);
+  const isRemovable = (shape) => leavesGap(shape) && !reasonsToStay(shape).length;
+  // A law can change, so the expert tools still delete a step that only the law requires.
+  const whyItStays = (shape) => reasonsToStay(shape).find((note) => note !== settings.contract.laws[shape.id]);
   let busy = false;
   let openRequest;
 
@@ -57,7 +59,7 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
   };
 
   const open = exclusively(async (request) => {
-    dialog.dataset.editor = container.dataset.view;
+    dialog.dataset.openedIn = container.dataset.view;
     const message = await openDialog(request, dialog.open);
     if (!message) openRequest = currentPlace();
     if (!dialog.open) return showMessage({ message });

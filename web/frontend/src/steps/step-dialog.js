@@ -182,7 +182,7 @@ export function startStepDialog(file, onSubmit) {
   }
 
   /** @type {(request: Place) => Promise<Reply>} */
-  const fetchFields = (request) => readReply(fetch(`${url}?${new URLSearchParams({ file, editor: dialog.dataset.editor ?? "", ...request })}`));
+  const fetchFields = (request) => readReply(fetch(`${url}?${new URLSearchParams({ file, editor: dialog.dataset.openedIn ?? "", ...request })}`));
 
   /** Keep what was entered until the same dialog is opened again. */
   function keepEntries() {
