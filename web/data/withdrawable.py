@@ -11,10 +11,11 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
 from saanphaen.web.data.catalogues import editable_measure
 from saanphaen.web.data.labels import series_label
-from saanphaen.workflows.data.decisions import SERIES_ENTRY, withdraw_series
+from saanphaen.web.data.releases.labels import release_dependents
+from saanphaen.workflows.data.decisions import SERIES_ENTRY
 from saanphaen.workflows.data.models import Series
-from saanphaen.workflows.data.releases.commands import RELEASE_ENTRY, withdraw
-from saanphaen.workflows.data.releases.queries import find_release
+from saanphaen.workflows.data.releases.commands import RELEASE_ENTRY, withdraw, withdraw_series_everywhere
+from saanphaen.workflows.data.releases.queries import find_release, public_releases
 from saanphaen.workflows.data.versions import SeriesVersionHistory, current_version
 
 
@@ -31,9 +32,8 @@ def _series(read: Reading, series_id: int) -> Entry:
         done=_("The series was withdrawn."),
         is_in_effect=has_values,
         done_url=url_for("data.measure", measure_id=measure_id),
-        withdraw=lambda uow, reason: withdraw_series(
-            uow.session, measure_id, series_id, actor=uow.actor, now=uow.now, note=reason
-        ),
+        withdraw=lambda uow, reason: withdraw_series_everywhere(uow, measure_id, series_id, reason),
+        dependents=lambda session: release_dependents(public_releases(session, [measure_id])),
         consequences=[
             _(
                 "All periods of “%(name)s” will leave the pages, downloads, new data requests and new releases. Plans "

@@ -6,7 +6,7 @@ See docs/recipes/add-an-import.md.
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Mapping
+from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, ClassVar, Final, Self
 
@@ -21,6 +21,7 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.forms.change_commands import submit_change
 from saanphaen.web.core.inputs import Action, Flag
 from saanphaen.web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
+from saanphaen.web.core.withdrawals.kinds import RepeatQuestion
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
@@ -123,8 +124,16 @@ class Importer(ABC):
         return []
 
     def undo_figures(self, _session: Session, _stored: StoredImport, /) -> Mapping[str, str]:
-        """Return the formatted totals that the preview of an `UndoByWithdrawal` compares, by their labels."""
+        """Return the formatted totals that the preview of an undo compares, by their labels."""
         return {}
+
+    def undo_dependents(self, _session: Session, _stored: StoredImport, /) -> Mapping[Hashable, str]:
+        """Return `Entry.dependents` for the preview of an undo that `is_previewed`."""
+        return {}
+
+    def undo_questions(self, _session: Session, _stored: StoredImport, /) -> Sequence[RepeatQuestion]:
+        """Return the questions about later figures that repeat those of an `UndoByWithdrawal`."""
+        return ()
 
     def undo_warnings(self, _read: Reading, _stored: StoredImport, /) -> list[tuple[str, str]]:
         """Return a sentence and a link for each use of the import that an undo leaves unchanged."""

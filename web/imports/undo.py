@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import replace
 
 from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
+from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
-from saanphaen.web.core.composition import Reading, directory, trying
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, current_or_new_reading, directory, trying
 from saanphaen.web.core.display.change_authors import describe_command_line_author
 from saanphaen.web.core.error_pages.field_errors import specific_error_message
 from saanphaen.web.core.error_pages.user_messages import user_message
@@ -26,7 +28,7 @@ from saanphaen.web.core.inputs import Button
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.text.formatting import date_time
 from saanphaen.web.core.text.imports.undo import dependency_sentences
-from saanphaen.web.core.withdrawals.kinds import Entry
+from saanphaen.web.core.withdrawals.kinds import Entry, Repeats
 from saanphaen.web.core.withdrawals.preview import Preview, preview_withdrawal
 from saanphaen.web.core.withdrawals.views import TakeBackForm
 from saanphaen.web.imports.importer import Importer
@@ -59,8 +61,8 @@ class UndoForm(TakeBackForm):
 
     has_reason_field = Button(name="reason")
 
-    def __init__(self) -> None:
-        super().__init__()
+    def __init__(self, entry: Entry) -> None:
+        super().__init__(entry)
         self.change("reason", required=self.has_reason_field or not self._is_sent())
 
 
@@ -82,38 +84,58 @@ def confirmation_page(importer: Importer, import_id: int, form: UndoForm | None 
                 "rows": translate_rows(trial_run, page.slice(rows)),
             }
             context["warnings"] = importer.undo_warnings(trial_run, stored)
-            context["offers_withdrawal"] = command.with_withdrawal(trial_run) is not None
         except ImportInUse as error:
             preview = Preview(refusal=user_message(error))
             context = {"dependencies": dependency_sentences(error)}
         except DomainError as error:
             preview = Preview(refusal=specific_error_message(error) or user_message(UndoUnavailable))
-    entry = Entry(
-        action=_("Request approval to withdraw the import") if requires_approval else _("Withdraw this import"),
-        name=command.file_name,
-        url=importer.url(import_id),
-        done=_("The import is withdrawn."),
-        withdraw=lambda uow, _reason: command.apply(uow),
-        figures=lambda session: importer.undo_figures(session, session.get_one(StoredImport, import_id)),
-        consequences=[
-            _("The changes below are made together. Other work stays as it is, and you can import the file again.")
-        ],
-    )
-    if isinstance(command, UndoByWithdrawal) and not preview.refusal:  # Only these undos change totals and tasks.
-        preview = preview_withdrawal(entry)
+    entry = _entry(importer, command)
+    if requires_approval:
+        entry = replace(entry, action=_("Request approval to withdraw the import"))
+    form = form or UndoForm(entry)
+    if command.is_previewed and not preview.refusal:
+        preview = preview_withdrawal(entry.with_answers(form.wrong_repeats))
     action = url_for("imports.undo", import_id=import_id)
-    return render_template(
-        "imports/undo.html", entry=entry, preview=preview, form=form or UndoForm(), action=action, **context
+    return render_template("imports/undo.html", entry=entry, preview=preview, form=form, action=action, **context)
+
+
+def _entry(importer: Importer, command: UndoImport) -> Entry:
+    def stored(session: Session) -> StoredImport:
+        return session.get_one(StoredImport, command.import_id)
+
+    def withdraw(uow: UnitOfWork, _reason: str, wrong_repeats: Collection[str] = ()) -> None:
+        command.check(uow)
+        _with_answers(command, wrong_repeats).apply(uow)
+
+    with current_or_new_reading() as read:
+        questions = importer.undo_questions(read.session, stored(read.session))
+    return Entry(
+        action=_("Withdraw this import"),
+        name=command.file_name,
+        url=importer.url(command.import_id),
+        done=_("The import is withdrawn."),
+        withdraw=withdraw,
+        figures=lambda session: importer.undo_figures(session, stored(session)),
+        dependents=(lambda session: importer.undo_dependents(session, stored(session)))
+        if command.is_previewed
+        else None,
+        repeats=Repeats(questions, withdraw),
+        consequences=[_("The changes below are made together, and you can import the file again.")],
     )
+
+
+def _with_answers(command: UndoImport, wrong_repeats: Collection[str]) -> UndoImport:
+    return replace(command, wrong_repeats=tuple(wrong_repeats)) if isinstance(command, UndoByWithdrawal) else command
 
 
 def submit_undo(importer: Importer, command: UndoImport) -> Response | tuple[str, int]:
     """Undo an import, or request two-person approval. A second click changes nothing."""
     back = importer.url(command.import_id)
-    form = UndoForm()
-    if not form.validate():
+    entry = _entry(importer, command)
+    form = UndoForm(entry)
+    if not (form.validate() and form.has_named_dependents(entry)):
         return confirmation_page(importer, command.import_id, form), form.status
-    command = replace(command, reason=form.reason)
+    command = replace(_with_answers(command, form.wrong_repeats), reason=form.reason)
     try:
         submit_change(command, back=back)
         if done := presentation_of(command.kind).done:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from dataclasses import replace
 
 from flask import Blueprint, abort, flash, redirect, request
@@ -12,7 +11,7 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import reading, transact
 from saanphaen.web.core.error_pages.field_errors import specific_error_message
-from saanphaen.web.core.inputs import Action, Button, Code
+from saanphaen.web.core.inputs import Button, Code
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -20,7 +19,6 @@ from saanphaen.web.imports.flow import PreviewAction, ReadingRefused, open_impor
 from saanphaen.web.imports.importer import Importer, TableImporter, current_user_office
 from saanphaen.web.imports.pages import build_sheet_preview, import_page, rejected_rows
 from saanphaen.web.imports.undo import confirmation_page, submit_undo
-from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.imports.errors import PreviewOutdated
 from saanphaen.workflows.imports.reading import with_offer_questions
 from saanphaen.workflows.imports.remembered_choices import RecalledChoices, forget_choices
@@ -37,12 +35,6 @@ class CorrectionAction(PreviewAction):
     draft = Button()
     kind = Code()
     restarts = Button(name="kind")
-
-
-class UndoAction(Action):
-    """Whether to withdraw what depends on the import too."""
-
-    withdraw = Button()
 
 
 @blueprint.get("/<int:import_id>")
@@ -104,9 +96,6 @@ def undo(import_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         importer, stored = open_import(read, import_id)
         command = undo_command(stored)
-        if UndoAction().withdraw:
-            with suppress(DomainError):  # The undo itself reports why it is not possible.
-                command = command.with_withdrawal(read) or command
     return submit_undo(importer, command)
 
 

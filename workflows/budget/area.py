@@ -1,7 +1,7 @@
 """Declares the budget area's handlers, process bindings, commands and scheduled jobs.
 
 The application is assembled from such areas. The number in `Ordered` sorts an entry among those of all areas, and
-`provides` implements extension points of the `plans` package.
+`provides` implements extension points of the `plans` package and of the ledger.
 """
 
 from __future__ import annotations
@@ -25,6 +25,7 @@ from saanphaen.workflows.budget.evaluation.next_plan import count_open_lessons
 from saanphaen.workflows.budget.ledger.follow_up import YEAR, StartFollowUp
 from saanphaen.workflows.budget.ledger.owners import link_years
 from saanphaen.workflows.budget.ledger.undo import UndoBudgetImport
+from saanphaen.workflows.budget.ledger.withdrawing import WITHDRAWAL_RULE
 from saanphaen.workflows.budget.monitoring.reports import periods
 from saanphaen.workflows.budget.monitoring.reports.tasks import REPORT, ReportTasks
 from saanphaen.workflows.budget.monitoring.signals.commands import WARNING
@@ -35,6 +36,7 @@ from saanphaen.workflows.budget.monitoring.visits.tasks import CHECK_REQUEST, VI
 from saanphaen.workflows.budget.project_changes.decisions import CHANGE
 from saanphaen.workflows.budget.project_changes.paper_resolution import RecordChangeDecision, RecordSignedOrder
 from saanphaen.workflows.budget.search import PROJECTS
+from saanphaen.workflows.budget.withdrawals.rule import settle_dependents
 from saanphaen.workflows.core.ordering import Ordered
 from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.plans.consultation.parties import Parties
@@ -104,6 +106,7 @@ AREA: Final = PlanningArea(
         UndoSpendingImport,
     ),
     provides=(
+        WITHDRAWAL_RULE.provided_by(settle_dependents),
         HAS_OBJECTIONS.provided_by(has_objections),
         FILE_VALIDATORS.provided_by({FileRole.CONTENT: find_content_errors}),
         ACTION_PLAN_CHECKER.provided_by(build_rules_record),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import Counter
+from collections.abc import Collection
 from dataclasses import dataclass
 
 from sqlalchemy import func, select
@@ -17,13 +18,16 @@ from saanphaen.workflows.budget.ledger.models import BudgetYear, Movement, YearA
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from saanphaen.workflows.budget.ledger.spans import load_spans
 from saanphaen.workflows.budget.ledger.states import LedgerAction
-from saanphaen.workflows.budget.monitoring.releases.notifications import notify_of_outdated_release
+from saanphaen.workflows.budget.ledger.withdrawing import withdrawing
 from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
 from saanphaen.workflows.budget.monitoring.reports.recording import append_withdrawals
 from saanphaen.workflows.budget.monitoring.reports.status import reports_in_force
 from saanphaen.workflows.budget.monitoring.reports.tasks import lock_report_tasks, update_report_tasks
 from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalDecision
 from saanphaen.workflows.budget.monitoring.visits.models import Visit
+from saanphaen.workflows.budget.withdrawals.errors import ReportIsPartOfSheet
+from saanphaen.workflows.budget.withdrawals.rule import projects_of
+from saanphaen.workflows.budget.withdrawals.sheets import sheet_of
 from saanphaen.workflows.core.errors import N_, DomainError
 from saanphaen.workflows.organization.positions.capacities import split_capacity
 
@@ -65,7 +69,7 @@ class ReportWithdrawals:
         return ReportInUse() if self._later_work[project.id].builds_on(report) else None
 
 
-def withdraw_report(uow: UnitOfWork, report_id: int, reason: str) -> None:
+def withdraw_report(uow: UnitOfWork, report_id: int, reason: str, wrong_repeats: Collection[str] = ()) -> None:
     """Withdraw a report. Only planners may once someone has built on it. Repeating this changes nothing.
 
     Another position's report, a movement of the project's money, an assigned warning, a check after completion and a
@@ -82,9 +86,11 @@ def withdraw_report(uow: UnitOfWork, report_id: int, reason: str) -> None:
     if refusal:
         raise refusal
     reason = checked_text(reason, "reason")
-    with follow_up.asking_again(uow, year):
+    statements = sheet_of(session, report).statements
+    if project.id in projects_of(session, statements):
+        raise ReportIsPartOfSheet(name=statements[0].file_name)
+    with follow_up.asking_again(uow, year), withdrawing(uow, [report], reason, wrong_repeats):
         append_withdrawals(uow, year.id, [report_id], reason)
-    notify_of_outdated_release(uow, year.id, [report_id])
     log_year_event(uow, year.id, LedgerAction.REPORT_WITHDRAWN, " · ".join(filter(None, [project.name, reason])))
     with uow.as_system():
         update_report_tasks(uow, year)

@@ -86,7 +86,7 @@ def test_the_form_checks_amounts_and_a_withdrawal_takes_them_back(office):
     agency.post(RECORD, answer(paid_1="1000000") | {"sure": mark})
     agency.post(RECORD, answer(answer="same"))
     assert millions(office) == (1.5, 4, 2.5, 4)
-    for report_id, expected in ((2, (2.5, 3, 2.5, 4)), (1, (0, 0, 0, 12)), (3, (0, 0, 0, 12))):
+    for report_id, expected in ((2, (1.5, 4, 2.5, 4)), (3, (2.5, 3, 2.5, 4)), (1, (0, 0, 0, 12))):
         with office.work() as uow:
             withdraw_reports(uow, 1, [report_id])
         assert millions(office) == expected
@@ -212,8 +212,9 @@ def test_a_late_report_reopens_a_lapsed_project(office):
 def test_a_withdrawal_takes_back_amounts_that_a_later_report_only_repeated(office):
     report_paving(office, 5, 1)
     (wrong,) = report_paving(office, 5, 4)
-    report_paving(office, 5, 4, obstacles="ฝน")
-    response = office.browser("planner").post(f"/take-back/report/{wrong}", {"reason": "บันทึกผิด"})
+    (later,) = report_paving(office, 5, 4, obstacles="ฝน")
+    answers = {"reason": "บันทึกผิด", f"repeat_{later}_1": "no"}
+    response = office.browser("planner").post(f"/take-back/report/{wrong}", answers)
     assert (response.location, millions(office)[:2]) == ("/budget/1/projects/1", (1, 4))
 
 

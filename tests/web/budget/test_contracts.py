@@ -9,7 +9,6 @@ import pytest
 from lxml import html
 
 from saanphaen.engine import NotAuthorized
-from saanphaen.web.budget.monitoring.withdrawal_figures import year_undo_warnings
 from saanphaen.workflows.budget.contracts import errors
 from saanphaen.workflows.budget.contracts.commands import (
     amend_contract,
@@ -28,6 +27,7 @@ from saanphaen.workflows.budget.monitoring.reports.recording import Spending
 from saanphaen.workflows.budget.monitoring.schedule import Schedule, set_schedule
 from saanphaen.workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
 from saanphaen.workflows.budget.monitoring.year_end.errors import FiguresDisagree, ProjectIsShort
+from saanphaen.workflows.budget.withdrawals.errors import TransferRestsOnEntry
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.recorded_dates import DateOutOfOrder
 from tests.support.budget.ledger import MILLION, funded_year
@@ -265,9 +265,9 @@ def test_only_timely_contracts_are_carried_and_a_compensation_moves_the_share(da
         office.go_to("2026-12-20")
         office.run(settle_year, unknown_is_zero=True)
         run(office, record_contract, 2, Terms(3 * MILLION, dt.date(2026, 9, 1)))
-        run(
-            office, record_contract, 1, Terms(MILLION, dt.date(2026, 10, 5), shares={ShareKey(2569, "lights"): MILLION})
-        )
+        late = Terms(MILLION, dt.date(2026, 10, 5), shares={ShareKey(2569, "lights"): MILLION})
+        with pytest.raises(errors.SignedTooLate):
+            run(office, record_contract, 1, late)
         assert office.money("carried") == {"weir": 3 * MILLION}
         office.go_to("2027-04-10")
         office.run(settle_year, unknown_is_zero=True)
@@ -279,10 +279,8 @@ def test_only_timely_contracts_are_carried_and_a_compensation_moves_the_share(da
         assert ledger(office).contracts.in_force(2)[0].yearly_shares == {2569: MILLION, 2570: 2 * MILLION}
 
         assert "data-carried>3,000,000" in office.browser("planner").get("/budget/1/year-end").text
-        with office.app.test_request_context(), office.engine.reading() as read:
-            ((warning, url),) = year_undo_warnings(read.session, 1)
-        assert "2,000,000" in warning
-        assert url == "/project-changes/1"
+        with pytest.raises(TransferRestsOnEntry):
+            run(office, withdraw_contract_version, 2, 1, REASON)
 
         run(office, cancel_contract, 2, 1, MILLION, REASON, on=dt.date(2027, 4, 10))
         assert office.money("lapsed_contract")["weir"] == MILLION

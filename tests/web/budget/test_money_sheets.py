@@ -10,6 +10,7 @@ from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.models import LedgerStatement, YearActivity
 from saanphaen.workflows.budget.ledger.statements import withdraw_statement
 from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.budget.monitoring.releases.models import DeliveryRelease
 from saanphaen.workflows.budget.monitoring.year_end.commands import reverse_year_end, settle_year
 from saanphaen.workflows.notifications.models import Notification
 from tests.support.budget.action_plans import ActionOffice
@@ -89,19 +90,20 @@ def test_a_year_end_that_is_recorded_again_is_not_withdrawn_and_questions_late_s
 
 
 @pytest.mark.parametrize("is_undo", [True, False])
-def test_planners_are_told_when_released_spending_is_taken_back(office, is_undo):
+def test_released_spending_leaves_the_public_site_with_its_sheet(office, is_undo):
     imported(office, spending(2))
     url = imported(office, spending(3, paid=2_000_000))
     run(office, publish_year_progress)
     office.clock.advance(minutes=1)
 
     if is_undo:
-        assert find(office, f"{url}/undo", "//*[@data-warning]//a/@href") == ["/budget/1/public"]
+        assert len(find(office, f"{url}/undo", "//*[@data-dependent]")) == 1
         assert submit(office, f"{url}/undo") == 303
     else:
         run(office, withdraw_statement, 3, "ผิดไฟล์")
     office.engine.run_due()
 
+    assert all(release.ended_at for release in office.rows(DeliveryRelease))
     notices = office.rows(Notification, Notification.kind == "release_outdated")
     assert [notice.person_id for notice in notices].count(office.actor("planner").id) == 1
 

@@ -11,7 +11,6 @@ from saanphaen.workflows.budget.evaluation.commands import conclude_evaluation
 from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
 from saanphaen.workflows.budget.ledger.models import YearProject
 from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
-from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
 from saanphaen.workflows.budget.monitoring.reports.recording import NewReport, Spending, record_reports
 from saanphaen.workflows.budget.monitoring.signals.commands import OWNERS, assign_signal_items
 from saanphaen.workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
@@ -19,7 +18,6 @@ from saanphaen.workflows.budget.project_changes.commands import send_change
 from saanphaen.workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
 from saanphaen.workflows.budget.report_withdrawal import ReportInUse, withdraw_report
 from saanphaen.workflows.core.database.entry_notes.models import EntryNote
-from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.units import add_unit
 from tests.support.budget.ledger import MILLION, funded_year
@@ -96,21 +94,6 @@ def test_an_officer_cannot_withdraw_what_others_wrote_or_built_on(office):
     assert is_refused(agency, f"report/{own}", "/budget/1/projects/1")
     for entry, status in ((f"report/{planners}", 403), (f"report/{foreign}", 404), ("statement/1", 404), ("x/1", 404)):
         assert agency.post(f"/take-back/{entry}", {"reason": REASON}).status_code == status
-
-
-def test_planners_are_told_to_release_again_after_a_published_report_is_withdrawn(office):
-    (published,) = office.report("road", by="agency", percent=40)
-    run(office, publish_year_progress, 1)
-    office.asked("2027-06-01")
-    (later,) = office.report("road", by="agency", percent=50)
-    agency, planner = office.browser("agency"), office.browser("planner")
-
-    for report_id, count in ((later, 0), (published, 1)):
-        assert agency.post(f"/take-back/report/{report_id}", {"reason": REASON}).status_code == 303
-        notices = office.rows(Notification, Notification.kind == "release_outdated")
-        assert [notice.person_id for notice in notices].count(office.actor("planner").id) == count
-
-    assert "ตรวจสอบตัวเลขแล้วเผยแพร่อีกครั้ง" in planner.get("/notifications").text
 
 
 def test_a_mistaken_day_of_completion_is_no_deadline(office):

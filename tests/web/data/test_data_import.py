@@ -122,21 +122,21 @@ def test_an_office_imports_only_its_own_measures(product):
     assert values(product) == [120, 130]
 
 
-def test_an_undo_shows_its_numbers_and_flags_the_release(product):
+def test_an_undo_shows_its_numbers_and_withdraws_the_release(product):
     planner = product.browser(PLANNER)
     imported(planner, HOTELS)
     release(product)
     url = upload(planner, HOTELS.replace("130", "135")).location
     assert texts_at_xpath(planner.get(url), "//form[@data-import]//*[@data-value]") == ["130 → 135"]
     planner.post(*form_of(planner.get(url)))
-    assert texts_at_xpath(planner.get(f"{url}/undo"), "//tbody//td | //*[@data-warning]") == ["135", "130"]
+    assert texts_at_xpath(planner.get(f"{url}/undo"), "//tbody//td | //*[@data-dependent]") == ["135", "130"]
 
     release(product)
     assert not texts_at_xpath(planner.get("/data"), "//*[@data-outdated]")
-    assert texts_at_xpath(planner.get(f"{url}/undo"), "//*[@data-warning]//a/@href") == ["/data/measures/1/release"]
+    assert len(texts_at_xpath(planner.get(f"{url}/undo"), "//*[@data-dependent]")) == 1
     product.clock.advance(seconds=1)
     planner.post(f"{url}/undo", {})
-    assert texts_at_xpath(planner.get("/data"), "//*[@data-outdated]//a/@href") == ["/data/measures/1/release"]
+    assert planner.get("/p/data/1.csv").status_code == 404
 
 
 def test_a_heading_that_begins_the_name_is_not_repeated(product):

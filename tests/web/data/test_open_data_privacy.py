@@ -5,6 +5,7 @@ import io
 
 import pytest
 
+from saanphaen.workflows.data.decisions import SERIES_ENTRY
 from saanphaen.workflows.data.releases.errors import RowsAreIndividuals
 from saanphaen.workflows.data.releases.suppression import are_individuals
 from tests.support.data.open_data import EMAIL, fetch, fields_of, release
@@ -113,13 +114,27 @@ def test_the_preview_names_a_public_column_that_reveals_a_count(product):
     assert public_numbers(product, 2) == ["", "45"]
 
 
-def test_an_undo_can_withdraw_what_the_import_made_public(product):
+def test_an_undo_withdraws_what_the_import_made_public(product):
     planner = product.browser(PLANNER)
     imported(planner, "ปี,ผลผลิตข้าว (ตัน)\n2566,100\n2567,110\n")
     url = imported(planner, PATIENTS)
     release(product, 1)
-    assert not texts_at_xpath(planner.get(f"{url}/undo"), "//button[@name='withdraw']")
+    assert not texts_at_xpath(planner.get(f"{url}/undo"), "//*[@data-dependent]")
     release(product, 2)
-    assert texts_at_xpath(planner.get(f"{url}/undo"), "//button[@name='withdraw']")
-    assert [planner.post(f"{url}/undo", {"withdraw": "1"}).status_code for _click in range(2)] == [303, 303]
-    assert [fetch(product, f"/p/data/{one}.csv").status_code for one in (1, 2)] == [200, 404]
+    (named,) = texts_at_xpath(planner.get(f"{url}/undo"), "//*[@data-dependent]")
+    assert "ผู้ป่วยทั้งหมด" in named
+    assert [planner.post(f"{url}/undo", {"reason": "ผิดไฟล์"}).status_code for _click in range(2)] == [303, 303]
+    assert [fetch(product, f"/p/data/{number}.csv").status_code for number in (1, 2)] == [200, 404]
+
+
+def test_a_withdrawn_series_takes_its_release_with_it(product):
+    planner = product.browser(PLANNER)
+    imported(planner, "ปี,ผลผลิตข้าว (ตัน)\n2566,100\n2567,110\n")
+    release(product, 1)
+    url = f"/take-back/{SERIES_ENTRY}/1"
+
+    (named,) = texts_at_xpath(planner.get(url), "//*[@data-dependent]")
+    assert planner.post(url, {"reason": "ผิดตาราง"}).status_code == 303
+
+    assert "ผลผลิตข้าว" in named
+    assert fetch(product, "/p/data/1.csv").status_code == 404

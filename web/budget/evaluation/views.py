@@ -30,6 +30,7 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.plans.documents.reports import download_report
 from saanphaen.workflows.budget.evaluation import commands
 from saanphaen.workflows.budget.evaluation.figures import OVERALL, DeliveryResult, ProjectResult
+from saanphaen.workflows.budget.evaluation.later_changes import changes_since
 from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope, evaluation_scopes
 from saanphaen.workflows.budget.ledger.models import BudgetYear
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
@@ -162,6 +163,7 @@ def _render_evaluation(read: Reading, scope: EvaluationScope, form: NoteForm | N
     return render_template(
         "evaluation/show.html",
         view=view,
+        changes=changes_since(read.session, scope, view.figures, day_of(read.now)) if view.concluded else None,
         form=form,
         query=query,
         frame=YearFrame(budget_year, access) if budget_year else None,

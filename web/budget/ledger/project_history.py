@@ -18,6 +18,7 @@ from saanphaen.web.core.permissions.visibility import sight
 from saanphaen.web.core.withdrawals.kinds import take_back_url
 from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition
 from saanphaen.workflows.budget.ledger.balances.letters import allotment_changes
+from saanphaen.workflows.budget.ledger.expiry import expired_amounts, expiry_day
 from saanphaen.workflows.budget.ledger.models import LedgerStatement, Movement, YearProject
 from saanphaen.workflows.budget.ledger.origins import ProjectOrigin
 from saanphaen.workflows.budget.ledger.states import LineMeaning, MovementKind, StatementKind
@@ -42,7 +43,7 @@ def ledger_history(
     yield from _registration_entries(frame, ledger, row.project.id)
     yield from _allotment_entries(frame, ledger, row.project.id)
     yield from _movement_entries(read, frame, row.project)
-    yield from _year_end_entries(ledger, row.position)
+    yield from _year_end_entries(read, ledger, row.project)
 
 
 def _money_entry(day: dt.date, title: object, satang: int, actions: Sequence[ProjectLink] = ()) -> HistoryEntry:
@@ -114,16 +115,22 @@ def _change_title(satang: int, meaning: LineMeaning | None) -> str:
     return titles[meaning]
 
 
-def _year_end_entries(ledger: YearPosition, money: BudgetPosition) -> Iterator[HistoryEntry]:
-    """Yield the derived carry-over and lapses. The lapses are totals up to the latest decision."""
-    if decision := ledger.year_end:
-        for day, name, satang in (
-            (decision.first_day, "carried", money.carried),
-            (decision.day, "lapsed_contract", money.lapsed_contract),
-            (decision.day, "lapsed", money.lapsed - money.lapsed_contract),
-        ):
-            if satang:
-                yield _money_entry(day, AMOUNTS[name], satang)
+def _year_end_entries(read: Reading, ledger: YearPosition, project: YearProject) -> Iterator[HistoryEntry]:
+    """Yield the derived carry-over and lapses. What lapsed when the carry-over expired has its own date."""
+    if (decision := ledger.year_end) is None:
+        return
+    money = ledger.projects.get(project.id, BudgetPosition())
+    expired_on = expiry_day(read.session, project.year_id, ledger)
+    expired, expired_contract = expired_amounts(ledger, project.id) if expired_on else (0, 0)
+    for day, name, satang in (
+        (decision.first_day, "carried", money.carried),
+        (decision.first_day, "lapsed_contract", money.lapsed_contract - expired_contract),
+        (decision.first_day, "lapsed", money.lapsed - money.lapsed_contract - (expired - expired_contract)),
+        (expired_on, "lapsed_contract", expired_contract),
+        (expired_on, "lapsed", expired - expired_contract),
+    ):
+        if day and satang:
+            yield _money_entry(day, AMOUNTS[name], satang)
 
 
 def _movement_entries(read: Reading, frame: YearFrame, project: YearProject) -> Iterator[HistoryEntry]:

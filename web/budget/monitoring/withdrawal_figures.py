@@ -6,7 +6,6 @@ import datetime as dt
 from collections.abc import Sequence
 from typing import Final
 
-from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
@@ -16,12 +15,9 @@ from saanphaen.web.budget.monitoring.reports.labels import project_status
 from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.years import format_year
 from saanphaen.workflows.budget.ledger.balances import BudgetPosition, load_year_position, load_year_positions
-from saanphaen.workflows.budget.ledger.models import BudgetYear
 from saanphaen.workflows.budget.ledger.spans import LinkedYear
 from saanphaen.workflows.budget.monitoring.national.figures import latest_report
-from saanphaen.workflows.budget.monitoring.releases.queries import current_release
 from saanphaen.workflows.budget.monitoring.reports.queries import all_progress
-from saanphaen.workflows.budget.project_changes.compensation import compensations
 from saanphaen.workflows.organization.geography import NATION
 
 _COMPARED_AMOUNTS: Final = (
@@ -75,31 +71,6 @@ def linked_figures(years: Sequence[LinkedYear], session: Session) -> dict[str, s
         for year in years
         for label, text in _amounts(ledgers[year.year_id].projects.get(year.id, BudgetPosition())).items()
     }
-
-
-def release_reminder(session: Session, year_id: int) -> list[str]:
-    """Return a sentence about the public figures, if the year has any."""
-    if current_release(session, year_id) is None:
-        return []
-    return [_("The public figures stay as they are until a planner releases them again.")]
-
-
-def year_undo_warnings(session: Session, year_id: int) -> list[tuple[str, str]]:
-    """Return a sentence and a link for what an undo leaves as it is: the public figures and the compensations."""
-    warnings = [
-        (text, url_for("delivery_releases.show", year_id=year_id)) for text in release_reminder(session, year_id)
-    ]
-    year = session.get_one(BudgetYear, year_id)
-    for change in compensations(session, year.unit, year.fiscal_year).values():
-        if (compensation := change.proposal.compensation) and compensation.year_id == year_id:
-            text = _(
-                "The compensation for %(name)s stays at %(amount)s baht. "
-                "Check afterwards that it matches what is owed.",
-                name=compensation.name,
-                amount=amount(compensation.amount),
-            )
-            warnings.append((text, url_for("project_changes.show", change_id=change.id)))
-    return warnings
 
 
 def _amounts(money: BudgetPosition) -> dict[str, str]:

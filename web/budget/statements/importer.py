@@ -6,7 +6,7 @@ statement of the same or the previous stage.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Hashable, Mapping
 from typing import Any, Final, Self
 
 from flask import url_for
@@ -17,10 +17,11 @@ from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.budget.layout import load_writable_year
-from saanphaen.web.budget.monitoring.withdrawal_figures import year_figures, year_undo_warnings
+from saanphaen.web.budget.monitoring.withdrawal_figures import year_figures
 from saanphaen.web.budget.statements import labels
 from saanphaen.web.budget.statements.comparison import StatementComparison, statement_label
 from saanphaen.web.budget.statements.details_form import DetailsForm, sent_day
+from saanphaen.web.budget.withdrawal_dependents import year_dependents
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.inputs import Parameter, QueryOrAction
 from saanphaen.web.core.text.formatting import bangkok_date
@@ -70,8 +71,8 @@ class BudgetImporter(TableImporter):
         return year_figures(self.year_id, session)
 
     @override
-    def undo_warnings(self, read: Reading, _stored: StoredImport, /) -> list[tuple[str, str]]:
-        return year_undo_warnings(read.session, self.year_id)
+    def undo_dependents(self, session: Session, _stored: StoredImport, /) -> dict[Hashable, str]:
+        return year_dependents(self.year_id, session)
 
     @override
     def url(self, import_id: int | None = None, /) -> str:

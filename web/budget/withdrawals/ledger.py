@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from functools import partial
 from typing import Final
 
@@ -14,13 +15,13 @@ from saanphaen.web.budget.ledger.labels import KINDS
 from saanphaen.web.budget.monitoring.withdrawal_figures import (
     linked_figures,
     project_figures,
-    release_reminder,
     year_figures,
 )
+from saanphaen.web.budget.withdrawal_dependents import repeat_questions, year_dependents
 from saanphaen.web.core.composition import Reading, current_access
 from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.years import format_year
-from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
+from saanphaen.web.core.withdrawals.kinds import Entry, Repeats, Withdrawable
 from saanphaen.workflows.budget.contracts.commands import withdraw_contract_version
 from saanphaen.workflows.budget.ledger.models import ContractVersion, LedgerStatement, Withdrawal, YearProject
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, readable_project
@@ -29,6 +30,7 @@ from saanphaen.workflows.budget.ledger.statements import withdraw_statement
 from saanphaen.workflows.budget.monitoring.year_end.commands import reverse_year_end, withdraw_leftover
 from saanphaen.workflows.budget.project_changes.commands import withdraw_change
 from saanphaen.workflows.budget.project_changes.queries import readable_change
+from saanphaen.workflows.budget.withdrawals.sheets import sheet_of
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.money import format_baht
 
@@ -48,11 +50,24 @@ def _statement(read: Reading, statement_id: int) -> Entry:
                 "A withdrawn statement stays readable but no longer counts. "
                 "The totals of later statements do not change."
             ),
-            *release_reminder(read.session, year_id),
+            *_rest_of_sheet(read, statement),
         ],
+        dependents=partial(year_dependents, year_id),
+        repeats=Repeats(
+            repeat_questions(read.session, [statement]),
+            lambda uow, reason, wrong: withdraw_statement(uow, year_id, statement_id, reason, wrong),
+        ),
         figures=partial(year_figures, year_id),
         is_in_effect=not read.session.scalar(select(Withdrawal.id).filter_by(statement_id=statement_id)),
     )
+
+
+def _rest_of_sheet(read: Reading, statement: LedgerStatement) -> Iterator[str]:
+    statements, reports = sheet_of(read.session, statement)
+    if days := [long_date(other.as_of) for other in statements if other is not statement]:
+        yield _("The same sheet's spending of %(dates)s is withdrawn with it.", dates=", ".join(days))
+    if count := len({report.project_id for report in reports}):
+        yield _("The progress that this sheet reported is withdrawn with it. Projects: %(count)s.", count=count)
 
 
 def _contract(read: Reading, version_id: int) -> Entry:
@@ -73,10 +88,12 @@ def _contract(read: Reading, version_id: int) -> Entry:
         url=url_for("budget.project", year_id=year_id, project_id=project_id, _anchor="contracts"),
         done=_("The entry is withdrawn."),
         withdraw=lambda uow, reason: withdraw_contract_version(uow, project_id, version_id, reason),
-        consequences=[
-            _("The figures of every year will be as if this had never been entered."),
-            *release_reminder(read.session, year_id),
-        ],
+        consequences=[_("The figures of every year will be as if this had never been entered.")],
+        dependents=partial(year_dependents, year_id),
+        repeats=Repeats(
+            repeat_questions(read.session, [version]),
+            lambda uow, reason, wrong: withdraw_contract_version(uow, project_id, version_id, reason, wrong),
+        ),
         figures=lambda session: project_figures(year_id, project_id, today, session) | linked_figures(others, session),
     )
 
@@ -91,8 +108,8 @@ def _year_end(read: Reading, year_id: int) -> Entry:
         withdraw=lambda uow, reason: reverse_year_end(uow, year_id, reason),
         consequences=[
             _("This withdraws every carry-over and lapse, so that you can start again. The history keeps them."),
-            *release_reminder(read.session, year_id),
         ],
+        dependents=partial(year_dependents, year_id, itself="year-end"),
         figures=partial(year_figures, year_id),
         is_in_effect=frame.ledger(read).has_year_end,
     )
@@ -107,7 +124,7 @@ def _leftover(read: Reading, project_id: int) -> Entry:
         url=url_for("budget.project", year_id=year_id, project_id=project_id),
         done=_("The entry is withdrawn."),
         withdraw=lambda uow, reason: withdraw_leftover(uow, year_id, project_id, reason),
-        consequences=release_reminder(read.session, year_id),
+        dependents=partial(year_dependents, year_id, itself="leftover"),
         figures=partial(project_figures, year_id, project_id, day_of(read.now)),
     )
 

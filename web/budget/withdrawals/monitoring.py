@@ -12,11 +12,12 @@ from saanphaen.web.budget.evaluation.labels import title
 from saanphaen.web.budget.evaluation.page import readable_scope, scope_url
 from saanphaen.web.budget.layout import load_readable_year, load_writable_year
 from saanphaen.web.budget.monitoring.signals.labels import headline
-from saanphaen.web.budget.monitoring.withdrawal_figures import project_figures, release_reminder
+from saanphaen.web.budget.monitoring.withdrawal_figures import project_figures
+from saanphaen.web.budget.withdrawal_dependents import repeat_questions, year_dependents
 from saanphaen.web.core.composition import Reading, current_access
 from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.years import format_year
-from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
+from saanphaen.web.core.withdrawals.kinds import Entry, Repeats, Withdrawable
 from saanphaen.workflows.budget.evaluation.commands import reopen_evaluation
 from saanphaen.workflows.budget.evaluation.models import Evaluation
 from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
@@ -42,10 +43,12 @@ def _report(read: Reading, report_id: int) -> Entry:
         url=url_for("budget.project", year_id=report.year_id, project_id=project.id),
         done=_("The report is withdrawn."),
         withdraw=lambda uow, reason: withdraw_report(uow, report_id, reason),
-        consequences=[
-            _("The project's other reports count as if this one had never been made."),
-            *release_reminder(read.session, report.year_id),
-        ],
+        consequences=[_("The project's figures and status will be as if this report had never been made.")],
+        dependents=partial(year_dependents, report.year_id),
+        repeats=Repeats(
+            repeat_questions(read.session, [report]),
+            lambda uow, reason, wrong: withdraw_report(uow, report_id, reason, wrong),
+        ),
         figures=partial(project_figures, report.year_id, project.id, day_of(read.now)),
         is_in_effect=is_report_in_force(read.session, report),
     )

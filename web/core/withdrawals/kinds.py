@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
-from typing import Final
+from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Final, NamedTuple
 
 from flask import Flask, abort, current_app, url_for
 from sqlalchemy.orm import Session
@@ -25,6 +25,21 @@ class Refusal:
     links: Sequence[tuple[str, str]] = ()
 
 
+class RepeatQuestion(NamedTuple):
+    """Asks whether a figure stands that a later entry repeats. `key` is also the name of its input."""
+
+    key: str
+    text: str
+    hint: str = ""
+
+
+class Repeats(NamedTuple):
+    """The questions about an entry, and its command, which also takes the keys of the figures that do not stand."""
+
+    questions: Sequence[RepeatQuestion]
+    withdraw: Callable[[UnitOfWork, str, Collection[str]], object]
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Entry:
     """An entry as the page shows and withdraws it.
@@ -39,6 +54,9 @@ class Entry:
             back, so it must change nothing outside the database.
         consequences: Sentences about what changes, apart from the figures and tasks.
         figures: Reads formatted figures by their labels. The preview lists those that the withdrawal changes.
+        dependents: Reads a sentence about each other entry that could be withdrawn with this one, under a key that
+            changes with that entry. The preview lists the sentences whose keys the withdrawal removes.
+        repeats: What the user must answer if later entries repeat this one's figures.
         is_in_effect: False if there is nothing left to take back, for a command that accepts being repeated.
         hidden_inputs: The names and values that select the entry, if its ID is not enough.
         advice: What the user can do instead if it is too late.
@@ -57,6 +75,8 @@ class Entry:
     withdraw: Callable[[UnitOfWork, str], object]
     consequences: Sequence[str] = ()
     figures: Callable[[Session], Mapping[str, str]] = lambda _session: {}
+    dependents: Callable[[Session], Mapping[Hashable, str]] | None = None
+    repeats: Repeats | None = None
     is_in_effect: bool = True
     hidden_inputs: Sequence[tuple[str, str]] = ()
     advice: str = ""
@@ -65,6 +85,12 @@ class Entry:
     approval_actions: Sequence[str] = ()
     explain: Callable[[EngineError], Refusal] | None = None
     describe_error: Callable[[DomainError], str] = lambda _error: ""
+
+    def with_answers(self, wrong_repeats: Collection[str]) -> Entry:
+        """Return the entry whose withdrawal includes the repeated figures with these keys."""
+        if (repeats := self.repeats) is None:
+            return self
+        return replace(self, withdraw=lambda uow, reason: repeats.withdraw(uow, reason, wrong_repeats))
 
 
 @dataclass(frozen=True, slots=True)

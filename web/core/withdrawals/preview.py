@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -31,6 +32,12 @@ class Preview:
     figures: Sequence[tuple[str, str, str]] = ()  # The label, and the values before and after.
     opening_tasks: Sequence[str] = ()
     ending_tasks: Sequence[str] = ()
+    dependents: Sequence[str] = ()  # What is withdrawn or changes with the entry.
+
+    @property
+    def digest(self) -> str:
+        """Identifies the dependents that a page has named."""
+        return hashlib.sha256("\n".join(self.dependents).encode()).hexdigest()[:16]
 
 
 def preview_withdrawal(entry: Entry) -> Preview:
@@ -38,11 +45,13 @@ def preview_withdrawal(entry: Entry) -> Preview:
     try:
         with trying() as uow:
             before = entry.figures(uow.session)
+            dependents = entry.dependents(uow.session) if entry.dependents else {}
             entry.withdraw(uow, _TRIAL_REASON)
             if not entry.is_in_effect:
                 return Preview(refusal=user_message(NothingToWithdraw))
             uow.session.flush()
             after = entry.figures(uow.session)
+            remaining = entry.dependents(uow.session) if entry.dependents else {}
             opening_tasks, ending_tasks = _describe_tasks(uow)
             return Preview(
                 figures=[
@@ -52,6 +61,7 @@ def preview_withdrawal(entry: Entry) -> Preview:
                 ],
                 opening_tasks=opening_tasks,
                 ending_tasks=ending_tasks,
+                dependents=[sentence for key, sentence in dependents.items() if key not in remaining],
             )
     except (NotAuthorized, StateConflict) as error:
         if entry.explain is None:

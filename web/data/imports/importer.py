@@ -6,7 +6,7 @@ are released as open data or cited by a plan as an indicator's baseline.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Hashable, Iterator, Mapping
 from decimal import Decimal
 from typing import Any, Final, Self
 
@@ -14,6 +14,7 @@ from flask import abort, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
+from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
@@ -24,6 +25,7 @@ from saanphaen.web.core.text.imports.data_imports import COUNT_LABELS, example_s
 from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding
 from saanphaen.web.data import labels
 from saanphaen.web.data.imports.inputs import PreviewAction
+from saanphaen.web.data.releases.labels import release_dependents
 from saanphaen.web.data.uses import CITING_USES
 from saanphaen.web.imports import pages
 from saanphaen.web.imports.importer import ImportPage, TableImporter, current_user_office, open_upload
@@ -37,7 +39,7 @@ from saanphaen.workflows.data.periods import period_kind_of
 from saanphaen.workflows.data.permissions import DataAccess
 from saanphaen.workflows.data.releases.queries import releases_containing_batches
 from saanphaen.workflows.data.versions import lock_catalogue
-from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.models import ImportKind, ImportState, StoredImport
 from saanphaen.workflows.imports.readers.sheets import MAX_ROWS
 from saanphaen.workflows.imports.reading import read_table
 from saanphaen.workflows.imports.store import ParsedFile, options_of, outcome_of, waiting_imports
@@ -161,12 +163,18 @@ class DataImporter(TableImporter):
         )
 
     @override
+    def undo_dependents(self, session: Session, stored: StoredImport, /) -> dict[Hashable, str]:
+        is_in_effect = stored.state == ImportState.APPLIED
+        batches = load_undo_record(stored, DataRecord).batches if is_in_effect else ()
+        return release_dependents(releases_containing_batches(session, batches))
+
+    @override
     def undo_warnings(self, read: Reading, stored: StoredImport, /) -> list[tuple[str, str]]:
         return list(undo_warnings_for(read, stored))
 
 
 def undo_warnings_for(read: Reading, stored: StoredImport) -> Iterator[tuple[str, str]]:
-    """Yield a sentence and a link for each release and baseline that has a number of this import."""
+    """Yield a sentence and a link for each baseline that has a number of this import."""
     session = read.session
     batches = load_undo_record(stored, DataRecord).batches
     query = select(Series.measure_id, Series.id, SeriesValue.period, SeriesValue.number).join(
@@ -177,13 +185,6 @@ def undo_warnings_for(read: Reading, stored: StoredImport) -> Iterator[tuple[str
     ).all()
     measure_ids = {row.measure_id for row in rows}
     values = {(row.id, row.period, row.number) for row in rows}
-    for release in releases_containing_batches(session, batches):
-        sentence = _(
-            "“%(name)s” is public with numbers from this import. They stay public until you release it again "
-            "or withdraw it.",
-            name=release.title,
-        )
-        yield sentence, url_for("data_releases.show", measure_id=release.measure_id)
     for use in CITING_USES.get()(read, stored.scope, measure_ids, values):
         facts = {"plan": use.plan_title, "number": labels.number_text(use.baseline), "name": use.indicator}
         yield (

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Hashable, Iterable
+
 from flask_babel import gettext as _
 
 from saanphaen.web.data.labels import number_text, reason_label, status_label
 from saanphaen.workflows.data.releases.description import ReleaseDescription
+from saanphaen.workflows.data.releases.models import Release
 from saanphaen.workflows.data.releases.queries import PublicValue
 from saanphaen.workflows.data.releases.suppression import HIDDEN
 from saanphaen.workflows.data.states import Status
@@ -37,3 +40,15 @@ def facts(description: ReleaseDescription) -> list[tuple[str, str]]:
         (_("Keywords"), ", ".join(description.terms.tags)),
     )
     return [pair for pair in pairs if pair[1]]
+
+
+def release_dependents(releases: Iterable[Release]) -> dict[Hashable, str]:
+    """Return `Entry.dependents` for numbers that these releases may show."""
+    return {
+        release.id: _(
+            "The open data “%(name)s” shows these numbers, and leaves the public site with them. Release it again "
+            "afterwards.",
+            name=release.title,
+        )
+        for release in releases
+    }

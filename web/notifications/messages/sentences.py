@@ -428,7 +428,7 @@ def _process_notice(facts: Mapping[str, object], unit: str) -> str:
 
 def _release_outdated(_facts: Mapping[str, object], _unit: str) -> str:
     return str(
-        _("The public site may still show a withdrawn report or statement. Check the figures and release them again.")
+        _("Published figures rested on an entry that has been withdrawn. Check the figures and release them again.")
     )
 
 

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Collection
 from contextlib import ExitStack
 from dataclasses import replace
 
 from sqlalchemy import select
 
 from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.workflows.budget.contracts.availability import signing_in_time
 from saanphaen.workflows.budget.contracts.errors import (
     ContractCancelled,
     DuplicateContract,
@@ -32,6 +34,7 @@ from saanphaen.workflows.budget.ledger.models import BudgetYear, ContractShare, 
 from saanphaen.workflows.budget.ledger.notifications import announcing_late_figures
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from saanphaen.workflows.budget.ledger.states import LedgerAction
+from saanphaen.workflows.budget.ledger.withdrawing import withdrawing
 from saanphaen.workflows.budget.monitoring.reports.recording import ensure_may_report, schedule_task_update
 from saanphaen.workflows.budget.monitoring.reports.status import accepts_reports
 from saanphaen.workflows.core.calendar import day_of
@@ -88,7 +91,8 @@ def record_contract(uow: UnitOfWork, project_id: int, terms: Terms) -> int:
         raise refusal
     terms = replace(terms, shares=terms.shares or current.propose(terms.value, terms.signed_on))
     _check_terms(uow, current, terms, None)
-    return _append(uow, current, None, terms, LedgerAction.CONTRACT_RECORDED)
+    with signing_in_time(uow, current, terms):
+        return _append(uow, current, None, terms, LedgerAction.CONTRACT_RECORDED)
 
 
 def amend_contract(
@@ -106,7 +110,9 @@ def amend_contract(
     first_change = min(filter(None, (version.changed_on for version in contract.versions)), default=None)
     ensure_not_after(terms.signed_on, EventDay(first_change, N_("the date of the first amendment")), field="signed_on")
     reason = checked_text(reason, "reason", required=True)
-    return _append(uow, current, contract, terms, LedgerAction.CONTRACT_AMENDED, changed_on=changed_on, reason=reason)
+    with signing_in_time(uow, current, terms, contract, changed_on):
+        action = LedgerAction.CONTRACT_AMENDED
+        return _append(uow, current, contract, terms, action, changed_on=changed_on, reason=reason)
 
 
 def cancel_contract(uow: UnitOfWork, project_id: int, contract_id: int, owed: int, reason: str, *, on: dt.date) -> int:
@@ -123,7 +129,9 @@ def cancel_contract(uow: UnitOfWork, project_id: int, contract_id: int, owed: in
     return _append(uow, current, contract, terms, action, changed_on=on, is_cancelled=True, reason=reason)
 
 
-def withdraw_contract_version(uow: UnitOfWork, project_id: int, version_id: int, reason: str) -> None:
+def withdraw_contract_version(
+    uow: UnitOfWork, project_id: int, version_id: int, reason: str, wrong_repeats: Collection[str] = ()
+) -> None:
     """Mark an amendment or a cancellation as recorded in error, or the whole contract if it is the first version."""
     year_id = _get_project(uow, project_id).year_id
     follow_up.lock_year_process(uow, year_id)
@@ -136,7 +144,9 @@ def withdraw_contract_version(uow: UnitOfWork, project_id: int, version_id: int,
     contract = current.contract(contract.id)
     reason = note_withdrawal(uow, "contract", version_id, reason).reason
     terms = replace(contract.terms, shares={})
-    with follow_up.asking_again(uow, uow.session.get_one(BudgetYear, year_id)):
+    version = uow.session.get_one(ContractVersion, version_id)
+    year = uow.session.get_one(BudgetYear, year_id)
+    with follow_up.asking_again(uow, year), withdrawing(uow, [version], reason, wrong_repeats):
         _append(uow, current, contract, terms, LedgerAction.CONTRACT_WITHDRAWN, withdraws_id=version_id, reason=reason)
 
 

@@ -26,6 +26,17 @@ class ContinuationUnknown(DomainError):
     user_message = N_("Does this contract continue next year?")
 
 
+class SignedTooLate(DomainError):
+    """The contract was signed or raised after `limit`, the last day on which its money was available."""
+
+    code = "contract_signed_too_late"
+    user_message = N_(
+        "The money of fiscal year %(fiscal_year)s was available for this contract only until %(limit)s. Check the "
+        "date, or record the contract in the year that pays it. If the money may be kept, a planner first carries it "
+        "over under “Year end”."
+    )
+
+
 class DuplicateContract(DomainError):
     """The project has a contract with this number, or one without a number that has the same terms."""
 

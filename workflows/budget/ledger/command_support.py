@@ -50,7 +50,7 @@ def log_year_event(
 
 
 def reschedule_checks(uow: Context, year_id: int) -> None:
-    """Have the worker review a locked year's checks after completion, its year end and its public release."""
+    """Have the worker review a locked year's checks after completion and its year end."""
     uow.session.merge(CheckSchedule(year_id=year_id, check_at=uow.now))
     uow.session.flush()
 

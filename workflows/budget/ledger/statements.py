@@ -10,7 +10,7 @@ import datetime as dt
 import hashlib
 import json
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
@@ -44,6 +44,7 @@ from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from saanphaen.workflows.budget.ledger.shares import Shares, append_shares
 from saanphaen.workflows.budget.ledger.states import Expense, LedgerAction, LineMeaning, StatementKind
+from saanphaen.workflows.budget.ledger.withdrawing import withdrawing
 from saanphaen.workflows.core.calendar.recorded_dates import EventDay, start_of_fiscal_year
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
 from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
@@ -215,7 +216,9 @@ def why_not_withdraw_statement(
     return funds_in_use(position, load_budgets(session, [year.id], without_statement=statement_id)[year.id])
 
 
-def withdraw_statement(uow: UnitOfWork, year_id: int, statement_id: int, reason: str) -> None:
+def withdraw_statement(
+    uow: UnitOfWork, year_id: int, statement_id: int, reason: str, wrong_repeats: Collection[str] = ()
+) -> None:
     """Mark a statement as recorded in error, so that it no longer counts. Repeating this changes nothing."""
     follow_up.lock_year_process(uow, year_id)
     year = writable_year(uow, year_id)
@@ -227,7 +230,11 @@ def withdraw_statement(uow: UnitOfWork, year_id: int, statement_id: int, reason:
         return
     if refusal:
         raise refusal
-    with follow_up.asking_again(uow, year), protect_funds_in_use(uow, year_id):
+    with (
+        follow_up.asking_again(uow, year),
+        withdrawing(uow, [statement], reason, wrong_repeats),
+        protect_funds_in_use(uow, year_id),
+    ):
         uow.session.add(Withdrawal(**audit_columns(uow, year_id), statement_id=statement_id, reason=reason))
     log_year_event(uow, year_id, LedgerAction.STATEMENT_WITHDRAWN, statement.kind, statement.total)
     note_withdrawal(uow, "statement", statement_id, reason)

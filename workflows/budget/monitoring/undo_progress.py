@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
 from sqlalchemy import select
+from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from saanphaen.workflows.budget.ledger.command_support import audit_columns, protect_funds_in_use
@@ -21,13 +22,13 @@ from saanphaen.workflows.budget.ledger.lines import (
     statements_in_force,
     year_is_in_use,
 )
-from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement, Withdrawal, YearProject
+from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerRecord, LedgerStatement, Withdrawal, YearProject
 from saanphaen.workflows.budget.ledger.statements import withdraw_statement
+from saanphaen.workflows.budget.ledger.withdrawing import withdrawing
 from saanphaen.workflows.budget.ledger.years import load_project_row, open_year
 from saanphaen.workflows.budget.monitoring.progress_sheet.imports import SheetRecord, lock_scope, split_scope
 from saanphaen.workflows.budget.monitoring.progress_sheet.matching import RowTargets
 from saanphaen.workflows.budget.monitoring.releases.commands import unpublish_year_progress
-from saanphaen.workflows.budget.monitoring.releases.notifications import notify_of_outdated_release
 from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
 from saanphaen.workflows.budget.monitoring.reports.recording import withdraw_reports
 from saanphaen.workflows.budget.monitoring.reports.status import reports_in_force
@@ -92,8 +93,11 @@ class UndoProgressImport(UndoByWithdrawal):
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         record = load_undo_record(stored, SheetRecord)
-        for statement_id in reversed(record.statements):
-            withdraw_statement(uow, record.year_id, statement_id, self.reason or UNDO_REASON)
+        reason = self.reason or UNDO_REASON
+        with withdrawing(uow, imported_records(uow.session, record), reason, self.wrong_repeats):
+            for statement_id in reversed(record.statements):
+                withdraw_statement(uow, record.year_id, statement_id, reason)
+            withdraw_reports(uow, record.year_id, record.reports, reason)
         if added := set(record.projects):
             remaining = (
                 project for project in RowTargets(uow.session, record.year_id).projects if project.id not in added
@@ -104,5 +108,10 @@ class UndoProgressImport(UndoByWithdrawal):
             stop_if_unused(uow, year, UNDO_REASON)
             if not uow.session.scalar(select(BudgetYear.id).filter_by(id=year.id).where(year_is_in_use())):
                 unpublish_year_progress(uow, year.id)
-        withdraw_reports(uow, record.year_id, record.reports, self.reason or UNDO_REASON)
-        notify_of_outdated_release(uow, record.year_id, record.reports)
+
+
+def imported_records(session: Session, record: SheetRecord) -> list[LedgerRecord]:
+    """Return the statements and reports of an import that are in force."""
+    statements = select(LedgerStatement).where(LedgerStatement.id.in_(record.statements), statement_is_valid())
+    reports = select(ProgressReport).where(ProgressReport.id.in_(record.reports), reports_in_force([record.year_id]))
+    return [*session.scalars(statements), *session.scalars(reports)]

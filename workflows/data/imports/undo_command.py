@@ -7,7 +7,7 @@ open data.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
 from sqlalchemy import select
@@ -29,20 +29,14 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class UndoDataImport(UndoImport):
-    """Restore the values that were current before the import. Later revisions stay."""
+    """Restore the values that were current before the import. Later revisions stay.
+
+    A release that shows one of the import's numbers is withdrawn with it.
+    """
 
     kind: ClassVar[str] = "undo_data_import"
     imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.DATA,)
-
-    withdraws_releases: bool = False
-
-    @override
-    def with_withdrawal(self, uow: UnitOfWork, /) -> UndoImport | None:
-        """Return a command that also withdraws the releases with these values, or None if there are none."""
-        is_public = releases_containing_batches(
-            uow.session, load_undo_record(self.load_import(uow), DataRecord).batches
-        )
-        return replace(self, withdraws_releases=True) if is_public else None
+    is_previewed: ClassVar[bool] = True
 
     @override
     def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
@@ -67,7 +61,8 @@ class UndoDataImport(UndoImport):
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        changes = decisions.undo_changes(uow.session, load_undo_record(self.load_import(uow), DataRecord).batches)
+        batches = load_undo_record(self.load_import(uow), DataRecord).batches
+        changes = decisions.undo_changes(uow.session, batches)
         changes.sort(key=lambda change: change[1].number is None)  # restored numbers come first
         return [
             ApprovalDifference(
@@ -81,12 +76,11 @@ class UndoDataImport(UndoImport):
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         batches = load_undo_record(stored, DataRecord).batches
-        if self.withdraws_releases:
-            # imported late, to keep it out of the engine's start-up
-            from saanphaen.workflows.data.releases.commands import withdraw
+        # imported late, to keep it out of the engine's start-up
+        from saanphaen.workflows.data.releases.commands import withdraw
 
-            for release in releases_containing_batches(uow.session, batches):
-                withdraw(uow, release.measure_id, UNDO_REASON)
+        for release in releases_containing_batches(uow.session, batches):
+            withdraw(uow, release.measure_id, self.reason or UNDO_REASON)
         decisions.undo_batches(uow.session, batches, actor=uow.actor, now=uow.now, note=UNDO_REASON)
 
 

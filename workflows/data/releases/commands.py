@@ -12,13 +12,14 @@ from sqlalchemy import insert, select
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.data.decisions import withdraw_series
 from saanphaen.workflows.data.errors import InvalidField
 from saanphaen.workflows.data.models import Measure
 from saanphaen.workflows.data.permissions import access_of, readable_measure
 from saanphaen.workflows.data.releases.description import ReleaseTerms
 from saanphaen.workflows.data.releases.errors import ReleaseOutdated
 from saanphaen.workflows.data.releases.listeners import notify
-from saanphaen.workflows.data.releases.models import Release, ReleasedValue
+from saanphaen.workflows.data.releases.models import Release, ReleasedSeries, ReleasedValue
 from saanphaen.workflows.data.releases.preview import preview_release
 from saanphaen.workflows.data.releases.queries import find_release
 from saanphaen.workflows.imports.codec import dump
@@ -71,6 +72,15 @@ def withdraw(uow: UnitOfWork, measure_id: int, reason: str = "") -> None:
     if len(reason) > MAX_REASON_LENGTH:
         raise InvalidField(field="reason")
     end_release(uow, measure, reason)
+
+
+def withdraw_series_everywhere(uow: UnitOfWork, measure_id: int, series_id: int, reason: str) -> None:
+    """Withdraw a series from the catalogue, and with it the release that shows it."""
+    measure = _lock_measure(uow, measure_id)
+    is_withdrawn = withdraw_series(uow.session, measure_id, series_id, actor=uow.actor, now=uow.now, note=reason)
+    current = find_release(uow.session, measure_id)
+    if is_withdrawn and current and uow.session.get(ReleasedSeries, (current.id, series_id)):
+        end_release(uow, measure, reason)
 
 
 def end_release(uow: UnitOfWork, measure: Measure, reason: str) -> None:

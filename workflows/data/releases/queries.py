@@ -13,7 +13,7 @@ from typing import Final, NamedTuple
 from sqlalchemy import ColumnElement, Numeric, case, exists, func, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
-from saanphaen.workflows.data.models import Measure, Series, SeriesValue, is_current
+from saanphaen.workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
 from saanphaen.workflows.data.releases.description import ReleaseSource
 from saanphaen.workflows.data.releases.models import Release, ReleasedSeries, ReleasedValue
 
@@ -81,7 +81,8 @@ def outdated_measures(session: Session, catalogue: str) -> Sequence[Measure]:
 def releases_containing_batches(session: Session, batch_ids: Sequence[int]) -> Sequence[Release]:
     """Return the public releases that contain a number from one of these batches. For staff only.
 
-    A batch holds the values that were recorded together, for example by one import.
+    A batch holds the values that were recorded together, for example by one import. A number that was revised after
+    its release counts too, but not one that is now current on the word of another batch.
     """
     public = ReleasedValue
     same = (
@@ -89,8 +90,11 @@ def releases_containing_batches(session: Session, batch_ids: Sequence[int]) -> S
         & (SeriesValue.period == public.period)
         & (SeriesValue.number == public.number)
     )
-    showing = select(public.release_id).join(SeriesValue, same).where(SeriesValue.batch_id.in_(batch_ids), is_current())
-    query = select(Release).where(_IS_PUBLIC, showing.where(public.release_id == Release.id).exists())
+    confirmed = select(SeriesValue.series_id).where(same, SeriesValue.batch_id.not_in(batch_ids), is_current())
+    showing = select(public.release_id).join(SeriesValue, same).join(Batch, Batch.id == SeriesValue.batch_id)
+    showing = showing.where(Batch.id.in_(batch_ids), Batch.recorded_at <= Release.recorded_at)
+    showing = showing.where(public.release_id == Release.id, ~confirmed.correlate(public).exists())
+    query = select(Release).where(_IS_PUBLIC, showing.exists())
     measures = (
         select(Series.measure_id)
         .join(SeriesValue, SeriesValue.series_id == Series.id)

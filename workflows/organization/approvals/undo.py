@@ -45,6 +45,8 @@ class UndoImport(ChangeCommand[None]):
     imports: ClassVar[tuple[ImportKind, ...]]
     covers: ClassVar[tuple[str, ...]] = ()
     needs_rehearsal: ClassVar[bool] = False
+    # Whether the page tries the undo, to show the totals, tasks and other entries that change with it.
+    is_previewed: ClassVar[bool] = False
 
     import_id: int
     file_name: str = ""  # for the approver; the request is kept longer than the import
@@ -67,10 +69,6 @@ class UndoImport(ChangeCommand[None]):
     @abstractmethod
     def reverse(self, uow: UnitOfWork, stored_import: StoredImport, /) -> None:
         """Restore what the import changed, and write that to the target's history."""
-
-    def with_withdrawal(self, _uow: UnitOfWork, /) -> UndoImport | None:
-        """Return the command that also withdraws the public data from this import, or None if nothing is public."""
-        return None
 
     def target_key(self, _session: Session, stored_import: StoredImport, /) -> str:
         """Return the key of what the file was imported into, as an operator names it."""
@@ -120,6 +118,11 @@ class UndoImport(ChangeCommand[None]):
 @dataclass(frozen=True, slots=True)
 class UndoByWithdrawal(UndoImport):
     """Undo an import that added statements or reports, by withdrawing all of them."""
+
+    is_previewed: ClassVar[bool] = True
+
+    # The keys of the later figures that repeat the import's, and that the user has said do not stand.
+    wrong_repeats: tuple[str, ...] = field(default=(), kw_only=True)
 
     @override
     def written_items(self, _uow: UnitOfWork, _stored_import: StoredImport, /) -> dict[str, str]:

@@ -7,7 +7,7 @@ file. On the preview, the planner decides on unmatched rows and confirms doubtfu
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping
+from collections.abc import Hashable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from typing import Any, ClassVar, Final, Self
@@ -22,7 +22,8 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.budget.layout import load_readable_year, load_writable_year
-from saanphaen.web.budget.monitoring.withdrawal_figures import year_figures, year_undo_warnings
+from saanphaen.web.budget.monitoring.withdrawal_figures import year_figures
+from saanphaen.web.budget.withdrawal_dependents import repeat_questions, year_dependents
 from saanphaen.web.core.composition import Reading, current_access, reading, trying
 from saanphaen.web.core.http.downloads import download_sheet
 from saanphaen.web.core.http.request_limits import takes_files
@@ -34,6 +35,7 @@ from saanphaen.web.core.permissions.route_guards import requires_role, signed_in
 from saanphaen.web.core.record_forms import Form, PastDay
 from saanphaen.web.core.text.imports.causes import notices, visible_warnings
 from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
+from saanphaen.web.core.withdrawals.kinds import RepeatQuestion
 from saanphaen.web.imports import flow, pages
 from saanphaen.web.imports.importer import ImportPage, TableImporter
 from saanphaen.web.imports.pages import reasons_workbook
@@ -42,6 +44,7 @@ from saanphaen.workflows.budget.ledger.models import YearEnd
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
 from saanphaen.workflows.budget.ledger.years import FISCAL_YEARS, find_year
 from saanphaen.workflows.budget.monitoring.progress_sheet import imports
+from saanphaen.workflows.budget.monitoring.progress_sheet.imports import SheetRecord
 from saanphaen.workflows.budget.monitoring.progress_sheet.prefilled import prefilled_sheet
 from saanphaen.workflows.budget.monitoring.progress_sheet.preview import (
     PreviewAnswers,
@@ -50,15 +53,17 @@ from saanphaen.workflows.budget.monitoring.progress_sheet.preview import (
     stated_date,
 )
 from saanphaen.workflows.budget.monitoring.progress_sheet.projects import SHEET_UID_PREFIX
+from saanphaen.workflows.budget.monitoring.undo_progress import imported_records
 from saanphaen.workflows.budget.readers.progress.records import sum_known_amounts
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.fiscal_years import fiscal_year
 from saanphaen.workflows.imports.drafts import draft_of, update_draft
 from saanphaen.workflows.imports.errors import PreviewOutdated
-from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.models import ImportKind, ImportState, StoredImport
 from saanphaen.workflows.imports.readers.findings import Code
 from saanphaen.workflows.imports.store import identical_import, outcome_of
+from saanphaen.workflows.organization.approvals.undo import load_undo_record
 
 _REJECTED_CODES: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
 # Begins the name of the input that holds the planner's choice for an unmatched row.
@@ -153,8 +158,14 @@ class SheetImporter(TableImporter):
         return year_figures(self.year_id, session) if self.year_id else {}
 
     @override
-    def undo_warnings(self, read: Reading, _stored: StoredImport, /) -> list[tuple[str, str]]:
-        return year_undo_warnings(read.session, self.year_id) if self.year_id else []
+    def undo_dependents(self, session: Session, _stored: StoredImport, /) -> dict[Hashable, str]:
+        return year_dependents(self.year_id, session) if self.year_id else {}
+
+    @override
+    def undo_questions(self, session: Session, stored: StoredImport, /) -> list[RepeatQuestion]:
+        if stored.state != ImportState.APPLIED or stored.undo is None:
+            return []
+        return repeat_questions(session, imported_records(session, load_undo_record(stored, SheetRecord)))
 
     @override
     def url(self, import_id: int | None = None, /) -> str:

@@ -18,11 +18,11 @@ from saanphaen.web.core.composition import Reading, directory
 from saanphaen.web.core.text.formatting import short_date
 from saanphaen.web.core.text.years import format_fiscal_year
 from saanphaen.web.core.withdrawals.kinds import take_back_url
-from saanphaen.web.core.withdrawals.notes import shown_notes
+from saanphaen.web.core.withdrawals.notes import ShownNote, shown_notes
 from saanphaen.workflows.budget.ledger.models import YearProject
 from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
 from saanphaen.workflows.budget.monitoring.reports.states import Milestone, ReportSource
-from saanphaen.workflows.budget.monitoring.reports.status import REPORT_ORDER, reports_in_force
+from saanphaen.workflows.budget.monitoring.reports.status import REPORT_ORDER, progress_in_force, reports_in_force
 from saanphaen.workflows.budget.monitoring.spending_history import SpendingEvent, spending_history
 from saanphaen.workflows.budget.report_withdrawal import ReportWithdrawals
 
@@ -44,26 +44,29 @@ def _history(read: Reading, frame: YearFrame, project: YearProject) -> Iterator[
     years = status.span.years if status and status.span else ()
     other_years = {year.id: year for year in years if year.id != project.id and frame.may_read_project(year)}
     year_ids = {frame.year.id, *(year.year_id for year in other_years.values())}
-    query = select(ProgressReport, reports_in_force(year_ids)).options(joinedload(ProgressReport.spending))
+    query = select(ProgressReport, reports_in_force(year_ids), progress_in_force(year_ids))
+    query = query.options(joinedload(ProgressReport.spending))
     query = query.where(
         ProgressReport.project_id.in_([project.id, *other_years]), ProgressReport.withdraws_id.is_(None)
     )
     rows = read.session.execute(query.order_by(*REPORT_ORDER)).unique().all()
     events = [event for event in spending_history(read.session, frame.ledger(read), project) if not event.is_contract]
-    own_reports = [report for report, is_in_force in rows if is_in_force and report.project_id == project.id]
+    own_reports = [report for report, is_in_force, _progress in rows if is_in_force and report.project_id == project.id]
     figures = _figures_by_report(own_reports, events)
     for event in events:
         if event not in figures.values():
             source = _("Imported sheet") if event.statement_id else _("Office's report")
             yield _with_figures(HistoryEntry("spending", event.as_of, "", source), event, frame)
-    names = directory().names_of(read.session, {report.recorded_by for report, _is_in_force in rows})
-    notes = shown_notes("report", [report.id for report, is_in_force in rows if not is_in_force])
+    names = directory().names_of(read.session, {report.recorded_by for report, *_states in rows})
+    withdrawn = (report for report, *in_force in rows if not all(in_force) or _has_withdrawn_amounts(report))
+    notes = shown_notes("report", [report.id for report in withdrawn])
     withdrawals = ReportWithdrawals(read.session, frame.access, frame.year.unit)
-    for report, is_in_force in rows:
+    for report, is_in_force, has_progress in rows:
         other_year = other_years.get(report.project_id)
         year_name = format_fiscal_year(other_year.fiscal_year) if other_year else ""
         sources = (_source(report, names.get(report.recorded_by, "")), year_name)
-        entry = HistoryEntry("report", report.as_of, _stage(report), " · ".join(filter(None, sources)))
+        stage = _stage(report) if has_progress or not is_in_force else ""
+        entry = HistoryEntry("report", report.as_of, stage, " · ".join(filter(None, sources)))
         if not is_in_force:
             title = entry.title or _("Progress report")
             yield replace(entry, title=title, is_withdrawn=True, withdrawal_notes=notes.get(report.id, ()))
@@ -72,11 +75,21 @@ def _history(read: Reading, frame: YearFrame, project: YearProject) -> Iterator[
         withdrawal = ProjectLink(_("Withdraw this report"), url, withdrawals.why_not(report), is_dangerous=True)
         entry = replace(
             entry,
-            lines=list(_lines(report)),
+            lines=[*_lines(report), *_withdrawn_figures(notes.get(report.id, ()))],
             status=(_("Reported after the deadline"), "due") if report.after_due else None,
             actions=[withdrawal],
         )
         yield _with_figures(entry, figures.get(report.id) or _stated_figures(report), frame)
+
+
+def _has_withdrawn_amounts(report: ProgressReport) -> bool:
+    return any(figure.is_withdrawal for figure in report.spending)
+
+
+def _withdrawn_figures(notes: Sequence[ShownNote]) -> list[tuple[str, str]]:
+    """Return who withdrew a figure that a report in force had repeated, and why."""
+    texts = dict.fromkeys(" · ".join(filter(None, (note.reason, note.author))) for note in notes)
+    return [(_("A repeated figure is withdrawn"), text) for text in texts]
 
 
 def _figures_by_report(reports: Sequence[ProgressReport], events: Sequence[SpendingEvent]) -> dict[int, SpendingEvent]:
@@ -84,7 +97,7 @@ def _figures_by_report(reports: Sequence[ProgressReport], events: Sequence[Spend
     last_reports = {
         (report.as_of, report.source == ReportSource.SHEET): report.id
         for report in reports
-        if report.spending or report.source == ReportSource.SHEET
+        if report.spending_in_force or report.source == ReportSource.SHEET
     }
     return {
         report_id: event
@@ -95,7 +108,7 @@ def _figures_by_report(reports: Sequence[ProgressReport], events: Sequence[Spend
 
 def _stated_figures(report: ProgressReport) -> SpendingEvent:
     """Return the amounts that a report states for all its activities."""
-    rows = [] if report.source == ReportSource.UNCHANGED else report.spending
+    rows = [] if report.source == ReportSource.UNCHANGED else report.spending_in_force
     totals = [None if row.omitted_contracts else row.total for row in rows]
     return SpendingEvent(report.as_of, _complete_sum(totals), _complete_sum([row.paid for row in rows]), None)
 

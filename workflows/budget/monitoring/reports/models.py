@@ -35,10 +35,16 @@ class ProgressReport(LedgerRecord):
     # Whether the report came after its deadline.
     after_due: Mapped[bool] = mapped_column(default=False)
     parts: Mapped[Txt | None]  # a sheet's rows by activity id, as JSON text that can be searched for personal data
-    # Set on a row that only withdraws an earlier report.
+    # Set on a row that only withdraws an earlier report, or its progress.
     withdraws_id: Mapped[Ref | None] = mapped_column(ForeignKey("progress_report.id"))
 
     spending: Mapped[list[ReportedSpending]] = relationship()
+
+    @property
+    def spending_in_force(self) -> list[ReportedSpending]:
+        """The report's amounts that have not been withdrawn."""
+        withdrawn = {figure.activity_id for figure in self.spending if figure.is_withdrawal}
+        return [figure for figure in self.spending if figure.activity_id not in withdrawn]
 
     @property
     def listed_percent(self) -> int | None:

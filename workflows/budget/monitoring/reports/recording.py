@@ -29,10 +29,11 @@ from saanphaen.workflows.budget.ledger.models import BudgetYear, ReportedSpendin
 from saanphaen.workflows.budget.ledger.notifications import announcing_late_figures
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from saanphaen.workflows.budget.ledger.spans import load_spans
+from saanphaen.workflows.budget.ledger.withdrawing import withdrawing
 from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport, ReportSchedule
 from saanphaen.workflows.budget.monitoring.reports.queries import all_progress, open_requests
 from saanphaen.workflows.budget.monitoring.reports.states import Milestone, ReportSource
-from saanphaen.workflows.budget.monitoring.reports.status import COMPLETE, FIELDS, reports_in_force
+from saanphaen.workflows.budget.monitoring.reports.status import COMPLETE, FIELDS, progress_in_force, reports_in_force
 from saanphaen.workflows.core.calendar.local_time import day_of
 from saanphaen.workflows.core.database.command_context import Context
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
@@ -120,9 +121,10 @@ def append_reports(
     same_days = select(ProgressReport).where(
         reports_in_force([year_id]), ProgressReport.as_of.in_({report.as_of for report in reports})
     )
-    same_days = same_days.options(selectinload(ProgressReport.spending))
+    same_days = same_days.options(selectinload(ProgressReport.spending)).order_by(ProgressReport.id)
     last_content = {
-        (row.project_id, row.as_of): _content(row) for row in uow.session.scalars(same_days.order_by(ProgressReport.id))
+        (row.project_id, row.as_of): _content(row) if has_progress else ()
+        for row, has_progress in uow.session.execute(same_days.add_columns(progress_in_force([year_id])))
     }
     added = []
     for report in reports:
@@ -146,40 +148,41 @@ def append_reports(
 
 
 def withdraw_reports(uow: UnitOfWork, year_id: int, report_ids: Collection[int], reason: str = "") -> None:
-    """Mark reports as recorded in error, so that the others count as if these had never been made."""
+    """Mark reports as recorded in error, as a planner. The figures of all other reports stand."""
     writable_year(uow, year_id)
-    append_withdrawals(uow, year_id, report_ids, reason)
+    with withdrawing(uow, _reports_in_force(uow, year_id, report_ids), reason):
+        append_withdrawals(uow, year_id, report_ids, reason)
 
 
 def append_withdrawals(uow: Context, year_id: int, report_ids: Collection[int], reason: str) -> None:
-    """Withdraw reports of a locked year. This checks no permission."""
-    common = {**audit_columns(uow, year_id), "as_of": day_of(uow.now), "source": ReportSource.WITHDRAWAL}
+    """Withdraw reports of a locked year with their amounts. This checks no permission."""
     with announcing_late_figures(uow, year_id):
-        _withdraw_spending(uow, year_id, report_ids)
-        reports = select(ProgressReport).where(reports_in_force([year_id]), ProgressReport.id.in_(report_ids))
-        for row in uow.session.scalars(reports).all():
-            uow.session.add(ProgressReport(**common, project_id=row.project_id, withdraws_id=row.id))
-            note_withdrawal(uow, "report", row.id, reason)
+        for report in _reports_in_force(uow, year_id, report_ids):
+            report.spending += [figure.withdrawal() for figure in report.spending_in_force]
+            uow.session.add(_withdrawal_row(uow, report, ReportSource.WITHDRAWAL))
+            note_withdrawal(uow, "report", report.id, reason)
     schedule_task_update(uow, year_id)
 
 
-def _withdraw_spending(uow: Context, year_id: int, report_ids: Collection[int]) -> None:
-    """Withdraw the amounts of reports, and of later reports that only repeated those of an activity."""
-    query = select(ReportedSpending).join(ProgressReport).where(reports_in_force([year_id]))
-    figures = uow.session.scalars(query.order_by(ProgressReport.as_of, ProgressReport.id)).all()
-    withdrawn = {(figure.report_id, figure.activity_id) for figure in figures if figure.is_withdrawal}
-    is_wrong: dict[int, bool] = {}  # Whether each activity's previous figure is being withdrawn.
-    previous: dict[int, Spending] = {}
-    for figure in figures:
-        if (figure.report_id, figure.activity_id) in withdrawn:
-            continue
-        before = previous.get(figure.activity_id)
-        spending = Spending(before.total if before and figure.total is None else figure.total, figure.paid)
-        if spending != before:
-            previous[figure.activity_id] = spending
-            is_wrong[figure.activity_id] = figure.report_id in report_ids
-        if figure.report_id in report_ids or is_wrong.get(figure.activity_id):
-            uow.session.add(figure.withdrawal())
+def withdraw_figure(uow: Context, report: ProgressReport, activity_id: int | None, reason: str) -> None:
+    """Withdraw only one activity's amounts from a report, or its progress for None. This checks no permission."""
+    lock_year(uow, report.year_id)
+    with announcing_late_figures(uow, report.year_id):
+        if activity_id is None:
+            uow.session.add(_withdrawal_row(uow, report, ReportSource.PROGRESS_WITHDRAWAL))
+        report.spending += [row.withdrawal() for row in report.spending_in_force if row.activity_id == activity_id]
+    note_withdrawal(uow, "report", report.id, reason)
+    schedule_task_update(uow, report.year_id)
+
+
+def _reports_in_force(uow: Context, year_id: int, report_ids: Collection[int]) -> Sequence[ProgressReport]:
+    query = select(ProgressReport).where(reports_in_force([year_id]), ProgressReport.id.in_(report_ids))
+    return uow.session.scalars(query.options(selectinload(ProgressReport.spending))).all()
+
+
+def _withdrawal_row(uow: Context, report: ProgressReport, source: ReportSource) -> ProgressReport:
+    columns = audit_columns(uow, report.year_id) | {"as_of": day_of(uow.now), "source": source}
+    return ProgressReport(**columns, project_id=report.project_id, withdraws_id=report.id)
 
 
 def schedule_task_update(uow: Context, year_id: int) -> None:
@@ -199,12 +202,7 @@ def _content(row: ProgressReport) -> tuple[object, ...]:
 
     Only the amounts that still count are compared, so a report whose amounts were withdrawn can be entered again.
     """
-    withdrawn = {figure.activity_id for figure in row.spending if figure.is_withdrawal}
-    amounts = {
-        figure.activity_id: (figure.as_of, figure.total, figure.paid)
-        for figure in row.spending
-        if figure.activity_id not in withdrawn
-    }
+    amounts = {figure.activity_id: (figure.as_of, figure.total, figure.paid) for figure in row.spending_in_force}
     return row.recorded_by, row.source, _values(row), row.parts, amounts
 
 

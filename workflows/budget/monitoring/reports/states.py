@@ -27,6 +27,7 @@ class ReportSource(StrEnum):
     SHEET = "sheet"
     API = "api"
     WITHDRAWAL = "withdrawal"
+    PROGRESS_WITHDRAWAL = "progress_withdrawal"  # Withdraws only the milestone and percentage of a report.
 
 
 BEFORE_CONTRACT: Final = (Milestone.NOT_STARTED, Milestone.PREPARED, Milestone.PROCURING)

@@ -7,11 +7,11 @@ in order, so the latest value of each field counts. The years of a span share th
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Final
+from typing import Any, Final
 
-from sqlalchemy import ColumnElement, select
+from sqlalchemy import ColumnElement, Select, case, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.ledger.balances import BudgetPosition
@@ -34,7 +34,6 @@ _MILESTONE_AFTER_PROGRESS: Final[dict[str | None, Milestone | None]] = {
 """The replacement for a milestone when a later sheet states that some of the work is done."""
 REPORT_ORDER: Final = (ProgressReport.as_of, ProgressReport.source != ReportSource.SHEET, ProgressReport.id)
 """The order in which reports replace each other. An office's report replaces a sheet of the same day."""
-_COLUMNS: Final = tuple(getattr(ProgressReport, name) for name in ("project_id", "id", "as_of", *FIELDS))
 
 
 @dataclass(slots=True)
@@ -108,11 +107,42 @@ def accepts_reports(project: YearProject, position: BudgetPosition) -> bool:
 
 def reports_in_force(year_ids: Collection[int]) -> ColumnElement[bool]:
     """Return the condition for the reports of these years that are not withdrawn."""
-    in_years = ProgressReport.year_id.in_(year_ids)
-    withdrawn = (
-        select(ProgressReport.withdraws_id).where(in_years, ProgressReport.withdraws_id.is_not(None)).correlate(None)
+    is_report = ProgressReport.year_id.in_(year_ids) & ProgressReport.withdraws_id.is_(None)
+    return is_report & ProgressReport.id.not_in(_withdrawn_ids(year_ids, ReportSource.WITHDRAWAL))
+
+
+def progress_in_force(year_ids: Collection[int]) -> ColumnElement[bool]:
+    """Return the condition that a report's milestone and percentage have not been withdrawn by themselves."""
+    return ProgressReport.id.not_in(_withdrawn_ids(year_ids, ReportSource.PROGRESS_WITHDRAWAL))
+
+
+def _withdrawn_ids(year_ids: Collection[int], source: ReportSource) -> Select[int | None]:
+    withdrawals = select(ProgressReport.withdraws_id).where(ProgressReport.withdraws_id.is_not(None))
+    return withdrawals.where(ProgressReport.year_id.in_(year_ids), ProgressReport.source == source).correlate(None)
+
+
+def stated_progress(
+    session: Session, year_ids: Collection[int], today: dt.date, spans: Spans
+) -> Iterator[Sequence[Any]]:
+    """Yield the fiscal year, project id, id, date and `FIELDS` of the reports that count, in their order."""
+    sharing = spans.sharing_progress(year_ids)
+    all_year_ids = {*year_ids, *(linked.year_id for linked in sharing)}
+    counts = progress_in_force(all_year_ids)
+    is_unfinished = ProgressReport.milestone.is_distinct_from(Milestone.FINISHED)
+    conditions = {"milestone": counts, "percent": counts, "expected_end": is_unfinished | counts}
+    columns = (
+        case((conditions[name], getattr(ProgressReport, name))).label(name)
+        if name in conditions
+        else getattr(ProgressReport, name)
+        for name in ("project_id", "id", "as_of", *FIELDS, "parts")
     )
-    return in_years & (ProgressReport.source != ReportSource.WITHDRAWAL) & ProgressReport.id.not_in(withdrawn)
+    query = select(BudgetYear.fiscal_year, *columns).select_from(ProgressReport).join(BudgetYear)
+    query = query.where(
+        reports_in_force(all_year_ids),
+        ProgressReport.year_id.in_(year_ids) | ProgressReport.project_id.in_([linked.id for linked in sharing]),
+        ProgressReport.as_of <= today,
+    )
+    return with_omitted_activities(session.execute(query.order_by(*REPORT_ORDER)).all())
 
 
 def reported_statuses(
@@ -120,19 +150,12 @@ def reported_statuses(
 ) -> dict[int, ReportedStatus]:
     """Return the status on a day by project id. A project without a report is absent. Pass `spans` if loaded."""
     spans = spans or load_spans(session, year_ids)
-    sharing = spans.sharing_progress(year_ids)
-    query = select(BudgetYear.fiscal_year, *_COLUMNS).select_from(ProgressReport).join(BudgetYear)
-    query = query.where(
-        reports_in_force({*year_ids, *(linked.year_id for linked in sharing)}),
-        ProgressReport.year_id.in_(year_ids) | ProgressReport.project_id.in_([linked.id for linked in sharing]),
-        ProgressReport.as_of <= today,
-    ).order_by(*REPORT_ORDER)
     reported_on = {}
     statuses: dict[int, ReportedStatus] = {}
     years = {}
-    reports = session.execute(query.add_columns(ProgressReport.parts)).all()
+    reports = stated_progress(session, year_ids, today, spans)
     # `texts` holds the last four of `FIELDS`: outputs, obstacles, risks and note.
-    for year, project_id, report_id, as_of, milestone, percent, end, *texts in with_omitted_activities(reports):
+    for year, project_id, report_id, as_of, milestone, percent, end, *texts in reports:
         span = spans.work.get(project_id)
         first_id = span.years[0].id if span else project_id
         if (status := statuses.get(first_id)) is None:

@@ -27,7 +27,6 @@ from saanphaen.workflows.budget.ledger.command_support import (
     reschedule_checks,
 )
 from saanphaen.workflows.budget.ledger.models import BudgetYear, CheckSchedule
-from saanphaen.workflows.budget.monitoring.releases.notifications import notify_of_outdated_release
 from saanphaen.workflows.budget.monitoring.reports.tasks import staffed_positions
 from saanphaen.workflows.budget.monitoring.visits.checks import CompletionCheck, load_completion_checks, years_after
 from saanphaen.workflows.budget.monitoring.visits.errors import IncompleteCheck
@@ -93,7 +92,6 @@ class CheckTasks(TimedDuty):
             if year.process_instance_id:
                 follow_up.synchronize_year_process(uow, year)
                 update_review_task(uow, year)
-                notify_of_outdated_release(uow, year.id)
         uow.session.flush()
         return 1
 

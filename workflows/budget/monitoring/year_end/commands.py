@@ -32,6 +32,7 @@ from saanphaen.workflows.budget.ledger.models import BudgetYear, Movement, YearA
 from saanphaen.workflows.budget.ledger.notifications import announce_year_end
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from saanphaen.workflows.budget.ledger.states import LedgerAction, MovementKind
+from saanphaen.workflows.budget.ledger.withdrawing import withdrawing
 from saanphaen.workflows.budget.monitoring.year_end.errors import (
     AlreadyCompensated,
     FiguresDisagree,
@@ -42,6 +43,7 @@ from saanphaen.workflows.budget.monitoring.year_end.errors import (
     YearNotEnded,
 )
 from saanphaen.workflows.budget.monitoring.year_end.leftover import LeftoverRules, has_started, missing_money
+from saanphaen.workflows.budget.monitoring.year_end.records import release_records, year_end_records
 from saanphaen.workflows.budget.monitoring.year_end.review import excess_compensations, update_review_task
 from saanphaen.workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision
 from saanphaen.workflows.core.calendar import day_of
@@ -122,7 +124,8 @@ def withdraw_leftover(uow: UnitOfWork, year_id: int, project_id: int, reason: st
         raise refusal
     activity_ids = position.project_activities.get(project_id, ())
     totals = {activity_id: 0 for activity_id in activity_ids if position.activity_or_pool(activity_id).released}
-    release_leftover(uow, year_id, totals, reason)
+    with withdrawing(uow, release_records(uow.session, totals), reason):
+        release_leftover(uow, year_id, totals, reason)
     note = note_withdrawal(uow, "leftover", project_id, reason)
     log_year_event(uow, year_id, LedgerAction.LEFTOVER_WITHDRAWN, f"{project.name} · {note.reason}")
 
@@ -209,7 +212,12 @@ def reverse_year_end(uow: UnitOfWork, year_id: int, reason: str) -> None:
         return
     if refusal:
         raise refusal
-    with _changing_year_end(uow, year, position), follow_up.asking_again(uow, year):
+    decisions = year_end_records(uow.session, year_id)
+    with (
+        withdrawing(uow, decisions, reason),
+        _changing_year_end(uow, year, position),
+        follow_up.asking_again(uow, year),
+    ):
         _append_decision(uow, position, YearEnd(**audit_columns(uow, year_id), is_reversal=True), reasons)
     note_withdrawal(uow, "year-end", year_id, reason)
 
