@@ -11,6 +11,7 @@ from saanphaen.engine.bpmn.model import Expression
 from saanphaen.engine.bpmn.vocabulary import FEEL_KEYWORDS
 from saanphaen.engine.name_patterns import ONE_WORD
 
+_DEFAULT_ATTRIBUTES: Final = {("isCollection", "false")}  # Some tools write a default, and the editor leaves it out.
 _WORD = re.compile(ONE_WORD)
 _PLACEHOLDER = "__targetRef_placeholder"  # modelers add it when an association needs a target
 
@@ -60,7 +61,8 @@ class DataItems:
         """Store a data element and its descendants as one line of text under the owner's ID."""
         descriptions = []
         for node in xml.iter("*"):
-            attributes = " ".join(f"{name}={value!r}" for name, value in sorted(node.attrib.items()))
+            stated = sorted(set(node.attrib.items()) - _DEFAULT_ATTRIBUTES)
+            attributes = " ".join(f"{name}={value!r}" for name, value in stated)
             descriptions.append(f"{node.tag!s} {attributes} {(node.text or '').strip()}")
         self.source_texts.setdefault(owner, []).append("; ".join(descriptions))
 

@@ -276,7 +276,7 @@ def _render_role(read: Reading, code: str, form: Form) -> str:
         if (parts := list(_parts_using_role(read.deployments.process(definition.id), code)))
     ]
     drafted = [
-        RoleUsage(draft.title, url_for("processes.draft", draft_id=draft.id), parts)
+        RoleUsage(translated(draft.title), url_for("processes.draft", draft_id=draft.id), parts)
         for draft in drafts[:MAX_SHOWN]
         if (
             parts := [

@@ -259,7 +259,7 @@ def _find_drafts(search: SearchRequest) -> Iterator[tuple[Rank, Draft]]:
 def _describe_drafts(_search: SearchRequest, drafts: Sequence[Draft]) -> Iterator[Result]:
     for draft in drafts:
         yield Result(
-            title=draft.title,
+            title=translated(draft.title),
             url=url_for("processes.draft", draft_id=draft.id),
             icon="pencil",
             context=[_("Process drafts")],

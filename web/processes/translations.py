@@ -141,7 +141,7 @@ def _load_scope_and_rows(read: Reading) -> tuple[TextScope, list[TranslationRow]
     query = TranslationsQuery()
     if draft_id := query.draft:
         draft = read.drafts.get(draft_id)
-        scope = TextScope(draft.title, draft)
+        scope = TextScope(translated(draft.title), draft)
         texts = source_texts(read.drafts.files(draft_id))
     elif version_id := query.definition:
         version = read.deployments.get(version_id)

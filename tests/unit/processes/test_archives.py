@@ -70,3 +70,9 @@ def test_an_archive_whose_names_cannot_be_read_is_refused() -> None:
 def test_what_is_none_or_holds_too_much_is_refused(content: bytes) -> None:
     with pytest.raises(FileRefused):
         unpack_archive(content, max_files=3, max_bytes=1000)
+
+
+def test_a_thai_name_without_the_flag_for_utf_8_is_read() -> None:
+    as_macos_packs = pack_archive({"123456789.form": b"{}"}).replace(b"123456789", "แบบ".encode())
+
+    assert unpack_archive(as_macos_packs, max_files=1, max_bytes=10) == [("แบบ.form", b"{}")]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import io
 import zipfile
 from collections.abc import Mapping
+from contextlib import suppress
 from pathlib import PureWindowsPath
 from typing import Final
 
@@ -14,6 +15,8 @@ from saanphaen.workflows.core.files.limits import Limits, UnpackBudget, oversize
 SUFFIX: Final = ".zip"
 _FIXED_TIMESTAMP: Final = (1980, 1, 1, 0, 0, 0)
 """The timestamp of every entry, so that the same files always produce the same archive."""
+_SYSTEM_FILES: Final = frozenset({".ds_store", "desktop.ini", "thumbs.db"})
+_NAME_IS_UTF_8: Final = 0x800  # a flag bit of an entry
 
 
 def pack_archive(files: Mapping[str, bytes]) -> bytes:
@@ -33,7 +36,22 @@ def unpack_archive(content: bytes, *, max_files: int, max_bytes: int) -> list[tu
     """
     budget = UnpackBudget(Limits(unpacked_bytes=max_bytes), len(content))
     archive = Archive(io.BytesIO(content), budget, is_document=False)
-    entries = [entry for entry in archive.entries if not entry.filename.endswith("/")]
+    entries = [entry for entry in archive.entries if _is_users_file(entry)]
     if len(entries) > max_files:
         raise oversized_file_error(f"it has {len(entries)} files")
-    return [(PureWindowsPath(entry.filename).name, b"".join(archive.content(entry))) for entry in entries]
+    return [(_name_of(entry), b"".join(archive.content(entry))) for entry in entries]
+
+
+def _is_users_file(entry: zipfile.ZipInfo) -> bool:
+    """Return False for a folder, and for what macOS and Windows add, such as `__MACOSX/._plan.bpmn`."""
+    name = PureWindowsPath(entry.filename).name
+    return not (entry.filename.endswith(("/", "\\")) or name.startswith("._") or name.lower() in _SYSTEM_FILES)
+
+
+def _name_of(entry: zipfile.ZipInfo) -> str:
+    """Return an entry's name without folders. macOS writes names in UTF-8 without setting the flag for it."""
+    name = PureWindowsPath(entry.filename).name
+    if not entry.flag_bits & _NAME_IS_UTF_8:
+        with suppress(UnicodeError):
+            return name.encode("cp437").decode()
+    return name

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from itertools import count
 from typing import Final
 
 from flask import flash, redirect, render_template, url_for
@@ -28,7 +27,6 @@ from saanphaen.engine import (
     InvalidArgument,
     LimitExceeded,
     NotAuthorized,
-    ProcessDefinition,
     UnitOfWork,
 )
 from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
@@ -38,10 +36,12 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import requires_role
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.drafts.companions import Companions, find_companions
 from saanphaen.web.processes.drafts.forms import DraftActionForm, NewDraftForm, ProposalForm
 from saanphaen.web.processes.drafts.labels import refusal_message
 from saanphaen.web.processes.drafts.outdated_drafts import MergeChoice, update_outdated_draft
 from saanphaen.web.processes.drafts.page import other_users_present, render_draft_list, render_draft_page
+from saanphaen.web.processes.drafts.titles import NEW_PROCESS_TITLE, unused_draft_title
 from saanphaen.web.processes.drafts.uploads import diagrams_for_editor, has_upload, read_upload
 from saanphaen.web.processes.drafts.whole_versions import APPROVED, PROPOSED
 from saanphaen.web.processes.inputs import RevisionAction
@@ -62,17 +62,6 @@ _MAX_OTHER_DRAFTS: Final = 3
 _NO_DIAGRAM: Final = _l("There is no diagram in this file that can be opened. Choose a .bpmn file.")
 
 
-def unused_draft_title(read: Reading, version: ProcessDefinition) -> str:
-    """Return a name for a draft of a version that none of the latest drafts of its process has."""
-    taken = {draft.title for draft in read.drafts.find(process_id=version.key)}
-    placeholders = {"name": (translated(version.name) or version.key)[:150], "number": version.version}
-    plain_title = str(_("%(name)s (draft from version %(number)s)", **placeholders))
-    numbered_titles = (
-        str(_("%(name)s (draft from version %(number)s, set %(nth)s)", nth=nth, **placeholders)) for nth in count(2)
-    )
-    return next(title for title in numbered_titles if title not in taken) if plain_title in taken else plain_title
-
-
 def describe_other_drafts(read: Reading, draft: Draft) -> list[str]:
     """Return a message about each other open draft of the same process and its author, newest first."""
     open_drafts = read.drafts.find(
@@ -89,7 +78,7 @@ def describe_other_drafts(read: Reading, draft: Draft) -> list[str]:
         else _(
             "%(name)s has a draft of this process open, too: “%(title)s”. Whichever comes later has to be merged.",
             name=names.get(other.created_by, other.created_by),
-            title=other.title,
+            title=translated(other.title),
         )
         for other in others
     ]
@@ -121,26 +110,33 @@ def begin_draft() -> Response | tuple[str, int]:
     try:
         diagrams = diagrams_for_editor(upload.files)
     except DeploymentRejected as error:
-        return render_draft_list(describe_problems(error.problems)[0].message_with_line), 422
+        return render_draft_list(describe_problems(error.problems)[0].message_with_place), 422
 
     if is_upload and not diagrams:
         return render_draft_list(str(_NO_DIAGRAM)), 422
 
-    def begin(uow: UnitOfWork) -> Draft:
+    def begin(uow: UnitOfWork) -> tuple[Draft, list[Companions]]:
+        companions: list[Companions] = []
         if is_upload:
-            new_draft = uow.drafts.create({**upload.files, **diagrams})
+            files = {**upload.files, **diagrams}
+            companions = find_companions(uow, files)
+            for companion in companions:
+                files |= companion.files
+            new_draft = uow.drafts.create(files)
         elif base_id is None:
-            return uow.drafts.create(new_diagram(title or str(_("New process"))), title=title or str(_("New process")))
+            return uow.drafts.create(new_diagram(title or NEW_PROCESS_TITLE)), []
         else:
             definition = uow.deployments.get(base_id)
             new_draft = uow.drafts.begin_from(base_id, title=title or unused_draft_title(uow, definition))
         inherit_scenarios(uow, new_draft)
-        return new_draft
+        return new_draft, companions
 
     try:
-        draft = transact(begin)
+        draft, companions = transact(begin)
     except (InvalidArgument, LimitExceeded):
         return render_draft_list(str(_NO_DIAGRAM)), 422
+    for companion in companions:
+        flash(companion.message, "done")
     with reading() as read:
         for message in describe_other_drafts(read, draft):
             # The category "due" displays the message as a warning.

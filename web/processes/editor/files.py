@@ -58,7 +58,7 @@ def change_draft_files(draft_id: int) -> Response | tuple[str, int]:
         try:
             changes = {**upload.files, **diagrams_for_editor(upload.files)}
         except DeploymentRejected as error:
-            return _render_files_page(draft_id, describe_problems(error.problems)[0].message_with_line), 422
+            return _render_files_page(draft_id, describe_problems(error.problems)[0].message_with_place), 422
     try:
         is_changed = save_file_changes(draft_id, lambda _files: changes, revision=action.revision)
     except (InvalidArgument, LimitExceeded):

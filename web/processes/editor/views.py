@@ -46,6 +46,7 @@ from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.blueprint import blueprint
 from saanphaen.web.processes.drafts.archives import pack_archive
 from saanphaen.web.processes.drafts.comments import load_draft_comments
+from saanphaen.web.processes.drafts.titles import copy_title
 from saanphaen.web.processes.editor.building_blocks import READY_BLOCKS, blocks_for_editor, ready_blocks_for
 from saanphaen.web.processes.editor.diagram_submission import (
     DiagramSubmission,
@@ -147,6 +148,7 @@ def edit_draft(draft_id: int) -> str:
         files = read.drafts.files(draft_id)
         diagrams = diagrams_in(files)
         file = requested_diagram_name(files, query.file)
+        diagram = _displayable(files[file], file)
         problems = read.deployments.check_proposed(files)
         bundles = read.drafts.bundles(draft_id)
         editor_settings = {
@@ -171,7 +173,7 @@ def edit_draft(draft_id: int) -> str:
             "known": KnownValues([bundle.process for bundle in bundles], files).for_editor(),
             "summaries": dialog_summaries(bundles, files),
             "pieces": blocks_for_editor(),
-            "translations": diagram_translations(files[file]),
+            "translations": diagram_translations(diagram),
             "step": query.step,  # The step from whose form or table the user returns.
             "finding": query.finding,  # The finding that the user wants to fix.
             "pages": {name: url_for(f"processes.draft_{name}", draft_id=draft_id) for name in _LINKED_PAGES},
@@ -179,7 +181,7 @@ def edit_draft(draft_id: int) -> str:
             **_deadline_problem(read, draft_id, problems),
             "lanes": _describe_lanes(read, draft_id, files),
             "stages": _stage_buttons(bundles, file),
-            "xml": with_current_lane_names(files[file], current_role_names()).decode("utf-8", "replace"),
+            "xml": with_current_lane_names(diagram, current_role_names()).decode("utf-8", "replace"),
         }
         return render_template(
             "processes/edit.html",
@@ -270,9 +272,8 @@ def copy_draft(draft_id: int) -> tuple[Response, int]:
     def copy(uow: UnitOfWork) -> Draft:
         draft = uow.drafts.get(draft_id)
         files = {**uow.drafts.files(draft_id), **changed}
-        title = _("%(title)s (copy)", title=draft.title)[:200]
         new_draft = uow.drafts.create(
-            files, title=title, base_id=draft.base_id, authors={*uow.drafts.authors(draft_id), uow.actor.id}
+            files, title=copy_title(draft), base_id=draft.base_id, authors={*uow.drafts.authors(draft_id), uow.actor.id}
         )
         copy_scenarios(uow.session, draft_id, new_draft.id)
         copy_comments(uow, draft_id, new_draft.id)
@@ -289,10 +290,7 @@ def draft_diagram(draft_id: int) -> Response:
     with reading() as read:
         files = read.drafts.files(draft_id)
         name = requested_diagram_name(files, StepQuery().file)
-        diagram = files[name]
-        with suppress(DeploymentRejected):  # Validation reports an unreadable diagram.
-            diagram = in_utf_8(with_layout(diagram, name), name)
-        return send_process_file(diagram_for_reader(diagram), name)
+        return send_process_file(diagram_for_reader(_displayable(files[name], name)), name)
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/draft.zip")
@@ -321,6 +319,13 @@ def diagram_translations(diagram: bytes) -> dict[str, str]:
         *map(building_block_files, READY_BLOCKS),
     ]
     return {text: english for files in bundles for text in source_texts(files) if (english := translated(text)) != text}
+
+
+def _displayable(diagram: bytes, name: str) -> bytes:
+    """Return a diagram with a layout and in UTF-8. A proposed upload or a rollback may have neither."""
+    with suppress(DeploymentRejected):  # Validation reports an unreadable diagram.
+        return in_utf_8(with_layout(diagram, name), name)
+    return diagram
 
 
 def _first_view(query: EditorQuery, bundles: Sequence[Bundle], file: str) -> str:

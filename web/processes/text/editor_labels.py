@@ -400,7 +400,18 @@ EXPRESSIONS: Final = (
     "Save and close",
 )
 """The texts of the expression editor, without grammar names as in `Incomplete <Expression>`."""
-TEXTS: Final = tuple(dict.fromkeys((*CUSTOM_PANEL, *DRAWING, *PANEL, *EXPRESSIONS)))
+IMPORT_FINDINGS: Final = (
+    "The editor cannot read these parts of the file: {list}.",
+    "Correct the file and upload it again, or continue in a copy without them.",
+    "These elements stay in the file, but the diagram does not show them: {list}.",
+    "To see them, draw them in the tool that made the file, and upload it again.",
+    "These references point to nothing in the file: {list}.",
+    "Check them in the tool that made the file.",
+    "The editor reported this while it read the file: {list}.",
+    "Check that the diagram shows what you expect.",
+)
+"""The findings about a file that the editor does not show or keep whole."""
+TEXTS: Final = tuple(dict.fromkeys((*CUSTOM_PANEL, *DRAWING, *PANEL, *EXPRESSIONS, *IMPORT_FINDINGS)))
 
 
 def editor_translations() -> dict[str, str]:

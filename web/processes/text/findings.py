@@ -255,9 +255,10 @@ class DescribedProblem:
         return self.rule in NEED_GROUNDS
 
     @property
-    def message_with_line(self) -> str:
-        """The message with its line number, for display on its own."""
-        return f"{self.message} ({_('line %(number)s', number=self.line)})" if self.line else self.message
+    def message_with_place(self) -> str:
+        """The message with its file and line, for display on its own."""
+        message = f"{self.file}: {self.message}" if self.file else self.message
+        return f"{message} ({_('line %(number)s', number=self.line)})" if self.line else message
 
     @property
     def mark(self) -> str:

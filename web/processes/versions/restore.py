@@ -18,6 +18,7 @@ from saanphaen.web.core.permissions.route_guards import requires_role
 from saanphaen.web.processes.blueprint import blueprint
 from saanphaen.web.processes.changes.versions import changes_between
 from saanphaen.web.processes.drafts.approvers import find_draft_approvers
+from saanphaen.web.processes.drafts.titles import rollback_title
 from saanphaen.web.processes.drafts.whole_versions import submit_version
 from saanphaen.web.processes.test_runs.scenario_labels import scenarios_undone_by_rollback
 from saanphaen.web.processes.text.findings import describe_problems
@@ -76,8 +77,7 @@ def put_back(definition_id: int) -> Response | tuple[str, int]:
 
     def propose(uow: UnitOfWork) -> Draft:
         version = uow.deployments.get(definition_id)
-        title = _("%(name)s: back to version %(number)s", name=version.name or version.key, number=version.version)
-        proposal = uow.proposals.roll_back(definition_id, title=title, note=form.reason)
+        proposal = uow.proposals.roll_back(definition_id, title=rollback_title(version), note=form.reason)
         inherit_scenarios(uow, proposal, back_to=version.deployment_id)
         return proposal
 

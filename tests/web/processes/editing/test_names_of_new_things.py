@@ -24,6 +24,19 @@ def test_a_draft_says_of_which_version_it_is_one(office: Office) -> None:
     assert "ท่านมีร่างของกระบวนการนี้ค้างอยู่ คือ “จัดทำแผน (ร่างแก้ไขจากรุ่น 1)”" in second.text
 
 
+def test_a_draft_begun_in_english_has_its_title_in_each_readers_language(office: Office) -> None:
+    with office.engine.reading() as read:
+        version = read.deployments.latest("plan")
+    admin = office.browser("admin")
+    admin.post("/preferences/language", {"language": "en"})
+
+    english = admin.post("/processes/drafts", {"definition": version.id}, follow_redirects=True)
+    admin.post("/preferences/language", {"language": "th"})
+
+    assert " (draft from version 1)" in english.text
+    assert "จัดทำแผน (ร่างแก้ไขจากรุ่น 1)" in admin.get("/processes/drafts").text
+
+
 def test_a_field_without_a_label_is_called_by_its_kind(office: Office) -> None:
     document = FormDocument(b'{"type": "default", "id": "new", "components": []}')
 

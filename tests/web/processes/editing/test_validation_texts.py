@@ -11,7 +11,7 @@ from flask_babel import force_locale
 
 from saanphaen.engine import feel
 from saanphaen.engine.validation import Known, validate
-from saanphaen.web.processes.text.findings import describe_problems
+from saanphaen.web.processes.text.findings import describe_problem, describe_problems, rules
 from saanphaen.web.processes.text.parser_reasons import translate_parser_reason
 from saanphaen.workflows.processes.drafts.new_process import new_diagram
 from tests.support.engine.bpmn import process
@@ -90,9 +90,9 @@ def test_what_cannot_be_read_is_told_with_its_place_and_the_parsers_reason(offic
     problems = validate(files).problems
     with office.app.test_request_context():
         with force_locale("th"):
-            thai = {one.file: one.message_with_line for one in describe_problems(problems) if one.refuses}
+            thai = {one.file: one.message_with_place for one in describe_problems(problems) if one.refuses}
         with force_locale("en"):
-            english = {one.file: one.message_with_line for one in describe_problems(problems)}
+            english = {one.file: one.message_with_place for one in describe_problems(problems)}
 
     assert thai["a.bpmn"].endswith("ที่บรรทัด 3 คอลัมน์ 5: แท็ก “b” เปิดไว้ที่บรรทัด 2 แต่ปิดด้วย “a”")
     assert english["a.bpmn"].endswith("at line 3, column 5: Opening and ending tag mismatch: b line 2 and a.")
@@ -147,3 +147,15 @@ def test_findings_call_processes_by_their_names(office: Office) -> None:
 
     assert "ใน “จัดทำแผนพัฒนาจังหวัด” มีจุดเริ่ม แต่ไม่มี" in next(one.message for one in told if one.rule == "no_end")
     assert not any("process-" in one.message for one in told)
+
+
+def test_no_finding_doubles_the_quotation_marks_around_a_name(office: Office) -> None:
+    doubled = []
+    for language in ("th", "en"):
+        with office.app.test_request_context(), force_locale(language):
+            for rule in rules().values():
+                facts = dict.fromkeys(re.findall(r"\{(\w+)", rule.message + rule.remedy), "big")
+                finding = describe_problem(rule.problem(**facts), {"big": "Big?"})
+                doubled += [text for text in (finding.message, finding.remedy) if "““" in text or "””" in text]
+
+    assert doubled == []

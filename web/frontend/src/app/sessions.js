@@ -12,6 +12,13 @@ const setSignedOut = (value) => document.documentElement.toggleAttribute("data-s
 export const isSessionProblem = (header) => header("X-Saanphaen-Problem") === "session";
 export const reportSessionProblem = () => document.dispatchEvent(new Event("session-problem"));
 
+/** Report a response that was refused because the session has ended, and return whether it was. */
+export function reportEndedSession(response) {
+  const hasEnded = response.type === "opaqueredirect" || response.redirected || response.status === 401 || isSessionProblem((name) => response.headers.get(name));
+  if (hasEnded) reportSessionProblem();
+  return hasEnded;
+}
+
 export function startSessions() {
   const expiredForm = document.querySelector("form[data-session-ended]"); // a form submitted after the session expired
   setSignedOut(expiredForm !== null);

@@ -9,7 +9,7 @@ const DRAW_LABELS = { to: "Draw a line to …", from: "Draw a line from …", en
  * Return `show(checked, file, strays)`. `mend` applies a fix; it is omitted for a read-only draft,
  * which has no buttons.
  */
-export function startFindings({ modeler, place: container, mend, draft, files }) {
+export function startFindings({ modeler, place: container, mend, draft, files, importFindings }) {
   const [list, count] = ["[data-findings]", "[data-findings-count]"].map((name) => container.querySelector(name));
   const shapes = modeler.get("elementRegistry");
   const canvas = modeler.get("canvas");
@@ -105,7 +105,7 @@ export function startFindings({ modeler, place: container, mend, draft, files })
 
   return ({ problems: findings, deadline, deadline_step: deadlineStep }, file, strays) => {
     const hints = findings.filter((finding) => finding.is_hint);
-    const problems = findings.filter((finding) => !finding.is_hint);
+    const problems = [...importFindings(findings), ...findings.filter((finding) => !finding.is_hint)];
     for (const id of marked) for (const name of ["is-refused", "is-remarked"]) if (shapes.get(id)) canvas.removeMarker(id, name);
     overlays.remove({ type: "finding" });
     marked = [];

@@ -7,11 +7,13 @@ import zeebe from "zeebe-bpmn-moddle/resources/zeebe.json";
 import "../compat/sets.js";
 import { completeStyles } from "../compat/styles.js";
 import { addTranslations } from "../viewer/names.js";
+import { readingModule } from "../viewer/reading.js";
 import { thaiLabels } from "../viewer/thai-labels.js";
 import { betweenModule } from "./between.js";
 import { startComments } from "./comments.js";
 import { markFixedSteps } from "./contract.js";
 import { startFindings } from "./findings.js";
+import { watchImports } from "./import-findings.js";
 import { laneDrawingModule } from "./lane-drawing.js";
 import { keepLaneNamesInView } from "./lane-names.js";
 import { startLanes } from "./lanes.js";
@@ -26,6 +28,7 @@ import { startStepEdits } from "./step-edits.js";
 import { thaiKeys } from "./thai-keys.js";
 import { startTools } from "./tools.js";
 import { startUndoMessages } from "./undone.js";
+import { keepUndrawnShapes } from "./undrawn-shapes.js";
 import { openView, showShape, zoomTo } from "./view.js";
 import { startViews } from "./views.js";
 import { translateHeading, translateLibraryTexts, untranslated, wordsModule } from "./words.js";
@@ -47,6 +50,7 @@ async function start() {
       BpmnPropertiesProviderModule,
       ZeebePropertiesProviderModule,
       ZeebeBehaviors,
+      readingModule,
       thaiLabels,
       thaiKeys,
       paletteModule,
@@ -59,8 +63,10 @@ async function start() {
     moddleExtensions: { zeebe, saanphaen },
     textRenderer: { defaultStyle: { fontFamily: "Sarabun, sans-serif", fontSize: 14 }, externalStyle: { fontSize: 13 } },
   });
-  const { warnings } = await modeler.importXML(settings.xml);
-  if (warnings.length) console.warn("the diagram was read with remarks", warnings);
+  keepUndrawnShapes(modeler);
+  const imports = watchImports(modeler, settings.file);
+  await modeler.importXML(settings.xml);
+  await imports.isWhole(); // so that the first list of findings is complete
   // These controls would cover shapes if they stayed on the canvas.
   container.querySelector("[data-dock]").prepend(container.querySelector(".djs-context-pad-parent"));
   const views = startViews(modeler, container);
@@ -73,6 +79,7 @@ async function start() {
   const { save, copy, meanwhile, edit, draft, files } = container.dataset;
   let mend;
   let saved = () => {};
+  let resume = () => {};
   const showLanes = startLanes({ modeler, place: container, roles: settings.choices.roles, editable: settings.editable, shared: settings.shared, levels: settings.levels });
   if (settings.editable) {
     const { bring: addForms, again: saveAgain, ...saving } = startSaving({
@@ -80,6 +87,7 @@ async function start() {
       settings,
       addresses: { save, copy, meanwhile, edit },
       state: container.querySelector("[data-save-state]"),
+      isWhole: imports.isWhole,
       conflict: document.querySelector("#draft-conflict"),
       onChecked: (checked) => {
         const { known, lanes, stages, whole } = checked;
@@ -91,7 +99,7 @@ async function start() {
         modeler.get("eventBus").fire("propertiesPanel.providersChanged");
       },
     });
-    ({ saved } = saving);
+    ({ saved, resume } = saving);
     startPieces(modeler, container, settings.pieces, addForms);
     startStepEdits({ modeler, place: container, settings, saving });
     mend = createFixer(modeler, saveAgain);
@@ -101,8 +109,9 @@ async function start() {
       if (modeler.get("canvas").viewbox().inner.height > modeler.get("canvas").viewbox().height) modeler.get("canvas").scrollToElement(lane);
     });
   } else startStepTools(modeler, () => ({}));
-  const showFindings = startFindings({ modeler, place: container, mend, draft, files });
+  const showFindings = startFindings({ modeler, place: container, mend, draft, files, importFindings: imports.findings });
   showFindings(settings, settings.file, showLanes(settings.lanes));
+  await resume();
   startTools(modeler, container, settings.file);
   startComments({ modeler, place: container, dialog: document.querySelector("#draft-comments"), saved });
   startUndoMessages(modeler, container.querySelector("[data-undone]"), settings.file);

@@ -177,7 +177,7 @@ const valuesOf = (node) =>
 
 const IN_A_SCOPE = ["flowelements", "artifacts", "lanesets"]; // have findings of their own
 
-function* walkNodes(node) {
+export function* walkNodes(node) {
   yield node;
   for (const { name, isReference, isMany } of node.$descriptor.properties ?? []) {
     const value = isReference || name.startsWith("$") ? undefined : node.get(name);

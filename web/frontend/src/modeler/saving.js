@@ -1,8 +1,14 @@
 // Autosaves the diagram shortly after each change. The server merges it with other users' changes.
+import { PROXY_ERROR_STATUSES } from "../app/line.js";
+import { isSignedOut, reportEndedSession } from "../app/sessions.js";
 import { askBeforeLeaving } from "../compat/leaving.js";
+import { unsavedEdits } from "./unsaved-edits.js";
 import { isBusy, replaceDiagram } from "./view.js";
 
 const SAVE_DELAY_MS = 1500;
+const RETRY_MS = 5000;
+const TIMEOUT_MS = 120_000;
+const TOO_LARGE_STATUSES = [413, 422];
 
 /** Post a diagram with the version that it is based on (`before`), plus any form files and extra fields. */
 export function postDiagram(url, file, { xml, before, forms = {}, ...fields }) {
@@ -12,10 +18,18 @@ export function postDiagram(url, file, { xml, before, forms = {}, ...fields }) {
   if (before) body.append("before", new Blob([before], { type: "application/xml" }), file);
   for (const [name, content] of Object.entries(forms)) body.append("files", new Blob([content], { type: "application/json" }), name);
   const token = document.querySelector('meta[name="csrf-token"]').content;
-  return fetch(url, { method: "POST", headers: { "X-CSRFToken": token }, body });
+  return fetch(url, { method: "POST", headers: { "X-CSRFToken": token }, body, redirect: "manual", signal: AbortSignal.timeout(TIMEOUT_MS) });
 }
 
-export function startSaving({ modeler, settings, addresses: urls, state, conflict, onChecked }) {
+/** Return why a request failed, as the name of a notice on the page. `response` is null if none arrived. */
+function obstacleOf(response) {
+  if (!response || PROXY_ERROR_STATUSES.has(response.status)) return "offline";
+  if (reportEndedSession(response)) return "signed-out";
+  if (TOO_LARGE_STATUSES.includes(response.status)) return "too-large";
+  return response.status === 403 ? "forbidden" : "server";
+}
+
+export function startSaving({ modeler, settings, addresses: urls, state, isWhole, conflict, onChecked }) {
   let revision = settings.revision;
   let timer;
   let saveQueue = Promise.resolve();
@@ -25,30 +39,51 @@ export function startSaving({ modeler, settings, addresses: urls, state, conflic
   let seenRevision;
   const pendingForms = {}; // forms of pieces that the draft does not have yet, by file name
   const removedForms = new Set(); // form files that the server deletes unless a step uses them
+  const kept = unsavedEdits(`${urls.save}:${settings.file}`);
+  const notices = [...document.querySelectorAll("[data-save-obstacle]")];
 
+  const showObstacle = (name) => {
+    for (const notice of notices) notice.hidden = notice.dataset.saveObstacle !== name;
+  };
   const showStatus = (status) => {
     state.textContent = state.dataset[status];
     state.dataset.state = status;
   };
   const currentXml = async () => (await modeler.saveXML({ format: true })).xml;
-  const send = (url, xml, before, extraFields) => postDiagram(url, settings.file, { xml, before, revision, forms: pendingForms, drop: [...removedForms].join("/"), ...extraFields });
+  const send = (url, xml, before, extraFields) => postDiagram(url, settings.file, { xml, before, revision, forms: pendingForms, drop: [...removedForms].join("/"), ...extraFields }).catch(() => null);
+  const keepEdits = async () => kept.keep({ xml: await currentXml(), before: baseXml, revision, forms: pendingForms, removedForms: [...removedForms] });
+  const saveIn = (delay) => {
+    clearTimeout(timer);
+    timer = setTimeout(queueSave, delay);
+  };
+  const fail = async (obstacle) => {
+    unsaved = true;
+    showStatus("failed");
+    showObstacle(obstacle);
+    if (obstacle === "incomplete") return;
+    await keepEdits();
+    if (obstacle !== "too-large") saveIn(RETRY_MS);
+  };
   const save = async () => {
     if (!unsaved || conflict.open) return;
+    if (!(await isWhole())) return fail("incomplete");
     unsaved = false;
     showStatus("saving");
     try {
       const xml = await currentXml();
       const [sentForms, sentRemovals] = [Object.keys(pendingForms), [...removedForms]];
       const response = await send(urls.save, xml, baseXml, conflictChoice);
+      if (!response?.ok && response?.status !== 409) return await fail(obstacleOf(response));
       conflictChoice = {};
+      showObstacle(null);
       if (response.status === 409) {
         unsaved = true;
         await showConflict(await response.json(), xml);
         return;
       }
-      if (!response.ok) throw new Error(`the server answered ${response.status}`);
       const result = await response.json();
       baseXml = xml;
+      kept.forget();
       for (const name of sentForms) delete pendingForms[name];
       for (const name of sentRemovals) removedForms.delete(name);
       if (result.merged) applyMerged(result);
@@ -56,9 +91,7 @@ export function startSaving({ modeler, settings, addresses: urls, state, conflic
       onChecked(result);
       showStatus(unsaved ? "changed" : "saved");
     } catch (error) {
-      unsaved = true;
-      showStatus("failed");
-      timer = setTimeout(queueSave, 5000);
+      await fail("server");
       console.error("the draft could not be saved", error);
     }
   };
@@ -70,6 +103,7 @@ export function startSaving({ modeler, settings, addresses: urls, state, conflic
       if (isBusy(modeler)) return void setTimeout(() => (saveQueue = saveQueue.then(show)), 300);
       await replaceDiagram(modeler, result.merged);
       [revision, baseXml] = [result.revision, result.merged];
+      if (!(await isWhole())) showObstacle("incomplete");
       onChecked(result);
       showStatus("merged");
     };
@@ -85,7 +119,7 @@ export function startSaving({ modeler, settings, addresses: urls, state, conflic
     conflict.showModal();
     const response = await send(urls.meanwhile, xml, baseXml);
     const sides = conflict.querySelector("[data-sides]");
-    if (response.ok) sides.innerHTML = await response.text();
+    if (response?.ok) sides.innerHTML = await response.text();
     sides.dispatchEvent(new Event("htmx:load", { bubbles: true })); // so that its diagrams are drawn
   };
   const queueSave = () => {
@@ -104,18 +138,29 @@ export function startSaving({ modeler, settings, addresses: urls, state, conflic
     if (trigger === "clear") return;
     unsaved = true;
     showStatus("changed");
-    clearTimeout(timer);
-    timer = setTimeout(queueSave, SAVE_DELAY_MS);
+    saveIn(SAVE_DELAY_MS);
   });
-  conflict.querySelector("[data-keep-copy]").addEventListener("click", async () => {
+  document.addEventListener("session-problem", () => isSignedOut() && showObstacle("signed-out"));
+  document.addEventListener("session-back", async () => {
+    showObstacle((await isWhole()) ? null : "incomplete");
+    queueSave();
+  });
+  window.addEventListener("online", queueSave);
+  const continueInCopy = async () => {
     const response = await send(urls.copy, await currentXml());
-    if (!response.ok) return;
+    if (!response?.ok) {
+      conflict.close(); // it would cover the notice, and the next save opens it again
+      return fail(obstacleOf(response));
+    }
     unsaved = false;
+    kept.forget();
     const { id } = await response.json();
-    location.assign(urls.edit.replace(/\/\d+\//, `/${id}/`));
-  });
+    location.assign(`${urls.edit.replace(/\/\d+\//, `/${id}/`)}?file=${encodeURIComponent(settings.file)}`);
+  };
+  for (const button of document.querySelectorAll("[data-keep-copy]")) button.addEventListener("click", continueInCopy);
   conflict.querySelector("[data-take-saved]").addEventListener("click", () => {
     unsaved = false;
+    kept.forget();
     location.reload();
   });
   window.addEventListener("beforeunload", (event) => {
@@ -123,10 +168,10 @@ export function startSaving({ modeler, settings, addresses: urls, state, conflic
   });
   document.addEventListener("click", async (event) => {
     const link = event.target.closest("a[href]");
-    if (!link || !(unsaved || state.dataset.state === "saving") || link.hasAttribute("download")) return;
+    if (!link || !(unsaved || state.dataset.state === "saving") || link.matches("[download], [target]")) return;
     event.preventDefault();
     await queueSave();
-    if (!unsaved) location.assign(link.href);
+    if (!conflict.open) location.assign(link.href); // the browser asks first if the save failed
   });
   const addForms = (forms) => {
     const formChoices = settings.choices.forms;
@@ -158,5 +203,15 @@ export function startSaving({ modeler, settings, addresses: urls, state, conflic
     unsaved = true;
     return queueSave();
   };
-  return { bring: addForms, again: saveAgain, changeForms, paused, saved: queueSave };
+  // Takes up the edits that an earlier page could not save. The server merges them with any changes since.
+  const resume = async () => {
+    if (!(await isWhole())) return showObstacle("incomplete");
+    const edits = kept.takeUp();
+    if (!edits) return;
+    await replaceDiagram(modeler, edits.xml);
+    [revision, baseXml] = [edits.revision, edits.before];
+    changeForms(edits.forms, Object.fromEntries(edits.removedForms.map((name) => [name, ""])));
+    saveAgain();
+  };
+  return { resume, bring: addForms, again: saveAgain, changeForms, paused, saved: queueSave };
 }

@@ -1,5 +1,6 @@
 // @ts-check
 // The dialog that adds or edits a step, on the canvas and in the list. The server draws its fields and writes its sentences.
+import { reportEndedSession } from "../app/sessions.js";
 import { askBeforeLeaving } from "../compat/leaving.js";
 import { storeDialog, takeStoredDialog } from "./kept-dialog.js";
 import { adaptToPlace } from "./other-place.js";
@@ -107,7 +108,9 @@ export function startStepDialog(file, onSubmit) {
 
   /** @type {(request: Promise<Response>) => Promise<Reply>} */
   const readReply = async (request) => {
-    const reply = await request.then((response) => response.json()).catch(() => ({}));
+    const response = await request.catch(() => null);
+    if (response && reportEndedSession(response)) return { message: dialog.dataset.signedOut };
+    const reply = (await response?.json().catch(() => null)) ?? {};
     return ["html", "sentences", "url"].some((key) => key in reply) ? reply : { ...reply, message: reply.message ?? dialog.dataset.failed };
   };
 

@@ -2,6 +2,7 @@
 // unchanged.
 import NavigatedViewer from "bpmn-js/lib/NavigatedViewer";
 import { highlighter } from "./highlight.js";
+import { readingModule } from "./reading.js";
 import { badgePosition, startStages } from "./stages.js";
 import { thaiLabels, unbroken } from "./thai-labels.js";
 
@@ -23,7 +24,7 @@ export async function showDiagram(element) {
   await Promise.all([document.fonts.load("13px Sarabun", "ก"), document.fonts.load("13px Sarabun", "A")]);
   const viewer = new NavigatedViewer({
     container: canvas,
-    additionalModules: [thaiLabels],
+    additionalModules: [readingModule, thaiLabels],
     textRenderer: { defaultStyle: { fontFamily: "Sarabun, sans-serif", fontSize: 14 }, externalStyle: { fontSize: 13 } },
     canvas: { deferUpdate: false },
     zoomScroll: { enabled: element.hasAttribute("data-diagram-zoom") },
