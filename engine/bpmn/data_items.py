@@ -11,7 +11,7 @@ from saanphaen.engine.bpmn.model import Expression
 from saanphaen.engine.bpmn.vocabulary import FEEL_KEYWORDS
 from saanphaen.engine.name_patterns import ONE_WORD
 
-_DEFAULT_ATTRIBUTES: Final = {("isCollection", "false")}  # Some tools write a default, and the editor leaves it out.
+_DEFAULT_ATTRIBUTES = {("isCollection", "false")}  # Some tools write a default, and the editor leaves it out.
 _WORD = re.compile(ONE_WORD)
 _PLACEHOLDER = "__targetRef_placeholder"  # modelers add it when an association needs a target
 

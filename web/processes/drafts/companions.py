@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
-from dataclasses import dataclass
 from typing import Final
 
 from flask_babel import gettext as _
@@ -16,21 +15,13 @@ Files = Mapping[str, bytes]
 _MAX_DRAFTS_SEARCHED: Final = 20
 
 
-@dataclass(frozen=True, slots=True)
-class Companions:
-    """The files that an upload lacks, and a sentence that says where they come from."""
-
-    files: Files
-    message: str
-
-
-def find_companions(uow: UnitOfWork, upload: Files) -> list[Companions]:
-    """Return the files that the uploaded diagrams lack, from earlier work on the same processes.
+def with_companions(uow: UnitOfWork, upload: Files) -> tuple[Files, list[str]]:
+    """Return an upload with the files that its diagrams lack, and the messages that say where those come from.
 
     A missing form is always added. Tables and texts are added only to a bare diagram, because somebody who uploads
     other files too may have left one out on purpose.
     """
-    found: list[Companions] = []
+    origins: list[str] = []
     files = dict(upload)
     is_bare = len(diagrams_in(upload)) == len(upload)
     for file in diagrams_in(upload):
@@ -42,9 +33,11 @@ def find_companions(uow: UnitOfWork, upload: Files) -> list[Companions]:
                 names |= source.keys() - {*forms.values(), *diagrams_in(source)}
             if added := {name: source[name] for name in names - files.keys()}:
                 files |= added
-                message = _("The forms and tables that your upload lacked were taken from %(origin)s.", origin=origin)
-                found.append(Companions(added, message))
-    return found
+                origins.append(origin)
+    return files, [
+        _("The forms and tables that your upload lacked were taken from %(origin)s.", origin=origin)
+        for origin in origins
+    ]
 
 
 def _sources(uow: UnitOfWork, file: str, diagram: bytes) -> Iterator[tuple[Files, str]]:

@@ -36,7 +36,7 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import requires_role
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.blueprint import blueprint
-from saanphaen.web.processes.drafts.companions import Companions, find_companions
+from saanphaen.web.processes.drafts.companions import with_companions
 from saanphaen.web.processes.drafts.forms import DraftActionForm, NewDraftForm, ProposalForm
 from saanphaen.web.processes.drafts.labels import refusal_message
 from saanphaen.web.processes.drafts.outdated_drafts import MergeChoice, update_outdated_draft
@@ -115,13 +115,10 @@ def begin_draft() -> Response | tuple[str, int]:
     if is_upload and not diagrams:
         return render_draft_list(str(_NO_DIAGRAM)), 422
 
-    def begin(uow: UnitOfWork) -> tuple[Draft, list[Companions]]:
-        companions: list[Companions] = []
+    def begin(uow: UnitOfWork) -> tuple[Draft, list[str]]:
+        messages: list[str] = []
         if is_upload:
-            files = {**upload.files, **diagrams}
-            companions = find_companions(uow, files)
-            for companion in companions:
-                files |= companion.files
+            files, messages = with_companions(uow, {**upload.files, **diagrams})
             new_draft = uow.drafts.create(files)
         elif base_id is None:
             return uow.drafts.create(new_diagram(title or NEW_PROCESS_TITLE)), []
@@ -129,16 +126,14 @@ def begin_draft() -> Response | tuple[str, int]:
             definition = uow.deployments.get(base_id)
             new_draft = uow.drafts.begin_from(base_id, title=title or unused_draft_title(uow, definition))
         inherit_scenarios(uow, new_draft)
-        return new_draft, companions
+        return new_draft, messages
 
     try:
-        draft, companions = transact(begin)
+        draft, messages = transact(begin)
     except (InvalidArgument, LimitExceeded):
         return render_draft_list(str(_NO_DIAGRAM)), 422
-    for companion in companions:
-        flash(companion.message, "done")
     with reading() as read:
-        for message in describe_other_drafts(read, draft):
+        for message in [*messages, *describe_other_drafts(read, draft)]:
             # The category "due" displays the message as a warning.
             flash(message, "due")
     return redirect(url_for("processes.edit_draft", draft_id=draft.id), code=303)

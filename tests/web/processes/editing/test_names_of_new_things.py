@@ -5,6 +5,7 @@ from __future__ import annotations
 from saanphaen.web.processes.editor.building_blocks import STEPS
 from saanphaen.web.processes.editor.forms.document import FormDocument
 from saanphaen.web.processes.editor.forms.field_types import add_component
+from tests.support.core.conversions import run_conversion
 from tests.support.web import Office
 
 
@@ -35,6 +36,22 @@ def test_a_draft_begun_in_english_has_its_title_in_each_readers_language(office:
 
     assert " (draft from version 1)" in english.text
     assert "จัดทำแผน (ร่างแก้ไขจากรุ่น 1)" in admin.get("/processes/drafts").text
+
+
+def test_the_upgrade_puts_generated_english_titles_into_thai(office: Office) -> None:
+    titles = {
+        "Make a plan (draft from version 1)": "จัดทำแผน (ร่างแก้ไขจากรุ่น 1)",
+        "Make a plan (draft from version 1, set 2) (copy)": "จัดทำแผน (ร่างแก้ไขจากรุ่น 1 ชุดที่ 2) (สำเนา)",
+        "จัดทำแผน: back to version 1": "จัดทำแผน: กลับไปใช้รุ่นที่ 1",
+        "My own title": "My own title",
+    }
+    with office.engine.unit_of_work() as uow:
+        drafts = [uow.drafts.begin_from(uow.deployments.latest("plan").id, title=title).id for title in titles]
+
+    run_conversion(office.engine, "draft_titles")
+
+    with office.engine.reading() as read:
+        assert [read.drafts.get(draft).title for draft in drafts] == list(titles.values())
 
 
 def test_a_field_without_a_label_is_called_by_its_kind(office: Office) -> None:
