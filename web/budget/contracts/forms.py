@@ -188,7 +188,7 @@ def _including_totals(current: ProjectContracts) -> str:
         _("%(baht)s baht on %(date)s", baht=format_baht(total.satang), date=long_date(total.day))
         + (f" ({payer.name})" if payers[1:] else "")
         for payer in payers
-        if (total := payer.spending.latest_total)
+        if (total := payer.latest_total)
     ]
     if not totals:
         return ""

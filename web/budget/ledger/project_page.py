@@ -111,6 +111,7 @@ def _render_project(read: Reading, frame: YearFrame, year_project: YearProject, 
         schemes=SCHEMES,
         position=ledger,
         spent_on=ledger.spending_date(activity_ids),
+        whole=ledger.whole_project(year_project.id),
         activities=[
             (activity, budget_breakdown(ledger, ledger.activity_or_pool(activity.id))) for activity in activities
         ],

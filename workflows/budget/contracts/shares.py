@@ -11,10 +11,11 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.contracts.errors import ContinuationUnknown
 from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_positions
-from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
+from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending, StatedAmount
 from saanphaen.workflows.budget.ledger.contracts.values import Contract, ShareKey
 from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.reconciliation import SpendingFigure
 from saanphaen.workflows.budget.ledger.spans import load_spans, start_of_work
 
 MAX_YEARS: Final = 5
@@ -32,6 +33,19 @@ class Payer(NamedTuple):
         """The money that is paid or contracted."""
         figure = self.ledger.figures.get(self.id)
         return figure.used if figure else 0
+
+    @property
+    def figures(self) -> list[SpendingFigure]:
+        """The figures that include the activity's payments: its own, and that of a project with a row."""
+        whole = self.ledger.whole_projects.get(self.id)
+        return list(filter(None, (self.ledger.figures.get(self.id), whole and whole.spending.on().figure)))
+
+    @property
+    def latest_total(self) -> StatedAmount | None:
+        """The newest total that includes the activity's contracts."""
+        whole = self.ledger.whole_projects.get(self.id)
+        totals = filter(None, (self.spending.latest_total, whole and whole.spending.row.latest_total))
+        return max(totals, key=lambda total: total.day, default=None)
 
     @property
     def spending(self) -> ActivitySpending:
@@ -105,6 +119,9 @@ class ProjectContracts:
         counted = payer.spending.counted_already(key, on, value)
         held = replaces.terms.shares.get(key, 0) if replaces else 0
         available = max(0, free + counted + held) if continues else max(0, free) + counted + held
+        if whole := payer.ledger.whole_projects.get(payer.id):  # The project's row may have used the rest.
+            in_row = whole.spending.row.counted_already(key, on, value)
+            available = min(available, max(0, whole.money.available or 0) + max(counted, in_row) + held)
         if value <= available or continues is False:
             return {key: value}
         if continues is None:
@@ -116,9 +133,9 @@ class ProjectContracts:
         paid: Counter[ShareKey] = Counter()
         for key, amount in contract.terms.shares.items():
             payer = self.payers.get(self.resolve(key))
-            figure = payer.ledger.figures.get(payer.id) if payer else None
-            if figure and figure.as_of <= until:
-                paid[key] = min(figure.paid or 0, amount - (figure.committed or 0))
+            for figure in payer.figures if payer else ():
+                if figure.as_of <= until:
+                    paid[key] = max(paid[key], min(figure.paid or 0, amount - (figure.committed or 0)))
         return +paid
 
     def reduce(self, contract: Contract, owed: int) -> Counter[ShareKey]:

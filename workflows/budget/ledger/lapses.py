@@ -1,6 +1,7 @@
 """Derives what is carried over and what lapses from a year's dated spending and the planners' year-end decision.
 
-Amounts are in satang. An activity id of None means the money outside all activities.
+Amounts are in satang. A decision's key is an activity's id, a `WholeProject.decision_key`, or None for the money outside
+all activities.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ from typing import NamedTuple
 
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending, Disagreement
 from saanphaen.workflows.budget.ledger.contracts.values import PlacedShare
+from saanphaen.workflows.budget.ledger.contracts.whole_project import ProjectSpending
 
 
 class CarryException(NamedTuple):
@@ -52,7 +54,7 @@ class YearEndRule(NamedTuple):
     last_day: dt.date
     until: dt.date
 
-    def amounts(self, activity_id: int | None, unpaid: int, spending: ActivitySpending) -> YearEndAmounts:
+    def amounts(self, key: int | None, unpaid: int, spending: ActivitySpending | ProjectSpending) -> YearEndAmounts:
         """Divide the money that is neither paid, reserved nor returned.
 
         Sheets stop showing a commitment once it has lapsed, so the figure of the day of the lapse also counts as owed,
@@ -63,8 +65,8 @@ class YearEndRule(NamedTuple):
         paid = max(0, current.paid or 0)
         owed = current.committed or 0
         closing = spending.closing(self.last_day, self.decision.first_day)
-        is_decided = closing.dispute in ("", self.decision.disputes.get(activity_id))
-        exception = self.decision.exceptions.get(activity_id)
+        is_decided = closing.dispute in ("", self.decision.disputes.get(key))
+        exception = self.decision.exceptions.get(key)
         if exception and is_decided:
             paid_before = max(exception.paid, spending.on(self.last_day).figure.paid or 0)
             paid_since = max(0, paid - paid_before)

@@ -28,7 +28,7 @@ from saanphaen.workflows.core.fiscal_years import fiscal_year_end
 
 
 class Portion(NamedTuple):
-    """An activity's part of a line. A user enters `committed` and `paid` if several activities share the line."""
+    """An activity's part of a line. Only a line that an earlier release divided has `committed` and `paid`."""
 
     amount: int
     committed: int | None = None
@@ -43,6 +43,7 @@ class AssignedLine:
     portions: Mapping[int, Portion]
     version: int  # The version of the line's own confirmed shares, or 0 if it has none.
     previous: Mapping[int, int]  # the shares of a paired line, even if they no longer fit
+    is_project_row: bool = False  # Its spending counts undivided for its activities, which belong to one project.
 
     @property
     def shares(self) -> dict[int, int]:
@@ -78,6 +79,7 @@ class _Confirmation(NamedTuple):
     line_amount: int
     portions: dict[int, Portion]
     is_of_letter: bool
+    is_project_row: bool
 
 
 @cache
@@ -201,6 +203,7 @@ def _shares_query(*, by_activity: bool) -> Executable:
     query = (
         select(Share.year_id, StatementLine.key, StatementLine.id, StatementLine.amount, StatementLine.meaning)
         .add_columns(Share.version, Share.activity_id, Share.amount, Share.committed, Share.paid)
+        .add_columns(Share.is_project_row)
         .join_from(Share, StatementLine)
         # This join only keeps PostgreSQL from reading the lines of all years.
         .join(LedgerStatement, LedgerStatement.id == StatementLine.statement_id)
@@ -215,10 +218,10 @@ def _confirmations(shares: Sequence[Sequence[Any]]) -> dict[tuple[int, str], dic
     """Return the last confirmation of each line, grouped by year and pairing key."""
     confirmations: defaultdict[tuple[int, str], dict[int, _Confirmation]] = defaultdict(dict)
     for row in shares:
-        year_id, key, line_id, line_amount, meaning, version, activity_id, amount, committed, paid = row
+        year_id, key, line_id, line_amount, meaning, version, activity_id, amount, committed, paid, is_project_row = row
         paired = confirmations[year_id, key]
         if line_id not in paired or paired[line_id].version != version:
-            paired[line_id] = _Confirmation(version, line_amount, {}, meaning is not None)
+            paired[line_id] = _Confirmation(version, line_amount, {}, meaning is not None, is_project_row)
         if activity_id is not None:
             paired[line_id].portions[activity_id] = Portion(amount, committed, paid)
     return confirmations
@@ -227,7 +230,7 @@ def _confirmations(shares: Sequence[Sequence[Any]]) -> dict[tuple[int, str], dic
 def _resolve_shares(line: StatementLine, paired: Mapping[int, _Confirmation]) -> AssignedLine:
     """Return a line with its confirmed shares, or else with a paired line's shares if they need no prorating."""
     if confirmed := paired.get(line.id):
-        return AssignedLine(line, confirmed.portions, confirmed.version, {})
+        return AssignedLine(line, confirmed.portions, confirmed.version, {}, confirmed.is_project_row)
     if not paired:
         return AssignedLine(line, {}, 0, {})
     newest_first = sorted(paired.values(), key=lambda confirmation: -confirmation.version)
@@ -254,7 +257,9 @@ def _resolve_shares(line: StatementLine, paired: Mapping[int, _Confirmation]) ->
         shares = dict.fromkeys(shares, line.amount)
     elif not min(0, line.amount) <= sum(shares.values()) <= max(0, line.amount):
         shares = {}
-    return AssignedLine(line, {activity: Portion(amount) for activity, amount in shares.items()}, 0, previous)
+    portions = {activity: Portion(amount) for activity, amount in shares.items()}
+    is_project_row = source.is_project_row and bool(shares) and sum(shares.values()) == line.amount
+    return AssignedLine(line, portions, 0, previous, is_project_row)
 
 
 def _inherit_with_letters(line: StatementLine, newest_first: Sequence[_Confirmation]) -> AssignedLine:

@@ -226,6 +226,9 @@ class Share(LedgerRecord):
     version: Mapped[int]
     activity_id: Mapped[Ref | None] = mapped_column(ForeignKey(YearActivity.id))  # None clears the line
     amount: Mapped[Amount]
+    # Whether the line's spending counts undivided for several activities of one project.
+    is_project_row: Mapped[bool] = mapped_column(default=False, server_default=false())
+    # Releases up to 1.1.0 divided such spending. A year whose end was recorded by then keeps that division.
     committed: Mapped[Amount | None]
     paid: Mapped[Amount | None]
 

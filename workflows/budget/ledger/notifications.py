@@ -171,11 +171,8 @@ def _allotments(position: YearPosition) -> dict[int, int]:
 
 
 def _year_end_facts(position: YearPosition, project_ids: Collection[int]) -> dict[str, object]:
-    activities = [
-        position.activities[key]
-        for project_id in project_ids
-        for key in position.project_activities.get(project_id, ())
-    ]
+    activity_ids = (key for project_id in project_ids for key in position.project_activities.get(project_id, ()))
+    activities = position.spending_positions_of(activity_ids).values()
     carried = sum(money.still_carried for money in activities)
     lapsed = sum(money.lapsed for money in activities)
     return {

@@ -1,7 +1,7 @@
 """Reads an activity's dated figures from imported sheets, and reconciles them with its office's reports.
 
 Both sources state totals to date, so they are never added. `contracts/committed.py` decides which figure counts. A
-line of a sheet can belong to one activity, be shared by several, or be unassigned.
+line of a sheet can belong to one activity, be a project's row, be shared by several projects, or be unassigned.
 """
 
 from __future__ import annotations
@@ -20,6 +20,14 @@ from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 class SpendingSheet(NamedTuple):
     """A spending statement with its stored lines."""
 
+    statement: LedgerStatement
+    lines: Sequence[AssignedLine]
+
+
+class SheetVersion(NamedTuple):
+    """The spending lines that count after a day of a statement."""
+
+    day: dt.date
     statement: LedgerStatement
     lines: Sequence[AssignedLine]
 
@@ -71,11 +79,11 @@ def counted_lines(sheets: Sequence[SpendingSheet], *, until: dt.date = dt.date.m
     for day, _statement, lines in replay_sheets(sheets):
         if day > until:
             break
-        counted = lines
+        counted = list(lines)
     return counted
 
 
-def replay_sheets(sheets: Sequence[SpendingSheet]) -> Iterator[tuple[dt.date, LedgerStatement, list[AssignedLine]]]:
+def replay_sheets(sheets: Sequence[SpendingSheet]) -> Iterator[SheetVersion]:
     """Yield the lines that count after each day and statement. The order of entry decides only within a day."""
     updates = defaultdict(list)
     for statement, lines in sheets:
@@ -90,9 +98,9 @@ def replay_sheets(sheets: Sequence[SpendingSheet]) -> Iterator[tuple[dt.date, Le
             for assigned in lines
             if _has_spending(assigned.line) or not statement.is_partial
         }
-        kept = _kept_lines(counted, statement, lines) if counted.keys() - stated.keys() else ()
+        kept = _kept_lines(counted, day, statement, lines) if counted.keys() - stated.keys() else ()
         counted = stated | {key: assigned for key, assigned in kept if key not in stated}
-        yield day, statement, list(counted.values())
+        yield SheetVersion(day, statement, list(counted.values()))
 
 
 def _has_spending(line: StatementLine) -> bool:
@@ -100,17 +108,21 @@ def _has_spending(line: StatementLine) -> bool:
 
 
 def _kept_lines(
-    earlier: Mapping[str, AssignedLine], statement: LedgerStatement, lines: Sequence[AssignedLine]
+    earlier: Mapping[str, AssignedLine], day: dt.date, statement: LedgerStatement, lines: Sequence[AssignedLine]
 ) -> Iterator[tuple[str, AssignedLine]]:
     """Yield the earlier lines that newer lines with other keys do not replace.
 
     A line with a new key may be an earlier one under another name, so it replaces the lines of its activities, and an
     unassigned line with its code or name. A sheet that covers all assigned activities also replaces the unassigned
     lines that it no longer lists. The lines of a complete statement never replace each other.
+
+    A project's row and a line of one of its activities are different facts, so neither replaces an older one.
     """
     listed = {assigned.line.key for assigned in lines}
     fresh = [assigned for assigned in lines if assigned.line.key not in earlier and _has_spending(assigned.line)]
     replaced = _activities_in(fresh)
+    replaced_in_rows = _activities_in(assigned for assigned in fresh if not _is_sole(assigned))
+    replaced_outside_rows = _activities_in(assigned for assigned in fresh if not assigned.is_project_row)
     known = _activities_in(earlier.values())
     covers_all = bool(known) and known <= _activities_in(lines)
     has_unassigned = not all(assigned.portions for assigned in earlier.values())
@@ -119,11 +131,21 @@ def _kept_lines(
         is_sibling = assigned.line.statement_id == statement.id and not (statement.is_partial and assigned.portions)
         if is_sibling or key in listed:
             yield key, assigned
+        elif assigned.is_project_row:
+            is_corrected = assigned.line.as_of == day and assigned.portions.keys() <= replaced
+            if not is_corrected and replaced_in_rows.isdisjoint(assigned.portions):
+                yield key, assigned
         elif assigned.portions:
-            if remaining := line_without_activities(assigned, replaced):
+            is_older_fact = _is_sole(assigned) and assigned.line.as_of != day
+            if remaining := line_without_activities(assigned, replaced_outside_rows if is_older_fact else replaced):
                 yield key, remaining
         elif not covers_all and names.isdisjoint(_names_of(assigned.line)):
             yield key, assigned
+
+
+def _is_sole(assigned: AssignedLine) -> bool:
+    """Return whether a line belongs wholly to one activity."""
+    return len(assigned.portions) == 1 and not assigned.remainder
 
 
 def _activities_in(lines: Iterable[AssignedLine]) -> set[int]:
@@ -178,14 +200,19 @@ def imported_figures(
 ) -> tuple[dict[int, SpendingFigure], list[UnattributedSpending]]:
     """Return a statement's figures by activity id, and each line's remaining spending.
 
-    The spending of a shared line is never prorated.
+    The spending of a shared line is never prorated. That of a project's row is in neither result.
     """
     figures: dict[int, SpendingFigure] = {}
     remainders = []
     for assigned in lines:
         line = assigned.line
         remainder = UnattributedSpending(assigned, line.committed, line.paid)
-        is_sole = len(assigned.portions) == 1 and not assigned.remainder
+        remainders.append(remainder)
+        if assigned.is_project_row:
+            remainder.committed = None if line.committed is None else 0
+            remainder.paid = None if line.paid is None else 0
+            continue
+        is_sole = _is_sole(assigned)
         for activity_id, portion in assigned.portions.items():
             committed = paid = None
             if remainder.committed is not None:
@@ -196,18 +223,13 @@ def imported_figures(
                 remainder.paid -= paid or 0
             figure = SpendingFigure(line.as_of or as_of, committed, paid)
             figures[activity_id] = _add_figures(figures[activity_id], figure) if activity_id in figures else figure
-        remainders.append(remainder)
     return figures, remainders
 
 
-def imported_histories(
-    replaced: Sequence[SpendingSheet], sheets: Sequence[SpendingSheet]
-) -> defaultdict[int, dict[dt.date, SpendingFigure]]:
+def imported_histories(versions: Iterable[SheetVersion]) -> defaultdict[int, dict[dt.date, SpendingFigure]]:
     """Return the sheets' figures by activity id and by the day on which they were first stated."""
-    versions = [(statement.as_of, lines) for statement, lines in replaced]
-    versions += [(day, lines) for day, _statement, lines in replay_sheets(sheets)]
     histories: defaultdict[int, dict[dt.date, SpendingFigure]] = defaultdict(dict)
-    for day, lines in versions:
+    for day, _statement, lines in versions:
         for activity_id, figure in imported_figures(lines, day)[0].items():
             history = histories[activity_id]
             # A figure from several lines keeps its oldest line's date when a later sheet changes another line.

@@ -64,19 +64,33 @@ def confirm_shares(
 def append_shares(uow: Context, year_id: int, shares: Mapping[StatementLine, Shares]) -> None:
     """Check and store shares. The caller holds the year's lock."""
     session = uow.session
-    activities = set(session.scalars(select(YearActivity.id).where(YearActivity.year_id == year_id)))
+    activities = select(YearActivity.id, YearActivity.project_id).where(YearActivity.year_id == year_id)
+    activity_projects = {activity.id: activity.project_id for activity in session.execute(activities)}
     version = (session.scalar(select(func.max(Share.version)).where(Share.year_id == year_id)) or 0) + 1
     for line, new_shares in shares.items():
         portions = _portions(new_shares)
-        if not portions.keys() <= activities:
+        if not portions.keys() <= activity_projects.keys():
             raise BudgetNotFound(line_id=line.id)
         _validate_portions(line, portions)
         common = audit_columns(uow, year_id) | {"line_id": line.id, "version": version}
+        if is_project_row(line, portions, activity_projects):
+            common["is_project_row"] = True
+            portions = {activity_id: Portion(portion.amount) for activity_id, portion in portions.items()}
         rows = [
             Share(**common, activity_id=activity_id, **portion._asdict()) for activity_id, portion in portions.items()
         ]
         # A row without an activity records that the line was cleared.
         session.add_all(rows or [Share(**common, amount=0)])
+
+
+def is_project_row(line: StatementLine, portions: Mapping[int, Portion], activity_projects: Mapping[int, int]) -> bool:
+    """Return whether a line states spending, and belongs wholly to several activities of one project."""
+    return (
+        len(portions) > 1
+        and (line.paid is not None or line.committed is not None)
+        and sum(portion.amount for portion in portions.values()) == line.amount
+        and len({activity_projects[activity_id] for activity_id in portions}) == 1
+    )
 
 
 def _portions(shares: Shares) -> dict[int, Portion]:

@@ -234,5 +234,5 @@ def money_from_ledger(position: YearPosition) -> UnitMoney | None:
 def _carry_over(position: YearPosition) -> CarryOver | None:
     if not position.total.carried:
         return None
-    unpaid = sum(money.still_carried for money in (*position.activities.values(), position.outside_activities))
+    unpaid = sum(money.still_carried for money in position.year_end_positions.values())
     return CarryOver(position.total.carried, unpaid, position.carry_until)

@@ -12,6 +12,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.ledger.balances import YearPosition
+from saanphaen.workflows.budget.ledger.balances.positions import WholeProject
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
 from saanphaen.workflows.budget.ledger.lines import AssignedLine, assigned_lines, statement_is_valid
 from saanphaen.workflows.budget.ledger.models import LedgerStatement, YearProject
@@ -40,6 +41,8 @@ def spending_history(session: Session, position: YearPosition, project: YearProj
     A sheet or a report shows the totals that it states, even if others count. A change of a contract shows what counts.
     """
     activity_ids = position.project_activities.get(project.id, [])
+    whole = position.whole_project(project.id)
+    rows = _row_events(whole) if whole else []
     updates = _imported_updates(session, position, activity_ids)
     for activity_id in activity_ids:
         for figure in position.reported.get(activity_id, ()):
@@ -54,12 +57,21 @@ def spending_history(session: Session, position: YearPosition, project: YearProj
         totals = {key: figure for key, figure in stated.items() if None not in (figure.committed, figure.paid)}
         figures = (_counted(known, day) | totals).values()
         events.append(SpendingEvent(day, _total(figures), known_sum(figure.paid for figure in figures), statement_id))
-    events += [
-        SpendingEvent(day, _total(_counted(known, day).values()), None, None, is_contract=True)
-        for day in {day for spending in known.values() for day in spending.contract_days}
-    ]
+    row_sources = {(row.as_of, row.statement_id) for row in rows}
+    events = [*rows, *(event for event in events if (event.as_of, event.statement_id) not in row_sources)]
+    for day in {day for spending in known.values() for day in spending.contract_days}:
+        counted = {key: figure for key, figure in _counted(known, day).items() if key not in position.whole_projects}
+        counted |= {whole.key: whole.spending.on(day).figure} if whole else {}
+        events.append(SpendingEvent(day, _total(counted.values()), None, None, is_contract=True))
     events.sort(key=lambda event: (event.as_of, event.is_contract))
     return [event for event in events if event.total is not None or event.paid is not None]
+
+
+def _row_events(whole: WholeProject) -> list[SpendingEvent]:
+    return [
+        SpendingEvent(row.known_on, _total([row]), row.paid, whole.statement_ids[row.known_on])
+        for row in whole.spending.row.figures
+    ]
 
 
 def _with_earlier_total(report: SpendingFigure, earlier: SpendingFigure | None) -> SpendingFigure:

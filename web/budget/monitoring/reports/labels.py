@@ -39,6 +39,7 @@ PROBLEMS: Final = {
     "no_percent": _l("Enter a percentage from 0 to 100."),
     "percent_conflict": _l("This percentage does not fit the milestone. Correct one of them."),
     "no_amount": INVALID_AMOUNT,
+    "undivided_payments": _l("Enter this activity's payments too. The sheet states only those of the whole project."),
     "no_contract": _l("Enter the total with the value of the signed contract."),
     "lapsed": _l(
         "The time for using this money has ended. Was it contracted or paid in time? "
@@ -53,6 +54,7 @@ PROBLEMS: Final = {
 SOURCES: Final = {
     Source.SHEET: _l("Imported sheet"),
     Source.REPORT: _l("Office's report"),
+    Source.ACTIVITIES: _l("Sum of the activities"),
     Source.CONTRACTS: _l("Recorded contracts"),
     Source.CONTRACT: _l("Contract"),
     Source.CUTS: _l("Cancelled or cut from contracts"),
@@ -60,6 +62,7 @@ SOURCES: Final = {
 CAUSES: Final = {
     Cause.RECORDED_TWICE: _l("One contract is recorded twice. It counts once."),
     Cause.BELOW_CONTRACTS: _l("The total is less than the contracts of its day. The contracts count."),
+    Cause.BELOW_ACTIVITIES: _l("The project's row is less than the sum of its activities. The higher one counts."),
     Cause.CANCELLED_CONTRACT: _l("The total may still include cancelled work. The new contract replaces that work."),
     Cause.TOTALS_DIFFER: _l("The sheet and the report state different totals. The second one counts."),
     Cause.PAYMENTS_DIFFER: _l("The sheet and the report state different payments. The second one counts."),
@@ -71,6 +74,7 @@ _REMEDIES: Final = {
     Cause.BELOW_CONTRACTS: _l(
         "Report the whole total of a later day, import a corrected sheet, or correct the contract."
     ),
+    Cause.BELOW_ACTIVITIES: _l("Import a corrected sheet, or report the payments and the total of every activity."),
     Cause.CANCELLED_CONTRACT: _l("Import a newer sheet, or send a progress report with today's total."),
 }
 

@@ -32,10 +32,12 @@ def load_project_section(read: Reading, frame: YearFrame, project: YearProject) 
     position = frame.ledger(read)
     activity_ids = position.project_activities.get(project.id, [])
     disagreements = [
-        (position.activity_names[key] if activity_ids[1:] else "", disagreement, key in position.undecided)
+        (position.activity_names[key] if activity_ids[1:] else "", disagreement)
         for key in activity_ids
         if (disagreement := position.disagreements.get(key))
     ]
+    if (whole := position.whole_project(project.id)) and whole.disagreement:
+        disagreements.insert(0, ("", whole.disagreement))
     return ProjectSection(list(_history(read, frame, project)), facts={"disagreements": disagreements})
 
 

@@ -43,7 +43,7 @@ from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, readable
 from saanphaen.workflows.budget.monitoring.project_rows import project_rows
 from saanphaen.workflows.budget.monitoring.reports.queries import count_offices_owing_figures
 from saanphaen.workflows.budget.monitoring.year_end import commands
-from saanphaen.workflows.budget.monitoring.year_end.errors import ProjectHasNoLeftover
+from saanphaen.workflows.budget.monitoring.year_end.errors import ProjectHasNoLeftover, ReturningActivityUnknown
 from saanphaen.workflows.budget.monitoring.year_end.leftover import is_releasable, recoverable_leftover
 from saanphaen.workflows.budget.monitoring.year_end.review import excess_compensations
 from saanphaen.workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision, SettlementRow
@@ -62,7 +62,7 @@ class YearEndForm(Action):
     """The year-end list, with the amounts to carry over and to return for each activity.
 
     Inputs are named after the activity's id, as in `carry-7`, `returned-7` and `reason-7`. The id 0 is used for the
-    money outside activities.
+    money outside activities. A project's line has its first activity's id, and the further input `returner-7`.
     """
 
     seen = Code()
@@ -81,6 +81,7 @@ class YearEndForm(Action):
                 f"carry-{key}": format_baht(suggestion.carry),
                 f"returned-{key}": format_baht(suggestion.returned),
                 f"reason-{key}": "",
+                f"returner-{key}": "",
             }
             self.values |= defaults
             # In an outdated list, only the rows with a reason keep the user's input.
@@ -98,7 +99,8 @@ class YearEndForm(Action):
     def show(self, error: DomainError, name: str = "year-end") -> None:
         """Attach an error to the row of the activity that it names, or else to the input `name`."""
         if "activity_id" in error.facts:
-            name = f"reason-{error.facts['activity_id'] or 0}"
+            field = "returner" if isinstance(error, ReturningActivityUnknown) else "reason"
+            name = f"{field}-{error.facts['activity_id'] or 0}"
         self.problems[name] = user_message(error)
 
     def _read_row(self, row: SettlementRow) -> None:
@@ -107,8 +109,10 @@ class YearEndForm(Action):
         returned = self._amount(f"returned-{key}")
         if carry is None or returned is None:
             return
+        activity_ids = {str(activity_id): activity_id for activity_id in (row.whole.activity_ids if row.whole else ())}
         try:
-            decision = SettlementDecision(carry, returned, checked_text(self.values[f"reason-{key}"], "reason"))
+            reason = checked_text(self.values[f"reason-{key}"], "reason")
+            decision = SettlementDecision(carry, returned, reason, activity_ids.get(self.values[f"returner-{key}"]))
             self.settlement.check(row, decision)
             self.decisions[row.key] = decision
         except DomainError as error:
@@ -260,9 +264,11 @@ def _load_project_section(read: Reading, frame: YearFrame, project: YearProject)
         [] if isinstance(refusal, ProjectHasNoLeftover) else [ProjectLink(_("Release leftover money"), url, refusal)]
     )
     lapsed = {
-        activity_id: satang
-        for activity_id in position.project_activities.get(project.id, ())
-        if (satang := position.activity_or_pool(activity_id).lapsed_contract)
+        activity_id: money.lapsed_contract
+        for activity_id, money in position.spending_positions_of(
+            position.project_activities.get(project.id, ())
+        ).items()
+        if money.lapsed_contract
     }
     options = compensation_options(read.session, frame.year, frame.access, day_of(read.now)) if lapsed else None
     facts = {"recoverable": recoverable, "lapsed_contracts": lapsed, "compensation": options}

@@ -10,14 +10,17 @@ from typing import Any, Final
 
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending, Disagreement, in_order
 from saanphaen.workflows.budget.ledger.contracts.values import YearContracts
+from saanphaen.workflows.budget.ledger.contracts.whole_project import ProjectSpending
 from saanphaen.workflows.budget.ledger.lapses import YearEndDecision
 from saanphaen.workflows.budget.ledger.lines import Allotment, AllotmentChange, AssignedLine
 from saanphaen.workflows.budget.ledger.models import LedgerStatement, Movement
 from saanphaen.workflows.budget.ledger.reconciliation import (
+    SheetVersion,
     SpendingFigure,
     SpendingSheet,
     UnattributedSpending,
     imported_histories,
+    replay_sheets,
     sheet_figures,
 )
 
@@ -57,6 +60,14 @@ class BudgetPosition:
     paid_from_lapse: int = 0  # The payments that an outdated year end also counts as lapsed.
     unmatched: int = 0  # The spending whose budget is not known, because lines are unassigned.
     disputes: int = 0  # The number of activities whose figures disagree.
+    # Only for an activity that its project's row covers: what is used or has lapsed without naming an activity.
+    undivided: int = 0
+    own_undivided: int = 0  # The used part of that money for which the other activities have no budget left.
+
+    @property
+    def used(self) -> int:
+        """The money that is known to be paid or committed."""
+        return (self.paid or 0) + (self.committed or 0)
 
     @property
     def unpaid(self) -> int:
@@ -87,23 +98,53 @@ class BudgetPosition:
 
     @property
     def available(self) -> int | None:
-        """The budget less everything that is known to be reserved, committed, paid, lapsed or returned."""
-        used = self.reserved + self.lapsed + self.returned + (self.committed or 0) + (self.paid or 0)
-        return None if self.budget is None else self.budget - used
+        """The budget less everything that is known to be reserved, committed, paid, lapsed or returned.
+
+        All the undivided money of an activity's project may turn out to be the activity's own.
+        """
+        taken = self.reserved + self.lapsed + self.returned + self.used + self.undivided
+        return None if self.budget is None else self.budget - taken
 
 
 _GET_AMOUNTS: Final = attrgetter(*(amount_field.name for amount_field in fields(BudgetPosition)))
 
 
 @dataclass(slots=True)
+class WholeProject:
+    """The activities of a project for which a sheet has one row. They are one line in totals and at the year end."""
+
+    project_id: int
+    activity_ids: Sequence[int]  # Sorted.
+    statement_ids: Mapping[dt.date, int]  # The source of each of the row's figures, by its day.
+    spending: ProjectSpending
+    money: BudgetPosition
+    as_of: dt.date  # The date of the oldest figure that counts.
+    disagreement: Disagreement | None  # That of the row. The activities have their own.
+    has_ended: bool = False  # Every funded activity has a newer total, so their sum counts.
+    undivided: int = 0  # The paid and committed money that no activity's own figure explains.
+    undivided_paid: int = 0  # The same for the payments alone.
+
+    @property
+    def key(self) -> int:
+        """The id of the first activity, which stands for all of them wherever money is listed by activity."""
+        return self.activity_ids[0]
+
+    @property
+    def decision_key(self) -> int:
+        """The key in a year-end decision, where it must differ from those of the activities."""
+        return -self.project_id
+
+
+@dataclass(slots=True)
 class YearPosition:
-    """A year's money. For each ledger amount, the activities, `pool` and `unassigned` add up to `total`."""
+    """A year's money. For each ledger amount, `spending_positions`, `pool` and `unassigned` add up to `total`."""
 
     statements: dict[str, LedgerStatement]  # The current statement of each kind.
     lines: dict[str, Sequence[AssignedLine]]  # The lines that count, by kind.
     sheets: list[SpendingSheet] = field(default_factory=list)  # The spending statements in force, oldest first.
     replaced_sheets: list[SpendingSheet] = field(default_factory=list)  # Those replaced after 30 September.
     activities: dict[int, BudgetPosition] = field(default_factory=dict)
+    whole_projects: dict[int, WholeProject] = field(default_factory=dict)  # By the id of each covered activity.
     projects: dict[int, BudgetPosition] = field(default_factory=dict)
     pool: BudgetPosition = field(default_factory=BudgetPosition)  # money that activities have given up
     unassigned: BudgetPosition = field(default_factory=BudgetPosition)  # The parts of lines that no activity has.
@@ -127,6 +168,7 @@ class YearPosition:
     imported: Mapping[int, SpendingFigure] = field(default_factory=dict)  # from the spending lines that count
     figures: dict[int, SpendingFigure] = field(default_factory=dict)  # The figure that counts, by activity id.
     spending: dict[int, ActivitySpending] = field(default_factory=dict)  # What `spending_of` has returned so far.
+    _sheet_versions: Sequence[SheetVersion] | None = None
     _sheet_histories: Mapping[int, Mapping[dt.date, SpendingFigure]] | None = None
     # The spending of each imported line that `figures` does not explain.
     unattributed: Sequence[UnattributedSpending] = ()
@@ -146,6 +188,33 @@ class YearPosition:
         return {project_id for project_id, money in self.projects.items() if money.disputes}
 
     @property
+    def spending_positions(self) -> Mapping[int, BudgetPosition]:
+        """The positions of the activities by id, with one for all those that a project's row covers."""
+        return self.spending_positions_of(self.activities) if self.whole_projects else self.activities
+
+    def spending_positions_of(self, activity_ids: Iterable[int]) -> dict[int, BudgetPosition]:
+        """Return the entries of `spending_positions` that contain some activities."""
+        positions = {}
+        for key in activity_ids:
+            whole = self.whole_projects.get(key)
+            positions[whole.key if whole else key] = whole.money if whole else self.activities[key]
+        return positions
+
+    def spending_position(self, activity_id: int) -> BudgetPosition:
+        """Return the position that holds an activity's carry-over and lapses."""
+        whole = self.whole_projects.get(activity_id)
+        return whole.money if whole else self.activities[activity_id]
+
+    def settled_with(self, activity_id: int) -> Sequence[int]:
+        """Return the ids of the activities that share an activity's `spending_position`, including its own."""
+        whole = self.whole_projects.get(activity_id)
+        return whole.activity_ids if whole else [activity_id]
+
+    def whole_project(self, project_id: int) -> WholeProject | None:
+        """Return the activities that a project's row covers, if it has one."""
+        return next(filter(None, map(self.whole_projects.get, self.project_activities.get(project_id, ()))), None)
+
+    @property
     def outside_activities(self) -> BudgetPosition:
         """The pool plus the unassigned money, which are settled together at the year end."""
         return sum_positions((self.pool, self.unassigned))
@@ -153,7 +222,7 @@ class YearPosition:
     @property
     def balanced(self) -> bool:
         """Whether budget = paid + returned + lapsed, for every activity and for the money outside activities."""
-        parts = (*self.activities.values(), self.outside_activities)
+        parts = (*self.spending_positions.values(), self.outside_activities)
         return self.basis is not None and not any(position.outstanding for position in parts)
 
     @property
@@ -177,8 +246,8 @@ class YearPosition:
 
     @property
     def year_end_positions(self) -> dict[int | None, BudgetPosition]:
-        """The positions by activity id, followed by the money outside activities under None."""
-        return dict((*sorted(self.activities.items()), (None, self.outside_activities)))
+        """The `spending_positions`, followed by the money outside activities under None."""
+        return dict((*sorted(self.spending_positions.items()), (None, self.outside_activities)))
 
     @property
     def outdated_lapses(self) -> int:
@@ -209,21 +278,34 @@ class YearPosition:
 
     def activity_dates(self) -> dict[int, dt.date]:
         """Return the date of each activity's oldest spending figure. Later sheets may omit an activity."""
-        return {activity_id: figure.as_of for activity_id, figure in self.figures.items()}
+        return {key: day for key in self.activities if (day := self._spending_day(key))}
 
     def spending_date(self, activity_ids: Collection[int]) -> dt.date | None:
         """Return the date of some activities' oldest spending figure."""
-        return min((self.figures[key].as_of for key in activity_ids if key in self.figures), default=None)
+        return min(filter(None, map(self._spending_day, activity_ids)), default=None)
+
+    def _spending_day(self, activity_id: int) -> dt.date | None:
+        if whole := self.whole_projects.get(activity_id):
+            return whole.as_of
+        return self.figures[activity_id].as_of if activity_id in self.figures else None
 
     @property
     def has_several_sheets(self) -> bool:
         """Whether the spending lines have a history."""
         return len(self.replaced_sheets) + len(self.sheets) > 1
 
+    @property
+    def sheet_versions(self) -> Sequence[SheetVersion]:
+        """The lines that counted after each sheet, oldest first. The sheets are replayed once, and only if needed."""
+        if self._sheet_versions is None:
+            replaced = (SheetVersion(statement.as_of, statement, lines) for statement, lines in self.replaced_sheets)
+            self._sheet_versions = [*replaced, *replay_sheets(self.sheets)]
+        return self._sheet_versions
+
     def sheet_history(self, activity_id: int) -> Mapping[dt.date, SpendingFigure]:
-        """Return an activity's figures from sheets by day. The sheets are replayed once, and only if needed."""
+        """Return an activity's figures from sheets by day."""
         if self._sheet_histories is None:
-            self._sheet_histories = imported_histories(self.replaced_sheets, self.sheets)
+            self._sheet_histories = imported_histories(self.sheet_versions)
         return self._sheet_histories.get(activity_id, {})
 
     def spending_of(self, activity_id: int) -> ActivitySpending:

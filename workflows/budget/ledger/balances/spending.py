@@ -4,12 +4,19 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from itertools import accumulate
 
 from saanphaen.workflows.budget.ledger.balances.positions import YearPosition, add_amount, sum_positions
+from saanphaen.workflows.budget.ledger.balances.whole_projects import (
+    keep_known_excesses,
+    limit_activities,
+    set_whole_projects,
+    whole_project_year_end,
+)
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
 from saanphaen.workflows.budget.ledger.lapses import YearEndAmounts, YearEndDecision, YearEndRule
+from saanphaen.workflows.budget.ledger.project_row_history import projects_with_rows
 from saanphaen.workflows.budget.ledger.reconciliation import (
     SpendingFigure,
     UnattributedSpending,
@@ -30,19 +37,24 @@ def derive_spending(year: YearPosition) -> None:
     _set_unreported(year)
     _set_excesses(year)
     _set_unknown_contracts(year)
-    year.total = sum_positions([*year.activities.values(), year.pool, year.unassigned])
+    for key, whole in year.whole_projects.items():
+        if key == whole.key:
+            limit_activities(year, whole)
+    year.total = sum_positions([*year.spending_positions.values(), year.pool, year.unassigned])
     for project_id, activity_ids in year.project_activities.items():
-        year.projects[project_id] = sum_positions(map(year.activity_or_pool, activity_ids))
+        year.projects[project_id] = sum_positions(year.spending_positions_of(activity_ids).values())
 
 
 def _date_spending(year: YearPosition) -> dt.date | None:
     """Set `spending_days`, and return the median date of the spending figures, weighted by budget."""
     amounts: Counter[dt.date] = Counter()
     from_reports = {key for key, figure in year.figures.items() if figure.report_id or key not in year.imported}
-    for activity_id in from_reports:
-        amounts[year.figures[activity_id].as_of] += year.activities[activity_id].budget or 0
+    dated_apart = from_reports | year.whole_projects.keys()
+    for activity_id in dated_apart:
+        source = year.whole_projects.get(activity_id) or year.figures[activity_id]
+        amounts[source.as_of] += year.activities[activity_id].budget or 0
     for assigned in year.lines.get(StatementKind.SPENDING, ()):
-        replaced = [portion.amount for key, portion in assigned.portions.items() if key in from_reports]
+        replaced = [portion.amount for key, portion in assigned.portions.items() if key in dated_apart]
         amount = assigned.line.amount - sum(replaced)
         if amount or not replaced:
             amounts[assigned.line.as_of or year.statements[StatementKind.SPENDING].as_of] += abs(amount)
@@ -56,15 +68,19 @@ def _set_spending(year: YearPosition) -> None:
     """Set each activity's spending from the figure that counts, and add the rest to the unassigned money."""
     year.figures = dict(year.imported)
     remainders = [remainder for remainder in year.unattributed if remainder.paid or remainder.committed]
+    rows = projects_with_rows(year.lines.get(StatementKind.SPENDING, ()), year.activity_projects)
+    in_rows = {key for row in rows.values() for key in row.activity_ids}
     for activity_id in sorted({*year.imported, *year.reported, *year.contracts.by_activity}):
         imported = year.imported.get(activity_id)
         if year.has_office_figures(activity_id):
-            _apply_office_figures(year, activity_id, remainders)
+            # A project's row holds the spending of its activities, so no other line can contain it.
+            _apply_office_figures(year, activity_id, () if activity_id in in_rows else remainders)
         elif imported and (imported.paid is None) != (imported.committed is None) and year.has_several_sheets:
             year.figures[activity_id] = year.spending_of(activity_id).on().figure  # An earlier sheet may fill the gap.
     for activity_id, figure in year.figures.items():
         year.activities[activity_id].committed = figure.committed
         year.activities[activity_id].paid = figure.paid
+    set_whole_projects(year, rows)
     day = _date_spending(year)
     for name in ("committed", "paid"):
         for remainder in year.unattributed:
@@ -92,7 +108,7 @@ def _apply_office_figures(year: YearPosition, activity_id: int, remainders: Sequ
 
 
 def year_end_amounts(year: YearPosition, decision: YearEndDecision) -> dict[int | None, YearEndAmounts]:
-    """Return what a decision carries over and lets lapse, by activity id.
+    """Return what a decision carries over and lets lapse, by the keys of `year_end_positions`.
 
     Spending on shared or unassigned lines is withheld from the lapses of the activities without a figure, in their
     order, so that the year's lapse is right even before those lines are divided.
@@ -104,6 +120,9 @@ def year_end_amounts(year: YearPosition, decision: YearEndDecision) -> dict[int 
     undivided = max(0, outside_figure.used + outside.returned - (outside.budget or 0))
     results = {}
     for key, money in positions.items():
+        if key in year.whole_projects:
+            results[key] = whole_project_year_end(year, year.whole_projects[key], rule)
+            continue
         spending = ActivitySpending([outside_figure] if key is None else ())
         if key in year.figures and year.figures[key].is_stated:
             spending = year.spending_of(key)
@@ -118,17 +137,17 @@ def year_end_amounts(year: YearPosition, decision: YearEndDecision) -> dict[int 
 
 def _set_year_end(year: YearPosition) -> None:
     """Derive the lapses, charge what exceeds the pool to the unassigned money, and end lapsed commitments."""
-    for position in (*year.activities.values(), year.unassigned):
+    positions = year.spending_positions
+    for position in (*positions.values(), year.unassigned):
         position.stated_committed = position.committed
     if year.year_end:
         for activity_id, amounts in year_end_amounts(year, year.year_end).items():
-            position = year.activity_or_pool(activity_id)
+            position = year.pool if activity_id is None else positions[activity_id]
             position.carried = amounts.carried
             position.lapsed = amounts.lapsed
             position.lapsed_contract = amounts.lapsed_contract
             if activity_id and amounts.is_undecided and amounts.disagreement:
                 year.undecided.add(activity_id)
-                year.disagreements[activity_id] = amounts.disagreement
     pool = year.pool
     for name in ("lapsed", "returned"):
         # Recalled leftover money stays missing from the pool, even if a request has reserved it.
@@ -136,12 +155,20 @@ def _set_year_end(year: YearPosition) -> None:
         add_amount(pool, name, -excess)
         add_amount(year.unassigned, name, excess)
     year.leftover = max(0, min(year.leftover - pool.reserved, pool.available or 0))
-    for position in (*year.activities.values(), year.unassigned):
+    for key, position in (*positions.items(), (0, year.unassigned)):
         if position.lapsed and position.committed:
             uncovered = max(0, position.committed - position.outstanding - position.lapsed)
+            if whole := year.whole_projects.get(key):
+                uncovered = max(uncovered, _known_lack(year, whole.activity_ids))
             # A shortfall has no budget that could lapse. A year end from an earlier version keeps its amounts.
             shortfall = uncovered if year.year_end and position is not year.unassigned else 0
             position.committed = min(position.committed, max(0, position.outstanding) + shortfall)
+
+
+def _known_lack(year: YearPosition, activity_ids: Collection[int]) -> int:
+    """Return the commitments of some activities that their own budgets do not cover."""
+    activities = (year.activities[key] for key in activity_ids)
+    return sum(max(0, (money.committed or 0) - max(0, money.outstanding)) for money in activities)
 
 
 def _set_unreported(year: YearPosition) -> None:
@@ -152,11 +179,12 @@ def _set_unreported(year: YearPosition) -> None:
     unassigned = year.unassigned
     unreported_total = 0
     covered = 0
-    for position in year.activities.values():
+    for position in year.spending_positions.values():
         if position.paid is None:
             position.unreported = max(0, position.outstanding - (position.committed or 0))
             unreported_total += position.unreported
-    budget_with_report_only = sum(year.activities[key].budget or 0 for key in year.figures if key not in year.imported)
+    with_report_only = year.figures.keys() - year.imported.keys() - year.whole_projects.keys()
+    budget_with_report_only = sum(year.activities[key].budget or 0 for key in with_report_only)
     spending_lines = year.lines.get(StatementKind.SPENDING, ()) if unreported_total or unassigned.budget else ()
     for line in spending_lines:
         if line.line.paid is not None:
@@ -173,7 +201,8 @@ def _set_unreported(year: YearPosition) -> None:
 
 def _set_excesses(year: YearPosition) -> None:
     """Name the spending that each budget does not cover. One activity's free money never hides another's lack."""
-    for position in (*year.activities.values(), year.unassigned):
+    wholes = [whole for key, whole in year.whole_projects.items() if key == whole.key]
+    for position in (*year.activities.values(), *(whole.money for whole in wholes), year.unassigned):
         excess = (position.committed or 0) + position.unreported - position.outstanding
         if excess <= 0:
             continue
@@ -184,6 +213,8 @@ def _set_excesses(year: YearPosition) -> None:
         position.paid_from_lapse = min(overpaid, position.lapsed)
         position.overspent = overpaid - position.paid_from_lapse
         position.shortfall = excess - overpaid
+    for whole in wholes:
+        keep_known_excesses(whole.money, [year.activities[key] for key in whole.activity_ids])
 
 
 def _set_unknown_contracts(year: YearPosition) -> None:
@@ -193,7 +224,12 @@ def _set_unknown_contracts(year: YearPosition) -> None:
     """
     if any(remainder.line.line.committed is not None for remainder in year.unattributed):
         return
-    without_report = (position for position in year.activities.values() if position.committed is None)
+    without_report = (
+        position
+        for key, position in year.spending_positions.items()
+        if position.committed is None
+        or (key in year.whole_projects and not year.whole_projects[key].spending.knows_commitments)
+    )
     for position in (*without_report, year.unassigned):
         position.unknown_contracts = (
             position.outstanding + position.excess - (position.committed or 0) - position.unreported

@@ -35,6 +35,7 @@ class Source(StrEnum):
 
     SHEET = "sheet"
     REPORT = "report"
+    ACTIVITIES = "activities"  # The sum of the activities that a project's row covers.
     CONTRACTS = "contracts"
     CONTRACT = "contract"
     CUTS = "cuts"  # What amendments and cancellations have taken from the contracts.
@@ -45,6 +46,7 @@ class Cause(StrEnum):
 
     RECORDED_TWICE = "recorded_twice"
     BELOW_CONTRACTS = "below_contracts"
+    BELOW_ACTIVITIES = "below_activities"
     CANCELLED_CONTRACT = "cancelled_contract"  # The total may still list it, beside its successor.
     TOTALS_DIFFER = "totals_differ"
     PAYMENTS_DIFFER = "payments_differ"
@@ -118,9 +120,12 @@ class ActivitySpending:
         Offices often report the last quarter in October, and a total does not say when its contracts were signed.
         Without a total of the last day, the next one therefore counts, less the contracts recorded as signed since.
         """
+        return self._apply_rule(last_day, self.first_total_day(last_day, recorded_on) or last_day, compare_totals=True)
+
+    def first_total_day(self, start: dt.date, end: dt.date) -> dt.date | None:
+        """Return the first day of a period that has a total."""
         days = (figure.known_on for figure in self.figures if figure.committed is not None)
-        total_day = min((day for day in days if last_day <= day <= recorded_on), default=last_day)
-        return self._apply_rule(last_day, total_day, compare_totals=True)
+        return min((day for day in days if start <= day <= end), default=None)
 
     @property
     def contract_days(self) -> list[dt.date]:

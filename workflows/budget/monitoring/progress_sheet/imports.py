@@ -304,13 +304,9 @@ def _spending_lines(rows: Sequence[SheetRow], targets: RowTargets) -> list[NewLi
 def _build_ledger_line(
     key: str, line: ProgressLine, money: Portion, target: RowTarget | None, targets: RowTargets
 ) -> NewLine:
-    """Convert a row to a ledger line, dividing its money among the target's activities by their budgets."""
-    weights = targets.budget(target) if target else {}
-    parts = [_divide_amount(satang, list(weights.values())) for satang in money]
-    shares = {
-        activity_id: Portion(amount or 0, committed, paid)
-        for activity_id, amount, committed, paid in zip(weights, *parts, strict=True)
-    }
+    """Convert a row to a ledger line, whose budget the target's activities share. Its spending is never divided."""
+    budgets = targets.budget(target) if target else {}
+    shares = dict(zip(budgets, _divide_amount(money.amount, list(budgets.values())), strict=True))
     # The Thai category says "recurrent" or "operating" for current expenditure, and "investment" for capital.
     is_current = any(word in line.category for word in ("ประจำ", "ดำเนินงาน"))
     expense: Expense | None = None
@@ -332,10 +328,8 @@ def _build_ledger_line(
     )
 
 
-def _divide_amount(amount: int | None, weights: list[int]) -> list[int | None]:
+def _divide_amount(amount: int, weights: list[int]) -> list[int]:
     """Divide an amount in proportion, exactly to the satang."""
-    if amount is None or not weights:
-        return [None] * len(weights)
     edges = [0, *accumulate(weights if any(weights) else [1] * len(weights))]
     return [amount * end // edges[-1] - amount * start // edges[-1] for start, end in pairwise(edges)]
 

@@ -31,17 +31,25 @@ _HEADINGS: Final = (
 
 
 def prefilled_sheet(session: Session, year: BudgetYear, today: dt.date) -> ExportSheet:
-    """Return a row for each activity that may have money, and for spending that is not assigned yet."""
+    """Return a row for each activity that may have money, and for spending that is not assigned yet.
+
+    A project whose own row still counts gets one row, because its activities' figures are incomplete.
+    """
     targets = RowTargets(session, year.id)
     statuses = reported_statuses(session, [year.id], today)
     rows = []
-    for target in (candidate for candidate in targets.by_key.values() if len(candidate.activities) == 1):
+    for target in targets.by_key.values():
         project = target.project
-        activity = target.activities[0]
-        money = targets.balances.activity_or_pool(activity.id)
+        whole = targets.balances.whole_project(project.id)
+        if whole and not whole.has_ended and len(target.activities) > 1:
+            name, money = project.name, targets.balances.projects[project.id]
+        elif (whole is None or whole.has_ended) and len(target.activities) == 1:
+            name, money = target.activities[0].name, targets.balances.activities[target.activities[0].id]
+        else:
+            continue
         status = statuses.get(project.id)
         if project.state == ProjectState.ACTIVE and (money.budget != 0 or money.paid):
-            names = project.code, project.name, "" if activity.name == project.name else activity.name
+            names = project.code, project.name, "" if name == project.name else name
             baht = [to_baht(satang) for satang in (money.budget, money.committed, money.paid)]
             progress = (status.percent, status.expected_end, status.obstacles) if status else (None, None, None)
             rows.append((*names, project.owner_name, *baht, *progress, target.key))

@@ -163,16 +163,13 @@ class SheetPreview:
         activity_ids = {key: [activity.id for activity in target.activities] for key, target in self.matched.items()}
         for key in (key for key in activity_ids if self.lines[key].has_spending):
             days |= {activity_id: max(days[activity_id], self.day(key)) for activity_id in activity_ids[key]}
-        return {
-            key
-            for key in self.lines
-            if any(days[line_or_activity] > self.day(key) for line_or_activity in (key, *activity_ids.get(key, ())))
-        }
+        newest = {key: min(map(days.__getitem__, activity_ids.get(key) or [key])) for key in self.lines}
+        return {key for key in self.lines if max(days[key], newest[key]) > self.day(key)}
 
     @cached_property
     def history_rows(self) -> set[str]:
         """The rows whose spending is stored but does not count now, because a sheet or a report is newer."""
-        reported = {key for key, target in self.matched.items() if self._has_newer_report(target, self.day(key))}
+        reported = {key for key, target in self.matched.items() if self._is_reported_since(target, self.day(key))}
         return {key for key in self.outdated | reported | self.replaced_rows if self.lines[key].has_spending}
 
     @cached_property
@@ -341,19 +338,32 @@ class SheetPreview:
         """A hash of the doubtful figures, so that a confirmation covers only the figures that were shown."""
         return digest(repr([(doubt.reason, doubt.line.at, doubt.amount, doubt.other) for doubt in self.doubts]))
 
-    def _has_newer_report(self, target: RowTarget, day: dt.date) -> bool:
+    def _with_newer_reports(self, target: RowTarget, day: dt.date) -> set[int]:
         balances = self.targets.balances
         activity_ids = (activity.id for activity in target.activities if balances.has_office_figures(activity.id))
-        return any((balances.spending_of(key).last_office_day or day) > day for key in activity_ids)
+        return {key for key in activity_ids if (balances.spending_of(key).last_office_day or day) > day}
+
+    def _is_reported_since(self, target: RowTarget, day: dt.date) -> bool:
+        """Return whether a row counts for nothing now. A project's row counts until each funded activity reports."""
+        if len(target.activities) == 1:
+            return bool(self._with_newer_reports(target, day))
+        reports = [
+            self.targets.balances.reported.get(key, ()) for key, budget in self.targets.budget(target).items() if budget
+        ]
+        return bool(reports) and all(
+            any(report.as_of > day and report.committed is not None for report in figures) for figures in reports
+        )
 
     def _ledger_position(self, target: RowTarget | None, day: dt.date) -> BudgetPosition:
         """Return the money with which a row is compared. A report that is newer than the row does not count."""
-        recorded = sum_positions(
-            self.targets.balances.activity_or_pool(activity.id) for activity in (target.activities if target else ())
-        )
-        if target and self._has_newer_report(target, day):
-            imported = self.targets.balances.imported
-            figures = [imported[activity.id] for activity in target.activities if activity.id in imported]
+        balances = self.targets.balances
+        activity_ids = [activity.id for activity in target.activities] if target else []
+        whole = balances.whole_project(target.project.id) if target and activity_ids[1:] else None
+        positions = balances.spending_positions_of(activity_ids) if whole else balances.activities
+        recorded = sum_positions(positions[key] for key in activity_ids if key in positions)
+        if target and self._with_newer_reports(target, day):
+            figures = [balances.imported[key] for key in activity_ids if key in balances.imported]
+            figures = [whole.spending.row.figures[-1]] if whole else figures
             recorded.paid = sum_known_amounts(*(figure.paid for figure in figures))
             recorded.committed = sum_known_amounts(*(figure.committed for figure in figures))
         return recorded

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session, undefer
 
-from saanphaen.workflows.budget.ledger.balances import load_year_position
-from saanphaen.workflows.budget.ledger.breakdown import budget_breakdown, sum_breakdowns
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown, budget_breakdown, sum_breakdowns
 from saanphaen.workflows.budget.ledger.contracts.values import Contract
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
 from saanphaen.workflows.budget.ledger.projects_from_plan import load_project_brief
@@ -43,7 +43,7 @@ def build_snapshot(session: Session, year: BudgetYear, today: dt.date) -> Releas
     days = position.activity_dates()
     money = {
         activity_id: budget_breakdown(position, activity_position)
-        for activity_id, activity_position in position.activities.items()
+        for activity_id, activity_position in _released_positions(position).items()
     }
     activities = defaultdict(list)
     for activity in session.scalars(select(YearActivity).filter_by(year_id=year.id).order_by("position", "id")):
@@ -56,13 +56,15 @@ def build_snapshot(session: Session, year: BudgetYear, today: dt.date) -> Releas
         if listed := [
             activity
             for activity in project_activities
-            if money[activity.id].has_money or row.state == ProjectState.CANCELLED
+            if activity.id in money and (money[activity.id].has_money or row.state == ProjectState.CANCELLED)
         ]:
             districts = _activity_districts(row, project_activities, areas)
-            parts = tuple(
-                ReleasedActivity(mask(activity.name), districts[activity.uid], money.pop(activity.id))
+            merged_ids = {activity.id for activity in project_activities} - money.keys()
+            lines = {
+                activity.id: _covered_activities(position, activity, project_activities, merged_ids)
                 for activity in listed
-            )
+            }
+            parts = tuple(_released_activity(covered, districts, money.pop(key)) for key, covered in lines.items())
             spending_on = min((days[activity.id] for activity in listed if activity.id in days), default=None)
             status = determine_project_status(row, position, statuses.get(row.id))
             project = ReleasedProject(
@@ -86,6 +88,33 @@ def build_snapshot(session: Session, year: BudgetYear, today: dt.date) -> Releas
     return ReleaseSnapshot(
         tuple(projects), outside, dates.get("budget"), dates.get("paid") or dates.get("committed"), leftover
     )
+
+
+def _released_positions(position: YearPosition) -> dict[int, BudgetPosition]:
+    """Return the money by activity id. A project's row makes one line, unless its activities add up without it."""
+    positions = dict(position.spending_positions)
+    for key, whole in position.whole_projects.items():
+        if whole.has_ended and not (whole.money.carried or whole.money.lapsed):
+            positions[key] = position.activities[key]
+    return positions
+
+
+def _covered_activities(
+    position: YearPosition, first: YearActivity, activities: Sequence[YearActivity], merged_ids: Collection[int]
+) -> list[YearActivity]:
+    """Return the funded activities of a line. `merged_ids` are those that have no line of their own."""
+    if not merged_ids or first.id not in position.whole_projects:
+        return [first]
+    funded_ids = position.whole_projects[first.id].spending.funded_ids
+    return [activity for activity in activities if activity.id in funded_ids]
+
+
+def _released_activity(
+    activities: Sequence[YearActivity], districts: Mapping[str, str], money: BudgetBreakdown
+) -> ReleasedActivity:
+    codes = {districts[activity.uid] for activity in activities}
+    name = PUBLIC_ANSWER.mask(" · ".join(activity.name for activity in activities))
+    return ReleasedActivity(name, codes.pop() if len(codes) == 1 else SHARED, money)
 
 
 def _released_span(span: Span) -> ReleasedSpan:

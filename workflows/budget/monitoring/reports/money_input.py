@@ -47,9 +47,9 @@ def known_amount(activity: FundedActivity, amount_name: str) -> int:
 
 
 def prefilled_payments(activity: FundedActivity) -> int | None:
-    """Return the payments that the form suggests. While the figures disagree, the office must type them."""
+    """Return the payments that the form suggests. If they are disputed or undivided, the office must type them."""
     paid = activity.money.paid
-    return None if activity.money.disputes or (paid or 0) < 0 else paid
+    return None if activity.money.disputes or activity.has_unknown_payments or (paid or 0) < 0 else paid
 
 
 def total_with_contracts(activity: FundedActivity, typed: str) -> str:
@@ -72,14 +72,17 @@ def _limit_after_lapse(activity: FundedActivity, amount_name: str) -> int:
 
     A contract keeps its value when its money lapses.
     """
-    usable = spending_limit(activity) - activity.money.lapsed
-    return usable + activity.money.lapsed_contract if amount_name == "total" else usable
+    money = activity.lapsed_with or activity.money
+    usable = (money.budget or 0) - money.reserved - money.returned - money.lapsed
+    return usable + money.lapsed_contract if amount_name == "total" else usable
 
 
 def repeated_spending(activities: Sequence[FundedActivity]) -> dict[int, Spending]:
     """Return what "Same as before" confirms: the office's own payments, unless a newer sheet has replaced them."""
     return {
-        activity.id: _untouched(activity) for activity in activities if activity.figure and activity.figure.report_id
+        activity.id: _untouched(activity)
+        for activity in activities
+        if activity.figure and activity.figure.report_id and not activity.has_unknown_payments
     }
 
 
@@ -107,12 +110,16 @@ def read_money(
         elif question := _confirmation_question(name, satang, total, activity, is_expired=is_expired):
             reply.questions[key] = question
     for activity in activities:
+        paid_input = input_name(activity, "paid")
+        if activity.has_unknown_payments and activity.id in reply.spending and not values.get(paid_input):
+            reply.problems[paid_input] = "undivided_payments"
         if _repeats_sheet(activity, reply.spending.get(activity.id), values):
             del reply.spending[activity.id]
     has_no_contract = values.get("milestone") in BEFORE_CONTRACT
-    # An office leaves empty the activities that have not begun.
+    # An office leaves empty the activities that have not begun, unless the project's row may hold their money.
     for activity in activities if reply.spending or has_no_contract else ():
-        if activity.figure is None and input_name(activity, "paid") in values:
+        is_blank = activity.figure is None and input_name(activity, "paid") in values
+        if is_blank and not (activity.has_unknown_payments or (has_no_contract and activity.money.undivided)):
             reply.spending.setdefault(activity.id, Spending(0 if has_no_contract else None, 0))
     return reply
 

@@ -36,6 +36,9 @@ class FundedActivity(NamedTuple):
     figure: SpendingFigure | None
     is_imported: bool  # Whether the payments of that figure come from a sheet.
     contracted: int = 0  # The sum of the activity's shares in recorded contracts.
+    # Whether its project's row is newer than its own payments, and holds payments that may be its own.
+    has_unknown_payments: bool = False
+    lapsed_with: BudgetPosition | None = None  # The project's position, if the year end treats it as one line.
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,7 +151,9 @@ def _build_project_progress(
     money = position.projects.get(project.id, BudgetPosition())
     activity_ids = position.project_activities.get(project.id, [])
     owes_payment = any(
-        position.has_office_figures(activity_id) and position.activity_or_pool(activity_id).committed
+        position.has_office_figures(activity_id)
+        and position.activities[activity_id].committed
+        and position.spending_position(activity_id).committed
         for activity_id in activity_ids
     )
     if period_end is None:
@@ -179,6 +184,7 @@ def _build_project_progress(
 def _funded_activity(position: YearPosition, activity_id: int) -> FundedActivity:
     figure = position.figures.get(activity_id)
     has_contracts = activity_id in position.contracts.by_activity
+    whole = position.whole_projects.get(activity_id)
     return FundedActivity(
         id=activity_id,
         name=position.activity_names[activity_id],
@@ -186,6 +192,10 @@ def _funded_activity(position: YearPosition, activity_id: int) -> FundedActivity
         figure=figure,
         is_imported=figure is not None and not figure.report_id and activity_id in position.imported,
         contracted=position.spending_of(activity_id).contracted() if has_contracts else 0,
+        has_unknown_payments=bool(
+            whole and whole.undivided_paid and not whole.spending.has_newer_payments(activity_id)
+        ),
+        lapsed_with=whole.money if whole else None,
     )
 
 
@@ -213,6 +223,9 @@ def _has_spending_since(position: YearPosition, project_id: int, day: dt.date) -
     """Return whether each funded activity has payments and commitments that are dated on or after a day."""
     funded = (key for key in position.project_activities.get(project_id, ()) if position.activities[key].budget)
     for key in funded:
+        row = position.whole_projects[key].spending.row.figures[-1] if key in position.whole_projects else None
+        if row and row.as_of >= day and None not in (row.paid, row.committed):
+            continue
         figure = position.figures.get(key)
         if figure is None or not (figure.report_id or key in position.imported):  # A contract states no payments.
             return False

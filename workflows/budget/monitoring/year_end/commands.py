@@ -76,7 +76,7 @@ def why_not_withdraw_year_end(
         return NothingToWithdraw()
     if position.total.lapsed:
         for activity_id in excess_compensations(session, year, position, nothing_lapses=True):
-            if position.activities[activity_id].lapsed:
+            if position.spending_position(activity_id).lapsed:
                 return AlreadyCompensated(activity_id=activity_id)
     return None
 
@@ -162,7 +162,9 @@ def settle_year(
                 is_recorded = True
                 explained.add(row.key)
                 returned = decisions[row.key].returned - row.money.returned
-                append_moves(uow, year_id, [Move(row.key, None, returned, MovementKind.RETURN)], basis=reasons[row.key])
+                source_id = decisions[row.key].returned_by if row.whole else row.key
+                move = Move(source_id, None, returned, MovementKind.RETURN)
+                append_moves(uow, year_id, [move], basis=reasons[row.key])
         position = settlement.position
         decided = [row for row in settlement.rows if settlement.needs_decision(row)]
         is_changed = decided or any(row.is_changed_by(decisions[row.key]) for row in settlement.rows)
@@ -178,7 +180,7 @@ def settle_year(
             if not settlement.has_year_ended:
                 raise NothingToChange(activity_id=key)
             is_recorded = True  # The history keeps the reason for an amount that stays as it is.
-            log_year_event(uow, year_id, LedgerAction.CARRY_OVER, f"{activity_name(uow, key)} · {reasons[key]}")
+            log_year_event(uow, year_id, LedgerAction.CARRY_OVER, f"{_line_name(uow, position, key)} · {reasons[key]}")
     return is_recorded
 
 
@@ -254,7 +256,7 @@ def _changing_year_end(uow: UnitOfWork, year: BudgetYear, before: YearPosition) 
     yield
     after = load_year_position(uow.session, year.id)
     for activity_id in excess_compensations(uow.session, year, after):
-        if after.activities[activity_id].outstanding > max(0, before.activities[activity_id].outstanding):
+        if after.spending_position(activity_id).outstanding > max(0, before.spending_position(activity_id).outstanding):
             raise AlreadyCompensated(activity_id=activity_id)
     follow_up.synchronize_year_process(uow, year)
     update_review_task(uow, year)
@@ -268,24 +270,31 @@ def _append_decision(
 
     Return the keys of the rows whose amounts changed.
     """
-    previous = _carried_and_lapsed(before)
+    previous = _carried_and_lapsed(before.year_end_positions)
     if before.year_end is None:
-        for (key, kind), amount in (+previous).items():
+        stored = _carried_and_lapsed(before.year_end_positions | dict(before.activities.items()))
+        for (key, kind), amount in (+stored).items():
             append_moves(uow, row.year_id, [Move(key, None, -amount, kind)], basis=reasons.get(key, ""))
         previous.clear()
     uow.session.add(row)
-    differences = _carried_and_lapsed(load_year_position(uow.session, row.year_id))
+    differences = _carried_and_lapsed(load_year_position(uow.session, row.year_id).year_end_positions)
     differences.subtract(previous)
     for (key, kind), amount in differences.items():
         if amount:
-            detail = " · ".join(filter(None, (activity_name(uow, key), reasons.get(key))))
+            detail = " · ".join(filter(None, (_line_name(uow, before, key), reasons.get(key))))
             log_year_event(uow, row.year_id, LedgerAction(kind), detail, amount)
     return {key for (key, _kind), amount in differences.items() if amount}
 
 
-def _carried_and_lapsed(position: YearPosition) -> Counter[tuple[int | None, MovementKind]]:
+def _line_name(uow: UnitOfWork, position: YearPosition, key: int | None) -> str:
+    """Return the name of the activity or the whole project that a line of the list stands for."""
+    whole = position.whole_projects.get(key or 0)
+    return uow.session.get_one(YearProject, whole.project_id).name if whole else activity_name(uow, key)
+
+
+def _carried_and_lapsed(positions: Mapping[int | None, BudgetPosition]) -> Counter[tuple[int | None, MovementKind]]:
     amounts: Counter[tuple[int | None, MovementKind]] = Counter()
-    for key, money in position.year_end_positions.items():
+    for key, money in positions.items():
         amounts[key, MovementKind.CARRY_OVER] = money.carried
         amounts[key, MovementKind.CONTRACT_LAPSE] = money.lapsed_contract
         amounts[key, MovementKind.LAPSE] = money.lapsed - money.lapsed_contract

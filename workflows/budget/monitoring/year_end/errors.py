@@ -68,6 +68,13 @@ class ReasonRequired(DomainError):
     user_message = N_("Give a reason for changing the suggested amounts.")
 
 
+class ReturningActivityUnknown(DomainError):
+    """The total return of a project's line has changed, and the planner has not said whose money it is."""
+
+    code = "year_end_returning_activity_unknown"
+    user_message = N_("Choose the activity whose return changes.")
+
+
 class CarryOverExpired(DomainError):
     """The carry-over period has ended."""
 

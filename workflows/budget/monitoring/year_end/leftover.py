@@ -73,7 +73,7 @@ def has_started(money: BudgetPosition) -> bool:
 
     Giving up the money of any other activity is a project change, which a committee must approve.
     """
-    return (money.paid or 0) + (money.committed or 0) > 0
+    return money.used + money.own_undivided > 0
 
 
 def is_releasable(money: BudgetPosition) -> bool:

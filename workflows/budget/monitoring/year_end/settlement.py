@@ -10,13 +10,14 @@ import datetime as dt
 import hashlib
 from collections import Counter
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.ledger.balances import BudgetPosition, load_year_position, year_end_amounts
+from saanphaen.workflows.budget.ledger.balances.positions import WholeProject
 from saanphaen.workflows.budget.ledger.command_support import check_amount
 from saanphaen.workflows.budget.ledger.follow_up import carry_over_limits, is_closed, last_day
 from saanphaen.workflows.budget.ledger.lapses import CarryException, YearEndAmounts, YearEndDecision
@@ -28,6 +29,7 @@ from saanphaen.workflows.budget.monitoring.year_end.errors import (
     CarryOverExpired,
     CarryOverUndecided,
     ReasonRequired,
+    ReturningActivityUnknown,
 )
 
 
@@ -37,17 +39,27 @@ class SettlementDecision(NamedTuple):
     carry: int
     returned: int = 0
     reason: str = ""
+    returned_by: int | None = None  # In a project's line, the id of the activity whose return changes.
 
 
 @dataclass(frozen=True, slots=True)
 class SettlementRow:
-    """One activity in the year-end list. The row whose key is None holds the money outside all activities."""
+    """An activity in the year-end list, or all those for which a sheet has one row.
 
-    # The activity's id.
+    The row whose key is None holds the money outside all activities.
+    """
+
+    # The id of the activity, or of the first one.
     key: int | None
     money: BudgetPosition
     suggested: YearEndAmounts  # The result of recording the list today without changes.
     regular_carry: int  # What would stay available without an exception.
+    whole: WholeProject | None = field(default=None, repr=False)
+
+    @property
+    def decision_key(self) -> int | None:
+        """The key under which a year end stores the row's exception."""
+        return self.whole.decision_key if self.whole else self.key
 
     @property
     def unpaid(self) -> int:
@@ -68,7 +80,8 @@ class SettlementRow:
     def is_unknown(self) -> bool:
         """Whether a first decision would rest on missing figures."""
         needs_first_decision = bool(self.key and self.unpaid and not self.is_recorded)
-        return needs_first_decision and None in {self.money.paid, self.money.committed}
+        lacks_commitments = self.whole is not None and not self.whole.spending.knows_commitments
+        return needs_first_decision and (lacks_commitments or None in {self.money.paid, self.money.committed})
 
     @property
     def is_overspent(self) -> bool:
@@ -107,12 +120,12 @@ class Settlement:
         self.first_recorded_on = recorded.first_day
         suggested = year_end_amounts(position, recorded._replace(day=today))
         regular = year_end_amounts(position, recorded._replace(day=today, exceptions={}))
-        self.disputes = {key: amounts.dispute for key, amounts in suggested.items() if amounts.dispute}
-        self.rows = [
-            SettlementRow(key, money, suggested[key], regular[key].still_carried)
+        rows = [
+            SettlementRow(key, money, suggested[key], regular[key].still_carried, position.whole_projects.get(key or 0))
             for key, money in position.year_end_positions.items()
-            if money.outstanding or money.carried or money.lapsed or money.returned
         ]
+        self.disputes = {row.decision_key: row.suggested.dispute for row in rows if row.suggested.dispute}
+        self.rows = [row for row in rows if row.money.outstanding or row.is_recorded or row.money.returned]
 
     @property
     def spending_on(self) -> dt.date | None:
@@ -144,6 +157,8 @@ class Settlement:
             raise AmountTooHigh(activity_id=row.key)
         if decision.returned < row.money.recalled:
             raise BelowRecall(activity_id=row.key)
+        if row.whole and decision.returned != row.money.returned:
+            self._check_returning_activity(row.whole, decision)
         if decision.carry and self.expired:
             raise CarryOverExpired(activity_id=row.key)
         if self.needs_decision(row) and not decision.reason.strip():
@@ -155,6 +170,17 @@ class Settlement:
         if differs and not decision.reason.strip():
             raise ReasonRequired(activity_id=row.key)
 
+    def _check_returning_activity(self, whole: WholeProject, decision: SettlementDecision) -> None:
+        """A return lowers what one activity can spend, so a project's line needs to know which one."""
+        if decision.returned_by is None or decision.returned_by not in whole.activity_ids:
+            raise ReturningActivityUnknown(activity_id=whole.key)
+        money = self.position.activities[decision.returned_by]
+        returned = money.returned + decision.returned - whole.money.returned
+        if not 0 <= returned <= max(money.returned, money.unpaid - (money.committed or 0)):
+            raise AmountTooHigh(activity_id=whole.key)
+        if returned < money.recalled:
+            raise BelowRecall(activity_id=whole.key)
+
     def exceptions(self, decisions: Mapping[int | None, SettlementDecision]) -> dict[int | None, CarryException]:
         """Return the exceptions in force after some decisions. Entering the regular amount ends an exception.
 
@@ -165,12 +191,13 @@ class Settlement:
             carry = decisions.get(row.key, row.suggestion).carry
             if carry == row.suggestion.carry and not self.needs_decision(row):
                 continue
-            exceptions.pop(row.key, None)
+            for key in (row.decision_key, *(row.whole.activity_ids if row.whole else ())):
+                exceptions.pop(key, None)
             if carry != row.regular_carry:
                 carried = row.suggested.carried + carry - row.suggestion.carry
                 if self._today > self.carry_over_date_limits[0]:
                     carried = max(row.suggested.carried, carry)
-                exceptions[row.key] = CarryException(self._today, carry, max(0, row.money.paid or 0), carried)
+                exceptions[row.decision_key] = CarryException(self._today, carry, max(0, row.money.paid or 0), carried)
         return exceptions
 
     def _older_decision(self, session: Session, year: BudgetYear) -> YearEndDecision:
@@ -180,7 +207,7 @@ class Settlement:
             return YearEndDecision(self._today, {}, first_day)
         kinds = (MovementKind.CARRY_OVER, MovementKind.LAPSE, MovementKind.CONTRACT_LAPSE)
         query = select(Movement).filter_by(year_id=year.id).where(Movement.kind.in_(kinds)).order_by(Movement.id)
-        positions = self.position.year_end_positions
+        positions = self.position.year_end_positions | dict(self.position.activities.items())
         totals: Counter[int | None] = Counter()
         exceptions: dict[int | None, CarryException] = {}
         for move in session.scalars(query):
