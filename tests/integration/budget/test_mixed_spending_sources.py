@@ -20,7 +20,7 @@ from tests.support.budget.progress import ReportOffice
 
 PAVING, LIGHTS, WEIR = 1, 2, 3
 EARLIER, TODAY = dt.date(2027, 1, 10), dt.date(2027, 2, 10)
-ROAD = {PAVING: 6 * MILLION, LIGHTS: 2 * MILLION}
+SHARED = {PAVING: 6 * MILLION, WEIR: 2 * MILLION}  # A line of two projects.
 
 
 @pytest.fixture
@@ -59,8 +59,8 @@ def test_a_sheets_untouched_amounts_do_not_become_a_report(office):
 
 
 def test_a_newer_shared_line_overtakes_contracts_that_it_shows_as_paid(office):
-    office.report("road", on=EARLIER, spending={key: Spending(budget, 0) for key, budget in ROAD.items()})
-    import_line(office, TODAY, 8 * MILLION, paid=8 * MILLION, committed=0, shares=ROAD)
+    office.report("road", on=EARLIER, spending={PAVING: Spending(6 * MILLION, 0)})
+    import_line(office, TODAY, 8 * MILLION, paid=8 * MILLION, committed=0, shares=SHARED)
 
     year = ledger(office)
 
@@ -73,7 +73,7 @@ def test_a_newer_shared_line_overtakes_contracts_that_it_shows_as_paid(office):
 
 
 def test_a_newer_contract_leaves_the_other_payments_of_a_shared_line(office):
-    import_line(office, EARLIER, 8 * MILLION, paid=MILLION, committed=0, shares=ROAD)
+    import_line(office, EARLIER, 8 * MILLION, paid=MILLION, committed=0, shares=SHARED)
     office.report("road", spending={PAVING: Spending(5 * MILLION, 0)})
 
     assert budget_breakdown(ledger(office)).used == 6 * MILLION
@@ -125,7 +125,7 @@ def test_empty_amounts_before_a_contract_are_zero(office):
 
 def test_a_newer_shared_line_of_payments_keeps_a_reported_contract(office):
     office.report("road", on=EARLIER, spending={PAVING: Spending(5 * MILLION, 0)})
-    import_line(office, TODAY, 8 * MILLION, paid=MILLION, shares=ROAD)
+    import_line(office, TODAY, 8 * MILLION, paid=MILLION, shares=SHARED)
 
     year = ledger(office)
 

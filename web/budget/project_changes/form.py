@@ -194,7 +194,7 @@ class ChangeForm(Form):
                 budget=format_baht(activity.budget),
                 free=format_baht(free),
             )
-            if day and (money.paid, money.committed) != (None, None):
+            if day and ((money.paid, money.committed) != (None, None) or activity_id in self.position.whole_projects):
                 hint += " (" + _("Spending as of") + f" {short_date(day)})"
             else:
                 hint = _(
@@ -231,7 +231,7 @@ class ChangeForm(Form):
         for key, contract in self.lapsed.items():
             facts = {
                 "year": format_fiscal_year(contract.fiscal_year),
-                "name": contract.activity.name,
+                "name": contract.name,
                 "amount": format_baht(contract.amount),
             }
             yield key, _("Lapsed contract of %(year)s: %(name)s (%(amount)s baht)", **facts)

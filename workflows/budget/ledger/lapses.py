@@ -1,7 +1,7 @@
 """Derives what is carried over and what lapses from a year's dated spending and the planners' year-end decision.
 
-Amounts are in satang. A decision's key is an activity's id, a `WholeProject.decision_key`, or None for the money outside
-all activities.
+Amounts are in satang. A decision's key is an activity's id, a `WholeProject.decision_key`, or None for the money
+outside all activities.
 """
 
 from __future__ import annotations

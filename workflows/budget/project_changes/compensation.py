@@ -7,12 +7,13 @@ later year's budget.
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Mapping
 from typing import NamedTuple
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.budget.ledger.balances import load_year_position, load_year_positions
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position, load_year_positions
 from saanphaen.workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearEnd, YearProject
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
 from saanphaen.workflows.budget.ledger.states import MovementKind
@@ -29,6 +30,7 @@ class LapsedContract(NamedTuple):
     project: YearProject
     activity: YearActivity
     amount: int
+    name: str  # The project's name if the debt is that of all the activities that a sheet's row covers.
 
 
 class CompensationOptions(NamedTuple):
@@ -74,12 +76,21 @@ def lapsed_contracts(
     )
     if not (year_ids := session.scalars(earlier_year_ids.where(has_year_end)).all()):
         return {}
-    amounts = {
-        activity_id: money.lapsed_contract
-        for position in load_year_positions(session, year_ids).values()
-        for activity_id, money in position.activities.items()
+    positions = load_year_positions(session, year_ids)
+    debtors = [
+        (position, key)
+        for position in positions.values()
+        for key, money in position.spending_positions.items()
         if money.lapsed_contract
-    }
+    ]
+    if not debtors:
+        return {}
+    compensated = compensations(session, year.unit, min(fiscal_years.fiscal_year(old.last_day) for old, _key in debtors))
+    amounts = {}
+    for position, key in debtors:
+        open_id = next((other for other in position.settled_with(key) if other not in compensated), None)
+        if open_id and (debt := debt_under(position, open_id, compensated)):
+            amounts[open_id] = debt
     query = (
         select(BudgetYear.fiscal_year, YearProject, YearActivity)
         .join_from(BudgetYear, YearProject)
@@ -89,14 +100,26 @@ def lapsed_contracts(
     if access and not access.may_read(year.unit):
         query = query.where(YearProject.owner.in_(access.offices))
     rows = session.execute(query.order_by(BudgetYear.fiscal_year, YearActivity.id)).all()
-    if not rows:
-        return {}
-    compensated = compensations(session, year.unit, rows[0].fiscal_year)
     return {
-        activity.id: LapsedContract(fiscal_year, project, activity, amounts[activity.id])
+        activity.id: LapsedContract(
+            fiscal_year,
+            project,
+            activity,
+            amounts[activity.id],
+            project.name if activity.id in positions[activity.year_id].whole_projects else activity.name,
+        )
         for fiscal_year, project, activity in rows
-        if activity.id not in compensated
     }
+
+
+def debt_under(position: YearPosition, activity_id: int, compensated: Mapping[int, ProjectChange]) -> int:
+    """Return the debt that a compensation under an activity's id can pay.
+
+    The activities that a project's row covers have one debt, of which the compensations for the others pay a part.
+    """
+    others = (compensated[key] for key in position.settled_with(activity_id) if key != activity_id and key in compensated)
+    paid_by_others = sum(change.proposal.compensation.amount for change in others if change.proposal.compensation)
+    return max(0, position.spending_position(activity_id).lapsed_contract - paid_by_others)
 
 
 def checked_compensation(
@@ -107,12 +130,14 @@ def checked_compensation(
     if contract is None or not 0 < amount <= contract.amount:
         raise NotCompensable(field="amount" if contract else "target")
     activity = contract.activity
-    return Compensation(activity.year_id, contract.fiscal_year, activity.id, activity.name, contract.amount, amount)
+    return Compensation(activity.year_id, contract.fiscal_year, activity.id, contract.name, contract.amount, amount)
 
 
 def debt_of(session: Session, compensation: Compensation) -> int:
     """Return what the lapsed contracts of a compensation still owe today."""
-    return load_year_position(session, compensation.year_id).activities[compensation.activity_id].lapsed_contract
+    year = session.get_one(BudgetYear, compensation.year_id)
+    compensated = compensations(session, year.unit, year.fiscal_year)
+    return debt_under(load_year_position(session, year.id), compensation.activity_id, compensated)
 
 
 def compensating_activity(session: Session, change: ProjectChange) -> YearActivity:

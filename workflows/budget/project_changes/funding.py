@@ -96,9 +96,8 @@ def _move_contract_shares(
 
     Payments are not recorded by contract, so the contracts that were signed last are taken to be the unpaid ones.
     """
-    shares = load_year_position(uow.session, compensation.year_id).contracts.by_activity.get(
-        compensation.activity_id, []
-    )
+    lapsed_year = load_year_position(uow.session, compensation.year_id)
+    shares = lapsed_year.contracts.shares_of(lapsed_year.settled_with(compensation.activity_id))
     gains = Counter(change.proposal.projects[-1].amounts)
     debt = debt_of(uow.session, compensation)
     for share in sorted(shares, key=lambda share: share.contract.terms.signed_on, reverse=True):

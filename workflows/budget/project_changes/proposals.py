@@ -74,7 +74,7 @@ class ChangeRequest:
 def continuation_edit(contract: LapsedContract, amount: int | None = None) -> ProjectEdit:
     """Return the edit that continues a lapsed contract as a project of a later year, by default in full."""
     texts = {name: getattr(contract.project, name) for name in ("name", "owner", "owner_name", "district")}
-    return ProjectEdit(texts=texts, added=[(contract.activity.name, amount or contract.amount)])
+    return ProjectEdit(texts=texts, added=[(contract.name, amount or contract.amount)])
 
 
 def requesting_position(year: BudgetYear, access: BudgetAccess) -> str:

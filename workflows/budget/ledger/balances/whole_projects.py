@@ -69,7 +69,7 @@ def whole_project_year_end(year: YearPosition, whole: WholeProject, rule: YearEn
 
 
 def _combined_exception(spending: ProjectSpending, rule: YearEndRule) -> CarryException | None:
-    """Return the project's regular carry-over, changed by as much as the exceptions for its activities change theirs."""
+    """Return the project's regular carry-over, plus what the exceptions for its activities add to theirs."""
     exceptions = {key: entry for key, entry in rule.decision.exceptions.items() if key and key in spending.activities}
     if not exceptions:
         return None

@@ -31,7 +31,7 @@ def holds_money(money: BudgetBreakdown) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class ReleasedActivity:
-    """A funded activity, or all those for which a sheet has one row. It counts in exactly one district, or in `SHARED`."""
+    """A funded activity, or all those for which a sheet has one row. It counts in one district, or in `SHARED`."""
 
     name: str
     district: str

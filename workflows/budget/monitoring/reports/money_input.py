@@ -115,13 +115,17 @@ def read_money(
             reply.problems[paid_input] = "undivided_payments"
         if _repeats_sheet(activity, reply.spending.get(activity.id), values):
             del reply.spending[activity.id]
+    _add_unbegun_activities(reply, activities, values)
+    return reply
+
+
+def _add_unbegun_activities(reply: MoneyReply, activities: Sequence[FundedActivity], values: Mapping[str, str]) -> None:
+    """An office leaves empty the activities that have not begun, unless the project's row may hold their money."""
     has_no_contract = values.get("milestone") in BEFORE_CONTRACT
-    # An office leaves empty the activities that have not begun, unless the project's row may hold their money.
     for activity in activities if reply.spending or has_no_contract else ():
         is_blank = activity.figure is None and input_name(activity, "paid") in values
         if is_blank and not (activity.has_unknown_payments or (has_no_contract and activity.money.undivided)):
             reply.spending.setdefault(activity.id, Spending(0 if has_no_contract else None, 0))
-    return reply
 
 
 def _with_totals(activities: Sequence[FundedActivity], values: Mapping[str, str]) -> dict[str, str]:

@@ -10,7 +10,7 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.budget.ledger import follow_up
 from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
 from saanphaen.workflows.budget.ledger.models import BudgetYear
-from saanphaen.workflows.budget.project_changes.compensation import compensations, excess_over
+from saanphaen.workflows.budget.project_changes.compensation import compensations, debt_under, excess_over
 
 
 def has_last_quarter_begun(year: BudgetYear, today: dt.date) -> bool:
@@ -27,10 +27,11 @@ def excess_compensations(
     that would remain without the year end.
     """
     excesses = {}
-    for activity_id, change in compensations(session, year.unit, year.fiscal_year).items():
+    compensated = compensations(session, year.unit, year.fiscal_year)
+    for activity_id, change in compensated.items():
         if activity_id not in position.activities or change.proposal.compensation is None:
             continue
-        owed = 0 if nothing_lapses else position.activities[activity_id].lapsed_contract
+        owed = 0 if nothing_lapses else debt_under(position, activity_id, compensated)
         if excess := excess_over(session, change, owed):
             excesses[activity_id] = excess
     return excesses
