@@ -130,7 +130,7 @@ def test_a_newer_shared_line_of_payments_keeps_a_reported_contract(office):
     year = ledger(office)
 
     assert (year.activity_or_pool(PAVING).committed, budget_breakdown(year).used) == (5 * MILLION, 5 * MILLION)
-    assert year.total.unreported == 4 * MILLION
+    assert year.total.unreported == 2 * MILLION  # The line leaves out the lights.
 
 
 def test_an_office_ends_a_disagreement_by_sending_the_sheets_amounts(office):

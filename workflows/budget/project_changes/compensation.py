@@ -85,7 +85,9 @@ def lapsed_contracts(
     ]
     if not debtors:
         return {}
-    compensated = compensations(session, year.unit, min(fiscal_years.fiscal_year(old.last_day) for old, _key in debtors))
+    compensated = compensations(
+        session, year.unit, min(fiscal_years.fiscal_year(old.last_day) for old, _key in debtors)
+    )
     amounts = {}
     for position, key in debtors:
         open_id = next((other for other in position.settled_with(key) if other not in compensated), None)
@@ -117,7 +119,9 @@ def debt_under(position: YearPosition, activity_id: int, compensated: Mapping[in
 
     The activities that a project's row covers have one debt, of which the compensations for the others pay a part.
     """
-    others = (compensated[key] for key in position.settled_with(activity_id) if key != activity_id and key in compensated)
+    others = (
+        compensated[key] for key in position.settled_with(activity_id) if key != activity_id and key in compensated
+    )
     paid_by_others = sum(change.proposal.compensation.amount for change in others if change.proposal.compensation)
     return max(0, position.spending_position(activity_id).lapsed_contract - paid_by_others)
 
