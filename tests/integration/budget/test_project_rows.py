@@ -21,7 +21,6 @@ from saanphaen.workflows.budget.monitoring.year_end.errors import AmountTooHigh,
 from saanphaen.workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision
 from saanphaen.workflows.budget.project_changes.compensation import lapsed_contracts
 from saanphaen.workflows.core.calendar import day_of
-from saanphaen.workflows.organization.approvals.differences import dry_run
 from tests.support.budget.ledger import MILLION, PROJECTS
 from tests.support.budget.project_rows import CLOSE, Road
 from tests.support.budget.year_end import YearEndOffice
@@ -57,7 +56,7 @@ def report_form(road):
 
 def test_a_row_its_contract_and_a_report_give_the_same_money_in_any_order(road):
     for documents in permutations([("contract", 10, "paving", 5), ("row", 100, 1, 5), ("report", 110, "paving", 1, 5)]):
-        with dry_run(road.uow):
+        with road.trial():
             road.play(*documents)
             assert road.money("paid", "committed", "uncommitted", "disputes") == (1, 4, 3, 0), documents
             assert (road.free(), LIGHTS in road.ledger.figures) == ((1, 2), False)
@@ -84,7 +83,7 @@ STORIES = {
 def test_the_higher_of_the_row_and_its_activities_counts_with_and_without_the_earlier_sheets(road):
     for name, (documents, expected) in STORIES.items():
         for ordered in (documents, documents[::-1]):
-            with dry_run(road.uow):
+            with road.trial():
                 ledger = road.play(("row", 0, 0, None), *ordered).ledger
                 disagreement = ledger.whole_project(road.id).disagreement
                 assert (*road.money("paid", "used"), disagreement and disagreement.cause) == expected, name
@@ -105,7 +104,7 @@ def test_sheets_may_alternate_between_the_project_and_its_activities(road):
     assert road.money("paid", "used") == (2, 5)
     road.row(4, 3, 6)
     assert road.money("paid", "used") == (3, 6)
-    road.sheet(4, paving=(2, 4), lights=(0, 1))  # A sheet of the same day corrects the row.
+    road.sheet(4, paving=(2, 4), lights=(0, 1))  # On the same day, the activities count.
     assert road.money("paid", "used") == (2, 5)
 
 
@@ -121,7 +120,7 @@ def test_an_activity_gives_only_what_stays_free_if_the_undivided_money_is_its_ow
     assert (road.free(), road.money("uncommitted")) == ((1, 0), (3,))
     with pytest.raises(NotLeftover):  # The lights may not have begun.
         release_leftover(road.uow, road.year.id, {LIGHTS: 1}, "เหลือจ่าย")
-    with dry_run(road.uow):
+    with road.trial():
         assert release_leftover(road.uow, road.year.id, {PAVING: MILLION}, "เหลือจ่าย")
     road.play(("report", 2, "paving", 0, 3), ("report", 2, "lights", 0, 2))
     assert road.free() == (3, 0)
@@ -157,7 +156,7 @@ def test_the_year_end_carries_over_one_line_and_hides_no_known_shortfall(road):
         ([("contract", 1, "paving", 7), ("row", CLOSE, 3, 7)], (3, 3, 2, 0, 1)),
     ]
     for documents, expected in stories:
-        with dry_run(road.uow):
+        with road.trial():
             settle(road.play(*documents))
             assert road.money(*YEAR_END, "shortfall") == expected, documents
             assert road.money("uncommitted") == (0,)

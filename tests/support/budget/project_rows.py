@@ -1,12 +1,14 @@
 """Records the documents about a road whose paving has 6 million baht, and whose lights have 2 million."""
 
 import datetime as dt
+from contextlib import contextmanager
 
 from saanphaen.workflows.budget.contracts.commands import record_contract
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
 from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from saanphaen.workflows.budget.monitoring.reports.recording import Spending
+from saanphaen.workflows.organization.approvals.differences import dry_run
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.progress import report
 
@@ -49,6 +51,13 @@ class Road:
     def contract(self, day, uid, value):
         shares = {ShareKey(2569, uid): satang(value)}
         record_contract(self.uow, self.id, Terms(satang(value), self.day(day), number=f"{uid}/{day}", shares=shares))
+
+    @contextmanager
+    def trial(self):
+        """Forget the documents that the block records."""
+        with dry_run(self.uow):
+            yield
+        self.uow.session.expunge_all()
 
     def play(self, *documents):
         for name, *values in documents:

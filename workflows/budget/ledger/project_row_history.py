@@ -19,6 +19,8 @@ class RowHistory:
     activity_ids: set[int] = field(default_factory=set)
     figures: dict[dt.date, SpendingFigure] = field(default_factory=dict)  # By day, oldest first.
     statement_ids: dict[dt.date, int] = field(default_factory=dict)  # The source of each day's figure.
+    # By day, the activities whose own lines are a part of the figure.
+    parts: dict[dt.date, set[int]] = field(default_factory=dict)
 
 
 def projects_with_rows(lines: Iterable[AssignedLine], activity_projects: Mapping[int, int]) -> dict[int, RowHistory]:
@@ -74,3 +76,5 @@ def _add_figure(history: RowHistory, day: dt.date, statement: LedgerStatement, l
     if figure.is_stated:
         history.figures[figure.known_on] = figure
         history.statement_ids[figure.known_on] = statement.id
+        own_lines = (assigned for assigned in lines if len(assigned.portions) == 1)
+        history.parts[figure.known_on] = {key for assigned in own_lines for key in assigned.portions}

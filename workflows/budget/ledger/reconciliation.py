@@ -98,7 +98,7 @@ def replay_sheets(sheets: Sequence[SpendingSheet]) -> Iterator[SheetVersion]:
             for assigned in lines
             if _has_spending(assigned.line) or not statement.is_partial
         }
-        kept = _kept_lines(counted, day, statement, lines) if counted.keys() - stated.keys() else ()
+        kept = _kept_lines(counted, statement, lines) if counted.keys() - stated.keys() else ()
         counted = stated | {key: assigned for key, assigned in kept if key not in stated}
         yield SheetVersion(day, statement, list(counted.values()))
 
@@ -108,7 +108,7 @@ def _has_spending(line: StatementLine) -> bool:
 
 
 def _kept_lines(
-    earlier: Mapping[str, AssignedLine], day: dt.date, statement: LedgerStatement, lines: Sequence[AssignedLine]
+    earlier: Mapping[str, AssignedLine], statement: LedgerStatement, lines: Sequence[AssignedLine]
 ) -> Iterator[tuple[str, AssignedLine]]:
     """Yield the earlier lines that newer lines with other keys do not replace.
 
@@ -116,7 +116,7 @@ def _kept_lines(
     unassigned line with its code or name. A sheet that covers all assigned activities also replaces the unassigned
     lines that it no longer lists. The lines of a complete statement never replace each other.
 
-    A project's row and a line of one of its activities are different facts, so neither replaces an older one.
+    A project's row and a line of one of its activities are different facts, so neither replaces the other.
     """
     listed = {assigned.line.key for assigned in lines}
     fresh = [assigned for assigned in lines if assigned.line.key not in earlier and _has_spending(assigned.line)]
@@ -132,12 +132,12 @@ def _kept_lines(
         if is_sibling or key in listed:
             yield key, assigned
         elif assigned.is_project_row:
-            is_corrected = assigned.line.as_of == day and assigned.portions.keys() <= replaced
-            if not is_corrected and replaced_in_rows.isdisjoint(assigned.portions):
+            if replaced_in_rows.isdisjoint(assigned.portions):
                 yield key, assigned
         elif assigned.portions:
-            is_older_fact = _is_sole(assigned) and assigned.line.as_of != day
-            if remaining := line_without_activities(assigned, replaced_outside_rows if is_older_fact else replaced):
+            if remaining := line_without_activities(
+                assigned, replaced_outside_rows if _is_sole(assigned) else replaced
+            ):
                 yield key, remaining
         elif not covers_all and names.isdisjoint(_names_of(assigned.line)):
             yield key, assigned

@@ -40,7 +40,7 @@ _SOURCE: Final = "ข้อมูลสมมติ"
 _TARGETS: Final = {"paid": (25, 50, 75, 95), "used": (40, 65, 85, 100)}  # percentages by quarter
 _PERCENTS: Final = {Milestone.STARTED: 25, Milestone.HALF: 60, Milestone.FINISHED: 100}
 
-_FundedActivities = Mapping[YearActivity, SampleSpec]
+_FundedActivities = Mapping[YearActivity, SampleSpec]  # By each project's first activity.
 
 
 def add_budget_year(engine: ProcessEngine, now: dt.datetime) -> None:
@@ -48,16 +48,15 @@ def add_budget_year(engine: ProcessEngine, now: dt.datetime) -> None:
     specs = {invented_uid(UNIT, key): spec for key, spec in load_sample(f"{UNIT}-annual")["running"].items()}
     rows = [_project_row(uid, spec, rank) for rank, (uid, spec) in enumerate(specs.items(), 1)]
     results = {
-        uid: (ScreeningOutcome.Y1 if "milestone" in spec else ScreeningOutcome.Y2, _satang(spec))
+        activity.uid: (ScreeningOutcome.Y1 if "milestone" in spec else ScreeningOutcome.Y2, activity.requested or 0)
         for uid, spec in specs.items()
+        for activity in _activity_rows(uid, spec)
     }
     with engine.unit_of_work(office_holder(engine, planner_of(UNIT), now).actor) as uow:
         year = open_year(uow, UNIT, fiscal_year(day_of(now)), rows)
         set_screening(uow, year.id, results, on=first_day(year))
         activities = activities_of(uow.session, year.id)
-        funded = {
-            activity: specs[uid] for uid, activity in activities.items() if activity.outcome == ScreeningOutcome.Y1
-        }
+        funded = {activities[uid]: spec for uid, spec in specs.items() if "milestone" in spec}
         _record_money(uow, year, funded)
         record_reports(uow, year.id, list(_reports(year, funded, day_of(now))))
         _record_contract(uow, year, *next(iter(funded.items())))
@@ -77,7 +76,7 @@ def _project_row(uid: str, spec: SampleSpec, rank: int) -> ProjectRow:
     return ProjectRow(
         uid,
         spec["name"],
-        [ActivityRow(uid, spec["name"], _satang(spec))],
+        _activity_rows(uid, spec),
         issue_uid=invented_uid(UNIT, spec["issue"]),
         issue_name=issue_at_position(int(spec["issue"].removeprefix("i")), issue["name"]).label,
         owner=owner,
@@ -87,14 +86,23 @@ def _project_row(uid: str, spec: SampleSpec, rank: int) -> ProjectRow:
     )
 
 
+def _activity_rows(uid: str, spec: SampleSpec) -> list[ActivityRow]:
+    """Return a project's only activity, or else equal parts, for which the sheet has one row."""
+    names = spec.get("parts", [spec["name"]])
+    uids = [uid, *(f"{uid}-{number}" for number in range(2, len(names) + 1))]
+    return [ActivityRow(key, name, _satang(spec) // len(names)) for key, name in zip(uids, names, strict=True)]
+
+
 def _record_money(uow: UnitOfWork, year: BudgetYear, funded: _FundedActivities) -> None:
     """Record the year's budget, spending and leftovers."""
     budget = []
     spending = []
+    activities = activities_of(uow.session, year.id).values()
     for activity, spec in funded.items():
         amount = _satang(spec)
         expense = Expense.CAPITAL if spec.get("capital") else Expense.CURRENT
-        line = NewLine(activity.name, amount, expense=expense, shares={activity.id: amount})
+        shares = {part.id: part.requested or 0 for part in activities if part.project_id == activity.project_id}
+        line = NewLine(spec["name"], amount, expense=expense, shares=shares)
         budget.append(line)
         spending.append(replace(line, paid=amount * spec["paid"] // 100, committed=amount * spec["committed"] // 100))
     record_statement(uow, year.id, NewStatement(StatementKind.REGISTERED, first_day(year), budget, _SOURCE))
@@ -121,7 +129,7 @@ def _reports(year: BudgetYear, funded: _FundedActivities, today: dt.date) -> Ite
             outputs=spec.get("outputs"),
             obstacles=spec.get("obstacles"),
             percent=_PERCENTS.get(spec["milestone"]),
-            spending={activity.id: Spending(paid + committed, paid)},
+            spending={} if "parts" in spec else {activity.id: Spending(paid + committed, paid)},
         )
 
 

@@ -6,8 +6,10 @@ can release money that it no longer needs. A later year can compensate a contrac
 
 from __future__ import annotations
 
+import datetime as dt
 from collections import Counter
 from collections.abc import Callable, Sequence
+from typing import Any
 
 from flask import Blueprint, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
@@ -220,6 +222,12 @@ def _submit_or_render(
     return form.render("monitoring/year_end/form.html", back=back_url, heading=title, lead=lead)
 
 
+def _repeated_payments(read: Reading, task: Task) -> list[dict[str, Any]]:
+    """Return the reports that an upgrade has found to repeat a divided payment."""
+    reports = read.instances.get(task.instance_id).variables.get("repeated_payments", ())
+    return [report | {"day": dt.date.fromisoformat(report["day"])} for report in reports]
+
+
 def _render_year_end(read: Reading, frame: YearFrame, form: YearEndForm) -> str:
     year = frame.year
     position = form.settlement.position
@@ -285,6 +293,7 @@ def _year_end_panel(read: Reading, task: Task) -> Contribution | None:
         changes = read.instances.get(task.instance_id).variables.get("changes", ())
         minus_lines = inferred_minus_lines(load_year_position(read.session, year.id))
         context = {"year_id": year.id, "changes": changes, "minus_lines": minus_lines}
+        context["repeated_payments"] = _repeated_payments(read, task)
         return Contribution("monitoring/year_end/slots/changed_amounts.html", context)
     return Contribution("monitoring/year_end/slots/list.html", {"year_id": year.id})
 

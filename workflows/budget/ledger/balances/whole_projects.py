@@ -36,7 +36,7 @@ def _whole_project(year: YearPosition, project_id: int, history: RowHistory) -> 
         year.contracts.shares_of(year.project_activities[project_id]),
     )
     funded_ids = [key for key in activity_ids if year.activities[key].budget] or activity_ids
-    spending = ProjectSpending(row, {key: year.spending_of(key) for key in activity_ids}, funded_ids)
+    spending = ProjectSpending(row, {key: year.spending_of(key) for key in activity_ids}, funded_ids, history.parts)
     money = sum_positions(year.activities[key] for key in activity_ids)
     figure, disagreement = spending.on(compare_totals=not (year.year_end or money.lapsed))
     whole = WholeProject(project_id, activity_ids, history.statement_ids, spending, money, figure.as_of, disagreement)

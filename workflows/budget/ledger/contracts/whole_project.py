@@ -38,6 +38,7 @@ class ProjectSpending:
     row: ActivitySpending  # The row's figures, with the shares of all the activities.
     activities: Mapping[int, ActivitySpending]
     funded_ids: Collection[int]  # Only these activities are asked for reports.
+    parts: Mapping[dt.date, Collection[int]]  # By day, the activities whose lines in a sheet are a part of the row.
     # By activity id, the budgets to which commitments are limited, as they are at the year end.
     limits: Mapping[int, int] = field(default_factory=dict)
 
@@ -117,7 +118,7 @@ class ProjectSpending:
         return Spent(self._within_limits(figure, own), _first(causes))
 
     def _newer(self, row: SpendingFigure, day: dt.date, totals_until: dt.date = dt.date.min) -> _Newer:
-        """Find the figures up to a day that follow a row. A report follows a sheet of the same day.
+        """Find the figures up to a day that follow a row. Those of its own day do too, unless they are a part of it.
 
         At the year end, an activity's figures count up to its first total from that day to `totals_until`.
         """
@@ -125,7 +126,8 @@ class ProjectSpending:
         for key, spending in self.activities.items():
             until = spending.first_total_day(day, totals_until) or day
             for figure in spending.figures:
-                follows_row = figure.as_of >= row.known_on if figure.report_id else figure.as_of > row.known_on
+                is_part = not figure.report_id and key in self.parts[row.known_on]
+                follows_row = figure.as_of > row.known_on if is_part else figure.as_of >= row.known_on
                 if follows_row and figure.known_on <= until:
                     newer.payments.update(() if figure.paid is None else (key,))
                     newer.totals.update(() if figure.committed is None else (key,))
