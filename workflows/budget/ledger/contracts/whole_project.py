@@ -148,8 +148,8 @@ class ProjectSpending:
         return None
 
     def _within_limits(self, figure: SpendingFigure, own: Mapping[int, SpendingFigure]) -> SpendingFigure:
-        """Leave out what activities are known to lack, because another activity's free money cannot pay it."""
-        missing = sum(max(0, own[key].used - limit) for key, limit in self.limits.items())
+        """Leave out the commitments that exceed their activities' budgets, because no other activity can pay them."""
+        missing = sum(max(0, min(own[key].used - limit, own[key].committed or 0)) for key, limit in self.limits.items())
         return figure._replace(committed=max(0, figure.committed - missing)) if figure.committed and missing else figure
 
 
