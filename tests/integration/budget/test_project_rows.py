@@ -9,6 +9,7 @@ from sqlalchemy import select
 from saanphaen.workflows.budget.ledger.balances import load_year_position, load_year_positions
 from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown, budget_breakdown
 from saanphaen.workflows.budget.ledger.contracts.committed import Cause
+from saanphaen.workflows.budget.ledger.expiry import expired_amounts
 from saanphaen.workflows.budget.ledger.models import BudgetYear, Share
 from saanphaen.workflows.budget.ledger.statements import withdraw_statement
 from saanphaen.workflows.budget.monitoring.progress_sheet.prefilled import prefilled_sheet
@@ -20,6 +21,7 @@ from saanphaen.workflows.budget.monitoring.year_end.commands import release_left
 from saanphaen.workflows.budget.monitoring.year_end.errors import AmountTooHigh, NotLeftover, ReturningActivityUnknown
 from saanphaen.workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision
 from saanphaen.workflows.budget.project_changes.compensation import lapsed_contracts
+from saanphaen.workflows.budget.withdrawals.errors import YearEndRestsOnEntry
 from saanphaen.workflows.core.calendar import day_of
 from tests.support.budget.ledger import MILLION, PROJECTS
 from tests.support.budget.project_rows import CLOSE, Road
@@ -198,6 +200,14 @@ def test_a_projects_line_takes_an_exception_and_asks_which_activity_returns_mone
     assert road.ledger.activities[LIGHTS].returned == MILLION
 
 
+def test_a_row_cannot_be_withdrawn_from_under_the_exception_for_its_line(road):
+    statement_id = road.row(CLOSE, 3, 4)
+    settle(road, paving=SettlementDecision(2 * MILLION, reason="กรมบัญชีกลางอนุมัติ"))
+
+    with pytest.raises(YearEndRestsOnEntry):
+        withdraw_statement(road.uow, road.year.id, statement_id, "ผิดไฟล์")
+
+
 def test_a_compensation_pays_the_debt_of_the_whole_project(office):
     for day, documents in (
         ("2027-02-10", [("contract", 10, "paving", 3), ("contract", 20, "lights", 2), ("row", CLOSE, 1, 5)]),
@@ -215,3 +225,4 @@ def test_a_compensation_pays_the_debt_of_the_whole_project(office):
     with office.engine.reading() as read:
         assert load_year_position(read.session, office.later.id).total.committed == 3 * MILLION
         assert lapsed_contracts(read.session, read.session.get(BudgetYear, office.later.id)) == {}
+        assert expired_amounts(load_year_position(read.session, office.year_id), 1) == (3 * MILLION, 3 * MILLION)

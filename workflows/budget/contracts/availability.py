@@ -53,6 +53,6 @@ def signing_in_time(
 
 def _carry_over(position: YearPosition, activity_id: int, today: dt.date) -> tuple[int, int]:
     """Return what an activity carries over, and its commitments beyond what is left of that."""
-    amounts = amounts_before_expiry(position, today)[activity_id]
-    committed = position.activities[activity_id].stated_committed or 0
+    amounts = amounts_before_expiry(position, today)[position.settled_with(activity_id)[0]]
+    committed = position.spending_position(activity_id).stated_committed or 0
     return amounts.carried, max(0, committed - amounts.still_carried)

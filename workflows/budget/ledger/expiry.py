@@ -23,8 +23,8 @@ def expired_amounts(position: YearPosition, project_id: int) -> tuple[int, int]:
     """Return a project's carried money that lapsed at the expiry, and the part of it that was under contract."""
     earlier = amounts_before_expiry(position, position.carry_until)
     expired = under_contract = 0
-    for activity_id in position.project_activities.get(project_id, ()):
-        money, before = position.activities[activity_id], earlier[activity_id]
+    for key, money in position.spending_positions_of(position.project_activities.get(project_id, ())).items():
+        before = earlier[key]
         satang = max(0, money.lapsed - before.lapsed)
         without_contract = money.lapsed - money.lapsed_contract
         expired += satang

@@ -15,6 +15,8 @@ from sqlalchemy import select
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_position
 from saanphaen.workflows.budget.ledger.command_support import lock_year, log_year_event
+from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
+from saanphaen.workflows.budget.ledger.contracts.whole_project import ProjectSpending
 from saanphaen.workflows.budget.ledger.funds import Move, move_funds, reserved_for
 from saanphaen.workflows.budget.ledger.models import BudgetYear, Movement, YearProject
 from saanphaen.workflows.budget.ledger.permissions import budget_access_of
@@ -136,14 +138,20 @@ class MoneyUses:
             old, new = before.activities[activity_id], after.activities[activity_id]
             has_changed = (old.paid, old.stated_committed) != (new.paid, new.stated_committed)
             return has_changed and any(_given_up(movements, kind)[activity_id] > 0 for kind in _STORED_YEAR_END)
-        if (exception := decision.exceptions.get(activity_id)) is None:
+        whole, remaining = before.whole_projects.get(activity_id), after.whole_projects.get(activity_id)
+        key = activity_id
+        sources: tuple[ActivitySpending | ProjectSpending, ...] = before.spending_of(key), after.spending_of(key)
+        if whole and whole.decision_key in decision.exceptions:
+            if remaining is None:  # The exception is for a line that only the project's row makes.
+                return True
+            key, sources = whole.decision_key, (whole.spending, remaining.spending)
+        if (exception := decision.exceptions.get(key)) is None:
             return False
-        sources = before.spending_of(activity_id), after.spending_of(activity_id)
         paid_before, paid_after = (max(0, source.on(exception.day).figure.paid or 0) for source in sources)
         dispute_before, dispute_after = (
             source.closing(after.last_day, decision.first_day).dispute for source in sources
         )
-        decided = decision.disputes.get(activity_id)
+        decided = decision.disputes.get(key)
         return paid_before == exception.paid != paid_after or dispute_before == decided != dispute_after
 
     def _refusal_for(self, change: ProjectChange) -> EntryInUse:

@@ -109,6 +109,7 @@ def limit_activities(year: YearPosition, whole: WholeProject) -> None:
     rooms = [max(0, (money.budget or 0) - money.returned - money.used) for money in activities]
     lapsed = whole.money.lapsed - sum(money.lapsed for money in activities)
     for money, room in zip(activities, rooms, strict=True):
-        money.undivided = max(0, whole.undivided) + lapsed
+        money.undivided = max(0, whole.undivided)
+        money.undivided += min(lapsed, max(0, money.available or 0))
         money.own_undivided = max(0, min(room, whole.undivided - (sum(rooms) - room)))
         money.disputes = money.disputes or int(whole.disagreement is not None)
