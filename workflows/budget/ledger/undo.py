@@ -21,6 +21,7 @@ from saanphaen.workflows.budget.ledger.imports import StatementRecord
 from saanphaen.workflows.budget.ledger.lines import statement_is_valid
 from saanphaen.workflows.budget.ledger.models import LedgerStatement, Withdrawal
 from saanphaen.workflows.budget.ledger.statements import replacing_letter, withdraw_statement
+from saanphaen.workflows.budget.ledger.withdrawing import withdrawing
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
 from saanphaen.workflows.organization.approvals.differences import dry_run
@@ -55,11 +56,15 @@ class UndoBudgetImport(UndoByWithdrawal):
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        withdraw_statement(uow, int(stored.scope), _statement_id(uow, stored), self.reason or UNDO_REASON)
+        statement_ids = [_statement_id(uow, stored)]
         if letter_id := load_undo_record(stored, StatementRecord).letter_id:
             while correction := replacing_letter(uow.session, letter_id):
                 letter_id = correction.id
-            withdraw_statement(uow, int(stored.scope), letter_id, self.reason or UNDO_REASON)
+            statement_ids.append(letter_id)
+        reason = self.reason or UNDO_REASON
+        with withdrawing(uow, [uow.session.get_one(LedgerStatement, key) for key in statement_ids], reason):
+            for statement_id in statement_ids:
+                withdraw_statement(uow, int(stored.scope), statement_id, reason)
 
 
 def _statement_id(uow: UnitOfWork, stored: StoredImport) -> int:
