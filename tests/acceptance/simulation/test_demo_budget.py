@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from contextlib import closing
 
 import pytest
@@ -10,6 +11,7 @@ from sqlalchemy import select
 from saanphaen.workflows import install
 from saanphaen.workflows.budget.ledger.permissions import budget_access_of
 from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.budget.monitoring.lapsing import LapseRisk, lapsing_groups
 from saanphaen.workflows.budget.monitoring.overview import load_monitoring_overviews
 from saanphaen.workflows.budget.monitoring.signals.models import Signal
 from saanphaen.workflows.budget.monitoring.signals.states import WarningRule
@@ -43,4 +45,6 @@ def test_the_governor_sees_spending_a_late_project_and_warnings(database_url, da
             assert len(found.reported) == len(found.funded) == 8
             assert [row.days_late for row in found.late] == [75]
             assert sum(one.outcome == "Y2" for one in activities_of(uow.session, found.year.id).values()) == 2
+            risks = {group.risk for group in lapsing_groups(uow.session, "TH-52", dt.date(year - 543, 9, 30))}
+            assert risks == {LapseRisk.UNCOMMITTED, LapseRisk.ENDS_LATE}
             assert {WarningRule.SLIPPING, WarningRule.LEFTOVER} <= set(uow.session.scalars(select(Signal.rule)))

@@ -19,6 +19,7 @@ from saanphaen.workflows.notifications.models import Notification
 from tests.support.budget.ledger import MILLION, PROJECTS, funded_year
 from tests.support.budget.progress import report
 from tests.support.budget.signals import SignalOffice, stored_signal
+from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.pages.form_users import send_drawn_form
 from tests.support.plans.data_requests import texts_at_xpath
 
@@ -119,6 +120,8 @@ def test_last_years_carried_money_heads_this_years_summary(office):
     assert all(
         text in carried for text in ("6,000,000 บาท จะพับใน 9 วัน", PROJECTS["road"][0], "5,000,000", "31 มี.ค. 71")
     )
+    printed = bare_text_of(governor.get(f"/monitoring/{office.unit}/2571/sheet").data)
+    assert bare("6,000,000 บาท จะพับใน 9 วัน") in printed
     url = texts_at_xpath(page, "//*[@data-chase]/@href")[0]
     assert send_drawn_form(governor, url, url.partition("/chase")[2], instruction="เร่งตรวจรับ").status_code == 303
     task = office.action_tasks()["agency"]

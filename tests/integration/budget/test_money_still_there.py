@@ -8,6 +8,8 @@ import pytest
 from saanphaen.workflows.budget.contracts.commands import record_contract
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
+from saanphaen.workflows.budget.ledger.funds import Move, append_moves
+from saanphaen.workflows.budget.ledger.states import MovementKind
 from saanphaen.workflows.budget.monitoring.year_end.commands import settle_year
 from saanphaen.workflows.budget.monitoring.year_end.settlement import SettlementDecision
 from saanphaen.workflows.budget.project_changes import errors
@@ -139,3 +141,18 @@ def test_the_review_task_offers_to_lower_a_compensation_after_a_late_payment(off
     office.engine.run_due()
     assert compensating_money(office) == (2 * MILLION, 2 * MILLION)
     assert not office.engine.tasks(process_id="budget-reentry")
+
+
+def test_two_requests_never_block_each_other(office):
+    """The free funds have 3 million, of which two requests reserve 1 and 2. Then a return takes 1 away."""
+    office.approve(office.send(ProjectEdit("road", budgets={"paving": 3 * MILLION})))
+    first = office.send(ProjectEdit("market", budgets={"fair": MILLION}))
+    second = office.send(ProjectEdit("craft", budgets={"course": 2 * MILLION}))
+    office.run(append_moves, [Move(None, None, MILLION, MovementKind.RETURN)], basis="ส่งคืน")
+    for change in (first, second):
+        office.approve(change, until=ProjectChangeStep.TRANSFER)
+
+    office.decide(second)
+
+    with pytest.raises(errors.LeftoverGone):
+        office.decide(first)

@@ -216,3 +216,11 @@ def test_a_move_to_the_same_rank_is_not_confirmed_as_a_move(office):
     browser = office.browser("planner")
 
     assert tone(browser, move(browser, page_of(browser, office.url), "a", "1")) == "due"
+
+
+def test_a_total_below_the_advised_minimum_is_not_also_called_too_high(sqlite_url, tmp_path):
+    with closing(ActionOffice(sqlite_url, tmp_path)) as office:
+        add_projects(office, {"a": 310 * MILLION})  # The envelope is 300 million.
+        page = page_of(office.browser("planner"), f"/action-plans/{office.document_id}/ranking")
+    assert page.xpath("//*[@data-envelope-warning]")
+    assert "โครงการสำรอง" in page.xpath("string(//*[@data-excess])")

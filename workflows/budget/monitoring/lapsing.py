@@ -134,10 +134,10 @@ def lapsing_amounts(
     """Return a year's money that will lapse. `statuses` holds the reported progress by project id."""
     if not _listed_from(fiscal_year(position.last_day)) <= today <= position.carry_until:
         return []
-    holders: dict[int | None, BudgetPosition] = {**position.projects, None: position.outside_activities}
+    holders = [*position.projects.items(), (None, position.outside_activities)]
     return [
         lapsing
-        for project_id, money in holders.items()
+        for project_id, money in holders
         for lapsing in _risks_of(position, project_id, money, statuses.get(project_id or 0), today)
         if lapsing.amount > 0
     ]
