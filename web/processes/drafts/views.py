@@ -72,7 +72,7 @@ def describe_other_drafts(read: Reading, draft: Draft) -> list[str]:
     return [
         _(
             "You have another draft of this process: “%(title)s”. Whichever comes later has to be merged.",
-            title=other.title,
+            title=translated(other.title),
         )
         if other.created_by == current_user.person_id
         else _(
