@@ -178,6 +178,15 @@ class DraftNotEditable(StateConflict):
     code = "draft_not_editable"
 
 
+class IncidentStopsInstance(StateConflict):
+    """Expected an incident that stops no instance, but this one does; retry it, or repair or cancel the instance.
+
+    Closing the incident would leave its instance stopped, with nothing to show that.
+    """
+
+    code = "incident_stops_instance"
+
+
 class VersionGetsStuck(StateConflict):
     """Expected a version in which every path continues, but instances get stuck in it; migrate to a corrected one.
 

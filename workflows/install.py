@@ -90,6 +90,7 @@ from saanphaen.workflows.processes.deploy_rules.required_steps import (
 )
 from saanphaen.workflows.processes.deploy_rules.validation import NOT_APPROVED, definition_rules, known_offices
 from saanphaen.workflows.processes.optional_variables import optional_variables
+from saanphaen.workflows.processes.repairs.closing_incidents import guard_closed_incidents
 from saanphaen.workflows.processes.shipped.commands import deploy_if_missing, upgrade_all
 
 if TYPE_CHECKING:
@@ -309,7 +310,7 @@ def open_with(
         start_refusal=why_not_start,
         mask_history=masked_history,
         messages=messages(),
-        listeners=(*in_order(planning_listeners), *listeners),
+        listeners=(*in_order(planning_listeners), partial(guard_closed_incidents, BINDINGS), *listeners),
         duties=duties,
     )
     return ProcessEngine.open(

@@ -10,13 +10,12 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 from collections.abc import Callable, Collection, Mapping
-from itertools import takewhile
 from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import select
 
 from saanphaen.engine.drafts.catching_up import DraftMerger
-from saanphaen.engine.drafts.rows import ADOPTED, DraftRows, to_draft
+from saanphaen.engine.drafts.rows import ADOPTED, KEEPS_SCHEDULED, DraftRows, to_draft
 from saanphaen.engine.drafts.service import Drafts
 from saanphaen.engine.errors import DeploymentRejected, DraftOvertaken, InvalidArgument, StateConflict
 from saanphaen.engine.execution.transaction import Transaction
@@ -38,6 +37,7 @@ _APPROVED: Final = _DRAFT.state == str(DraftState.APPROVED)
 # The kinds of history entry that store the proposer's justification and the approver's confirmation.
 GROUNDS_NAMED: Final = "grounds_named"
 GROUNDS_CONFIRMED: Final = "grounds_confirmed"
+_OVERTAKEN: Final = "overtaken"
 
 
 class Proposals:
@@ -119,8 +119,19 @@ class Proposals:
             arguments["grounds"] = grounds
         return self._commands.once(Draft, "submit", arguments, execute, idempotency_key)
 
-    def roll_back(self, definition_id: int, *, title: str, note: str, idempotency_key: str | None = None) -> Draft:
+    def roll_back(
+        self,
+        definition_id: int,
+        *,
+        title: str,
+        note: str,
+        keep_scheduled: Collection[int] = (),
+        idempotency_key: str | None = None,
+    ) -> Draft:
         """Propose to redeploy the exact files of an earlier version, and return the new draft.
+
+        When the rollback takes effect, each draft that is `scheduled` for the process returns to editing. Those whose
+        IDs are in `keep_scheduled` stay approved instead, and replace the restored version whole at their time.
 
         Raises:
             StateConflict: The version has the same content as the current version.
@@ -138,10 +149,31 @@ class Proposals:
             files = self._deployments.files(definition_id)
             self._require_justified(self._deployments.check_proposed(files), lambda _name: False)
             draft = self._drafts.create(files, title=title, base_id=definition_id)
-            return self._mark_proposed(draft.id, draft.revision, note)
+            proposal = self._mark_proposed(draft.id, draft.revision, note)
+            for scheduled in self.scheduled(definition.key):
+                if scheduled.id in keep_scheduled:
+                    self._rows.record_event(draft.id, KEEPS_SCHEDULED, proposal.revision, _revision_key(scheduled))
+            return proposal
 
-        arguments = {"definition": definition_id, "note": note}
+        arguments: dict[str, object] = {"definition": definition_id, "note": note}
+        if keep_scheduled:
+            arguments["keep_scheduled"] = sorted(keep_scheduled)
         return self._commands.once(Draft, "roll_back", arguments, execute, idempotency_key)
+
+    def scheduled(self, process_id: str) -> list[Draft]:
+        """Return the approved drafts of a process that wait for their effective time, earliest first."""
+        statement = select(DraftRow.__table__).where(_APPROVED, _DRAFT.process_id == process_id)
+        return [
+            to_draft(row) for row in self._tx.connection.execute(statement.order_by(_DRAFT.effective_at, _DRAFT.id))
+        ]
+
+    def scheduled_after_rollback(self, draft_id: int) -> list[tuple[Draft, bool]]:
+        """Return each scheduled draft that a proposed rollback affects, and whether it stays approved."""
+        restored = self.goes_back_to(draft_id)
+        if restored is None:
+            return []
+        kept = self._rows.notes_since(draft_id, KEEPS_SCHEDULED, since="proposed")
+        return [(draft, _revision_key(draft) in kept) for draft in self.scheduled(restored.key)]
 
     def goes_back_to(self, draft_id: int) -> ProcessDefinition | None:
         """Return the earlier version that a rollback proposal restores, or None for any other draft."""
@@ -155,7 +187,7 @@ class Proposals:
 
     def grounds(self, draft_id: int) -> str:
         """Return the justification given with the draft's latest proposal, or an empty string if none was needed."""
-        return next(iter(self._notes_since(draft_id, GROUNDS_NAMED, since="proposed")), "")
+        return next(iter(self._rows.notes_since(draft_id, GROUNDS_NAMED, since="proposed")), "")
 
     def overtaken(self, draft_id: int) -> Overtaken | None:
         """Return the version deployed since the draft was created, with a merge preview, or None if there is none."""
@@ -262,7 +294,10 @@ class Proposals:
                 draft_id, revision, DraftState.APPROVED, kind, note=note, only_from=DraftState.PROPOSED
             )
         self._rows.record_event(draft_id, kind, revision, note)
+        scheduled = self.scheduled_after_rollback(draft_id)
         self._deploy(row)
+        for draft, is_kept in scheduled:
+            self._settle_scheduled(draft, is_kept=is_kept)
         return to_draft(self._rows.read(draft_id))
 
     def deploy_due(self) -> int:
@@ -283,17 +318,29 @@ class Proposals:
             return 0
         lock_versions(tx)
         if self.overtaken(row.id) is not None:
-            self._rows.change(row, state=str(DraftState.EDITING))
-            self._rows.record_event(row.id, "refused", row.revision)
+            self._return_overtaken(row)
             return 1
         try:
             with tx.savepoint():
-                self._require_confirmed(row.id, self._notes_since(row.id, GROUNDS_CONFIRMED, since="proposed"))
+                self._require_confirmed(row.id, self._rows.notes_since(row.id, GROUNDS_CONFIRMED, since="proposed"))
                 self._deploy(row)
         except DeploymentRejected as rejected:
             self._rows.change(row, state=str(DraftState.EDITING))
             self._rows.record_event(row.id, "refused", row.revision, rejected.message)
         return 1
+
+    def _settle_scheduled(self, draft: Draft, *, is_kept: bool) -> None:
+        """After a rollback, base a scheduled draft on the restored version, or return it to editing."""
+        row = self._rows.lock_unchanged(draft.id, draft.revision, DraftState.APPROVED)
+        if is_kept:
+            self._rows.change(row, base_id=self._deployments.latest(draft.process_id).id)
+            self._rows.record_event(draft.id, "kept_after_rollback", row.revision + 1)
+        else:
+            self._return_overtaken(row)
+
+    def _return_overtaken(self, row: Row[Any]) -> None:
+        self._rows.change(row, state=str(DraftState.EDITING))
+        self._rows.record_event(row.id, _OVERTAKEN, row.revision)
 
     def _mark_proposed(
         self,
@@ -349,10 +396,9 @@ class Proposals:
             raise DeploymentRejected(problems)
         return list(dict.fromkeys(names))
 
-    def _notes_since(self, draft_id: int, kind: str, *, since: str) -> list[str]:
-        """Return the notes of the history entries of `kind` that follow the latest entry of the kind `since`."""
-        latest = takewhile(lambda event: event.kind != since, reversed(self._drafts.events(draft_id)))
-        return [event.note for event in latest if event.kind == kind]
+
+def _revision_key(draft: Draft) -> str:
+    return f"{draft.id}:{draft.revision}"
 
 
 def next_scheduled_deployment(session: Session) -> dt.datetime | None:

@@ -7,6 +7,7 @@ Its authors are tracked because somebody else must approve it.
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
+from itertools import takewhile
 from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import delete, func, insert, select, update
@@ -29,6 +30,8 @@ EDITED: Final = "edited"
 """The kind of event that makes its actor an author. The draft's history does not show it."""
 ADOPTED: Final = "adopted"
 """The kind of event by which its actor takes responsibility for all earlier edits."""
+KEEPS_SCHEDULED: Final = "keeps_scheduled"
+"""The kind of event whose note names a scheduled draft that a rollback keeps. The history does not show it."""
 
 Changes = Mapping[str, bytes | None]
 """File contents by name. None deletes a file."""
@@ -132,6 +135,12 @@ class DraftRows:
                 authors=tuple(sorted(self.authors(draft))),
             )
         )
+
+    def notes_since(self, draft_id: int, kind: str, *, since: str) -> list[str]:
+        """Return the notes of the events of `kind` that follow the latest event of the kind `since`, newest first."""
+        events = select(_EVENT.kind, _EVENT.note).where(_EVENT.draft_id == draft_id, _EVENT.kind.in_((kind, since)))
+        rows = self._tx.connection.execute(events.order_by(_EVENT.id.desc())).all()
+        return [row.note for row in takewhile(lambda row: row.kind != since, rows)]
 
     def authors(self, row: Row[Any]) -> frozenset[str]:
         """Return everyone who edited a draft, and the person who proposed it."""

@@ -18,7 +18,7 @@ from saanphaen.engine.bpmn.rules import UnreadableXml
 from saanphaen.engine.bpmn.vocabulary import PROCESS
 from saanphaen.engine.decisions import Outcome, decide, read_decisions
 from saanphaen.engine.drafts.migration_preview import DraftMigration
-from saanphaen.engine.drafts.rows import EDITED, Changes, DraftRows, to_draft
+from saanphaen.engine.drafts.rows import EDITED, KEEPS_SCHEDULED, Changes, DraftRows, to_draft
 from saanphaen.engine.drafts.undo import DraftUndo
 from saanphaen.engine.drafts.updates import UPDATE_SOURCE_EVENT, load_update_source
 from saanphaen.engine.errors import ExpressionError, InvalidArgument, LimitExceeded, StateConflict
@@ -89,7 +89,7 @@ class Drafts:
 
     def events(self, draft_id: int) -> list[DraftEvent]:
         """Return the history of a draft, oldest entry first."""
-        is_visible = _EVENT.kind.not_in((EDITED, UPDATE_SOURCE_EVENT))
+        is_visible = _EVENT.kind.not_in((EDITED, KEEPS_SCHEDULED, UPDATE_SOURCE_EVENT))
         statement = select(DraftEventRow.__table__).where(_EVENT.draft_id == draft_id, is_visible).order_by(_EVENT.id)
         return [
             DraftEvent(row.at, row.kind, row.actor, row.capacity, row.revision, row.note)

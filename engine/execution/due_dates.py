@@ -52,6 +52,17 @@ def describe_due_date(tx: Transaction, wait: Wait, variables: Mapping[str, objec
     return calendar.spell(tx.session, wait.due_date, now=_period_start(wait, now), variables=variables)
 
 
+def resolve_date(
+    tx: Transaction, value: object, variables: Mapping[str, object], now: dt.datetime
+) -> dt.datetime | None:
+    """Return the time of a due date setting that is counted from `now`, or None for an empty one."""
+    if value is None or value == "":
+        return None
+    if tx.ports.calendar is not None:
+        return tx.ports.calendar.resolve(tx.session, value, now=now, variables=variables)
+    return IsoCalendar(tx.config.zone).resolve(None, value, now=now, variables=variables)
+
+
 def _period_start(wait: Wait, now: dt.datetime) -> dt.datetime:
     """Return the start of a task's due period, which is `now` unless the task resumes an earlier one."""
     return now if wait.resumed is None else wait.resumed.since
@@ -66,11 +77,7 @@ def _resolve_date(
     *,
     source: Expression | None,
 ) -> dt.datetime | None:
-    if value is None or value == "":
-        return None
     try:
-        if tx.ports.calendar is not None:
-            return tx.ports.calendar.resolve(tx.session, value, now=now, variables=variables)
-        return IsoCalendar(tx.config.zone).resolve(None, value, now=now, variables=variables)
+        return resolve_date(tx, value, variables, now)
     except (ValueError, TypeError, OverflowError) as error:
         raise StepFailed(wait.element_id, "due_date_error", with_source(error, source), wait.token) from error

@@ -74,14 +74,20 @@ def open_incident(
     return incident_id
 
 
-def resolve_incident(tx: Transaction, instance: LockedInstance | None, incident: int, element_id: str | None) -> bool:
-    """Resolve an open incident. Return False if it was already resolved."""
+def resolve_incident(
+    tx: Transaction, instance: LockedInstance | None, incident: int, element_id: str | None, *, is_retry: bool = False
+) -> bool:
+    """Resolve an open incident. Return False if it was already resolved.
+
+    With `is_retry`, the audit entry says that the job only runs again, and so may fail again.
+    """
     values = {"key": incident, "at": tx.now, "by": tx.actor.id}
     if tx.connection.execute(_RESOLVE, values).rowcount != 1:
         return False
     if instance is not None:
         instance.incidents -= 1
-        instance.record("incident_resolved", element_id, {"incident": incident}, by=tx.actor)
+        details = {"incident": incident, "retried": True} if is_retry else {"incident": incident}
+        instance.record("incident_resolved", element_id, details, by=tx.actor)
     tx.emit(
         IncidentResolved(
             at=tx.now,
@@ -95,13 +101,13 @@ def resolve_incident(tx: Transaction, instance: LockedInstance | None, incident:
     return True
 
 
-def resolve_job_incidents(tx: Transaction, instance: LockedInstance, job_id: int) -> None:
+def resolve_job_incidents(tx: Transaction, instance: LockedInstance, job_id: int, *, is_retry: bool = False) -> None:
     """Close the incidents of one job."""
     if instance.incidents == 0:
         return
     for row in tx.connection.execute(_OPEN_INCIDENTS, {"run": instance.id}).all():
         if row.job_id == job_id:
-            resolve_incident(tx, instance, row.id, row.element_id)
+            resolve_incident(tx, instance, row.id, row.element_id, is_retry=is_retry)
 
 
 def resolve_incidents_of_closed_jobs(tx: Transaction, instance: LockedInstance) -> None:

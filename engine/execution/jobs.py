@@ -141,7 +141,7 @@ def retry_job(instance: LockedInstance, job_id: int) -> None:
     """Close the incident of a failed job, and run the job again after the commit."""
     tx = instance.tx
     tx.connection.execute(_RESET_FOR_RETRY, {"key": job_id, "at": tx.now, "left": tx.config.job_retries})
-    resolve_job_incidents(tx, instance, job_id)
+    resolve_job_incidents(tx, instance, job_id, is_retry=True)
     tx.note_due_time(tx.now)
     tx.immediate_job_ids.append(job_id)
 

@@ -1,50 +1,34 @@
-"""Applies a migration to a locked instance, and undoes it if the instance has not advanced since.
-
-A migration moves an instance to another process version. An instance's state is stored in named parts, and an undo
-snapshot is stored next to them. It contains the previous content of each changed part, under `before:<name>`, and a
-journal of row changes. The snapshot is deleted when the instance ends or migrates again, or when the migration is
-undone. In the SQL statements, `run` is the instance's ID.
-"""
+"""Applies a migration to a locked instance, and stores the snapshot with which `undo` reverses it."""
 
 from __future__ import annotations
 
-import hashlib
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
-from sqlalchemy import bindparam, select, update
+from sqlalchemy import bindparam, update
 
 from saanphaen.engine import codec
-from saanphaen.engine.errors import StateConflict
 from saanphaen.engine.events import InstanceMigrated, TaskMigrated
-from saanphaen.engine.execution import correlation
 from saanphaen.engine.execution.candidates import move_candidates
-from saanphaen.engine.execution.close_waits import close_waits
 from saanphaen.engine.execution.effects import EffectWriter
 from saanphaen.engine.execution.event_fields import instance_event_fields, task_event_fields
-from saanphaen.engine.execution.jobs import close_continuation_job, continue_later, hold_jobs, retry_job
-from saanphaen.engine.execution.open_rows import CALL_JOB_KINDS, OpenRows, open_tasks
+from saanphaen.engine.execution.jobs import continue_later, hold_jobs, retry_job
+from saanphaen.engine.execution.open_rows import CALL_JOB_KINDS, OpenRows
 from saanphaen.engine.execution.open_waits import start_child_payload
 from saanphaen.engine.execution.rows import Columns, read_names
 from saanphaen.engine.execution.stepper import refresh_element_instances, save_state
-from saanphaen.engine.execution.task_reopening import restore_tasks
 from saanphaen.engine.execution.transaction import LockedInstance
-from saanphaen.engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind, WaitOpened
+from saanphaen.engine.interpreter.contract import WaitClosed, WaitOpened
 from saanphaen.engine.migration.assignees import release_if_ineligible
 from saanphaen.engine.migration.plan import MigrationPlan
 from saanphaen.engine.migration.preview import MigrationPreview, TaskChange
-from saanphaen.engine.migration.rows import MIGRATED, UNDONE, Journal, rows_match_journal, undo_journal
+from saanphaen.engine.migration.rows import MIGRATED, Journal
+from saanphaen.engine.migration.snapshots import save_snapshot, usable_snapshot_parts
 from saanphaen.engine.states import InstanceState, JobKind, JobState
-from saanphaen.engine.store import IncidentRow, InstanceRow, JobRow, StatePartRow, SubscriptionRow, TaskRow
+from saanphaen.engine.store import IncidentRow, InstanceRow, JobRow, SubscriptionRow, TaskRow
 
-_PART_COLUMNS: Final = StatePartRow.__table__.c
 _JOB_COLUMNS: Final = JobRow.__table__.c
 _INSTANCE_COLUMNS: Final = InstanceRow.__table__.c
-_SNAPSHOT_PART: Final = "before"  # Cannot clash: other part names start with t (tokens), v (variables) or u (records).
-_BELONGS_TO_INSTANCE: Final = _PART_COLUMNS.instance_id == bindparam("run")
-_SELECT_PARTS: Final = (
-    select(_PART_COLUMNS.part, _PART_COLUMNS.data).where(_BELONGS_TO_INSTANCE).order_by(_PART_COLUMNS.part)
-)
 _UPDATE_VERSION: Final = (
     update(InstanceRow).where(_INSTANCE_COLUMNS.id == bindparam("run")).values(definition_id=bindparam("version"))
 )
@@ -66,7 +50,8 @@ def apply_migration(instance: LockedInstance, plan: MigrationPlan, preview: Migr
     assert migrated.process is not None
     assert migrated.change is not None
     previous_version = instance.deployed.definition.version
-    _switch_version(instance, plan.target)
+    earlier_snapshot = usable_snapshot_parts(tx, instance.id)
+    switch_version(instance, plan.target)
     renamed = {old: new for old, new in migrated.element_map.items() if old != new}
     instance.record(MIGRATED, None, _audit_details(instance, preview, plan, renamed, reason), by=tx.actor)
     instance.task_cancel_reason = reason
@@ -87,6 +72,7 @@ def apply_migration(instance: LockedInstance, plan: MigrationPlan, preview: Migr
     remaining_task_ids = {change.before["id"] for change in preview.tasks}
     # The keys are stored. `opened` has the new waits, `dropped` the deleted subscriptions, `cancelled` the cancelled
     # tasks, and `counted` the old due date setting and period start of each task whose due date was recalculated.
+    # `counted_anew` has the new setting and start.
     undo_record = {
         "plan": plan.id,
         "source": plan.source,
@@ -100,82 +86,22 @@ def apply_migration(instance: LockedInstance, plan: MigrationPlan, preview: Migr
         "counted": [
             [change.before["id"], *change.previous_due_basis] for change in preview.tasks if change.previous_due_basis
         ],
+        "counted_anew": [[change.before["id"], *change.due_basis] for change in preview.tasks if change.due_basis],
     }
-    _save_snapshot(instance, migrated.change, preview.parts, undo_record)
-    _emit_migration_events(instance, preview.tasks, previous_version, plan.id, reason)
+    save_snapshot(instance, migrated.change, preview.parts, undo_record, earlier_snapshot)
+    emit_migration_events(instance, preview.tasks, previous_version, plan.id, reason)
 
 
 def retry_stuck(instance: LockedInstance, preview: MigrationPreview) -> None:
-    """Retry the tokens that were stuck in the old version, even if their incident was closed."""
+    """Retry the tokens that were stuck in the old version."""
     for job in preview.open_rows.jobs:
         is_failed_continuation = (job["kind"], job["state"]) == (JobKind.CONTINUE, JobState.FAILED)
         if is_failed_continuation and job["wait_id"] in preview.migrated.stuck:
             retry_job(instance, job["id"])
 
 
-def undo(instance: LockedInstance, *, reason: str, check_version: Callable[[int], None]) -> None:
-    """Undo an instance's last migration, unless `check_version` rejects the previous version.
-
-    If the migration left a removed step for a user task, this cancels the new task and reopens the old one. The worker
-    starts any other destination, after which the instance has advanced.
-
-    Raises:
-        StateConflict: The instance has never migrated, or has advanced since its last migration.
-    """
-    tx = instance.tx
-    parts = _load_state_parts(instance)
-    undo_record = codec.loads(parts[_SNAPSHOT_PART]) if _SNAPSHOT_PART in parts else None
-    if (
-        undo_record is None
-        or undo_record["state"] != _digest(parts)
-        or not rows_match_journal(tx.connection, undo_record["rows"])
-    ):
-        raise StateConflict(
-            "Expected an instance unchanged since its last migration, but it has continued or was never migrated.",
-            instance_id=str(instance.id),
-            reason="moved_on" if undo_record else "never_migrated",
-        )
-    check_version(undo_record["source"])
-    previous_version = instance.deployed.definition.version
-    tasks_before = open_tasks(tx, instance.id)
-    message_keys = [
-        (row["name"], row["correlation_key"]) for row in undo_record["dropped"] if row["kind"] == WaitKind.MESSAGE
-    ]
-    correlation.lock_correlation(tx, message_keys)
-    waits_to_close = [
-        WaitClosed(wait_id, WaitKind(kind), CloseReason.CANCELLED) for wait_id, kind in undo_record["opened"]
-    ]
-    instance.task_cancel_reason = reason
-    close_waits(tx, instance, waits_to_close, already_closed=frozenset())
-    close_continuation_job(instance)
-    undo_journal(tx.connection, undo_record["rows"])
-    _switch_version(instance, undo_record["source"])
-    correlation.subscribe(tx, undo_record["dropped"])
-    _restore_snapshot(instance, parts, undo_record["written"])
-    refresh_element_instances(instance)
-    hold_jobs(tx, instance.id, hold=instance.state is InstanceState.SUSPENDED)
-    details = {"plan": undo_record["plan"], "from": previous_version, "to": instance.deployed.definition.version}
-    due_date_bases = {task_id: (due_date, since) for task_id, due_date, since in undo_record["counted"]}
-    tasks_after = open_tasks(tx, instance.id)
-    changes = [
-        TaskChange(row, tasks_after[task_id], due_date_bases.get(task_id))
-        for task_id, row in tasks_before.items()
-        if task_id in tasks_after
-    ]
-    optional_details = {"renamed": undo_record["renamed"], "reason": reason, "passed_to": _new_holders(changes)}
-    details |= {name: value for name, value in optional_details.items() if value}
-    instance.record(UNDONE, None, details, by=tx.actor)
-    restore_tasks(
-        instance,
-        undo_record.get("cancelled", ()),
-        withdrawn_task_ids=sorted(tasks_before.keys() - tasks_after.keys()),
-        reason=reason,
-    )
-    move_candidates(tx, *((change.before, change.after) for change in changes))
-    _emit_migration_events(instance, changes, previous_version, undo_record["plan"], reason)
-
-
-def _switch_version(instance: LockedInstance, definition_id: int) -> None:
+def switch_version(instance: LockedInstance, definition_id: int) -> None:
+    """Point an instance at another version."""
     instance.tx.connection.execute(_UPDATE_VERSION, {"run": instance.id, "version": definition_id})
     instance.switch_version(definition_id)
 
@@ -203,11 +129,11 @@ def _audit_details(
         for key, steps in (("skipped", skipped), ("returned_to", returned_to))
     }
     optional_details["legal_bases"] = {step: plan.legal_bases[step].strip() for step in verdict.protected}
-    optional_details["passed_to"] = _new_holders(preview.tasks)
+    optional_details["passed_to"] = new_holders(preview.tasks)
     return details | {name: value for name, value in optional_details.items() if value}
 
 
-def _new_holders(changes: Sequence[TaskChange]) -> dict[str, list[str]]:
+def new_holders(changes: Sequence[TaskChange]) -> dict[str, list[str]]:
     """Return, by task ID, the people and groups that have or may claim a task only after its change."""
     gains = {str(change.after["id"]): sorted(_holders(change.after) - _holders(change.before)) for change in changes}
     return {task_id: gained for task_id, gained in gains.items() if gained}
@@ -238,6 +164,9 @@ def _migrate_rows(
 
     for change in preview.tasks:
         journal.change(TaskRow, change.before, **change.after)
+        # An undo needs these even if they are unchanged, to notice a later due date or claim.
+        before, after = ({name: row[name] for name in ("due_at", "assignee")} for row in (change.before, change.after))
+        journal.note(TaskRow, change.before["id"], before, after)
     move_candidates(tx, *((change.before, change.after) for change in preview.tasks))
     for job in related_rows.jobs:
         if job["wait_id"] in closed_wait_ids:
@@ -285,7 +214,7 @@ def _note_failed_calls(open_rows: OpenRows, journal: Journal) -> None:
             journal.note(row_class, row["id"], {"state": row["state"]}, {"state": row["state"]})
 
 
-def _emit_migration_events(
+def emit_migration_events(
     instance: LockedInstance, changes: Sequence[TaskChange], previous_version: int, plan_id: str, reason: str
 ) -> None:
     """Emit the migration events, so that the host's listeners can update their own records."""
@@ -308,40 +237,3 @@ def _emit_migration_events(
                 further_groups=tuple(group for group in new_groups if group not in old_groups),
             )
         )
-
-
-# -- the state ------------------------------------------------------------------------------------------------------
-
-
-def _load_state_parts(instance: LockedInstance) -> dict[str, bytes]:
-    return {row.part: bytes(row.data) for row in instance.tx.connection.execute(_SELECT_PARTS, {"run": instance.id})}
-
-
-def _digest(parts: Mapping[str, bytes]) -> str:
-    """Return a hash of an instance's state, excluding the undo snapshot."""
-    digest = hashlib.sha256()
-    for name, data in parts.items():
-        if not name.startswith(_SNAPSHOT_PART):
-            digest.update(f"{name}:{len(data)}:".encode() + data)
-    return digest.hexdigest()
-
-
-def _save_snapshot(
-    instance: LockedInstance, change: StateChange, previous_parts: Mapping[str, bytes], undo_record: dict[str, Any]
-) -> None:
-    """Store the undo snapshot of this migration, replacing that of any earlier migration."""
-    parts = _load_state_parts(instance)
-    written = [*change.written, *change.removed]
-    old_snapshot_names = [name for name in parts if name.startswith(_SNAPSHOT_PART)]
-    snapshot = {_SNAPSHOT_PART: codec.dumps({**undo_record, "state": _digest(parts), "written": written})}
-    snapshot |= {f"{_SNAPSHOT_PART}:{name}": previous_parts[name] for name in written if name in previous_parts}
-    save_state(instance, StateChange(snapshot, tuple(old_snapshot_names)), ())
-
-
-def _restore_snapshot(instance: LockedInstance, parts: Mapping[str, bytes], written: list[str]) -> None:
-    """Restore the state parts that the migration changed, and delete the snapshot."""
-    snapshot_names = [name for name in parts if name.startswith(_SNAPSHOT_PART)]
-    previous_parts = {
-        name: parts[f"{_SNAPSHOT_PART}:{name}"] for name in written if f"{_SNAPSHOT_PART}:{name}" in parts
-    }
-    save_state(instance, StateChange(previous_parts, (*snapshot_names, *written)), ())

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterable, Mapping, Sequence
-from itertools import pairwise
 from typing import Any, Final
 
 from sqlalchemy import BindParameter, ColumnElement, Connection, Row, bindparam, func, select, update
@@ -12,10 +11,13 @@ from sqlalchemy import BindParameter, ColumnElement, Connection, Row, bindparam,
 from saanphaen.engine import codec
 from saanphaen.engine.execution.rows import Columns
 from saanphaen.engine.execution.transaction import Transaction
-from saanphaen.engine.store import Base, HistoryRow
+from saanphaen.engine.store import Base, HistoryRow, TaskRow
 
 _HISTORY_COLUMNS: Final = HistoryRow.__table__.c
 _INSTANCE_ID: Final[BindParameter[int]] = bindparam("run")
+
+_Entry = Row[*tuple[Any, ...]]
+_TIME_COLUMNS: Final = frozenset({"due_at", "created_at"})
 
 MIGRATED: Final = "instance_migrated"
 UNDONE: Final = "migration_undone"
@@ -58,22 +60,27 @@ def load_taken_flows(tx: Transaction, instance_id: int) -> dict[str, int]:
     return {flow: row.seq for row in rows for flow in codec.loads(row.details).get("flows", ())}
 
 
-def _not_undone(migration_entries: Sequence[Row[*tuple[Any, ...]]]) -> list[ColumnElement[bool]]:
+def _not_undone(migration_entries: Sequence[_Entry]) -> list[ColumnElement[bool]]:
     """Return conditions that leave out the history between each migration and its undo."""
-    return [
-        ~_HISTORY_COLUMNS.seq.between(migration.seq, next_entry.seq)
-        for migration, next_entry in pairwise(migration_entries)
-        if next_entry.kind == UNDONE
-    ]
+    _in_force, undone = _pair_with_undos(migration_entries)
+    return [~_HISTORY_COLUMNS.seq.between(migration.seq, undo.seq) for migration, undo in undone]
+
+
+def _pair_with_undos(migration_entries: Sequence[_Entry]) -> tuple[list[_Entry], list[tuple[_Entry, _Entry]]]:
+    """Return the migrations that are in force, and each other one with its undo. An undo reverses the latest."""
+    in_force, undone = [], []
+    for entry in migration_entries:
+        if entry.kind == MIGRATED:
+            in_force.append(entry)
+        else:
+            undone.append((in_force.pop(), entry))
+    return in_force, undone
 
 
 def load_last_migration(tx: Transaction, instance_id: int) -> Mapping[str, Any] | None:
-    """Return the details of an instance's last migration, or None if there is none or it was undone."""
-    migration_entries = tx.connection.execute(_SELECT_MIGRATIONS, {"run": instance_id}).all()
-    if not migration_entries or migration_entries[-1].kind != MIGRATED:
-        return None
-    details: dict[str, Any] = codec.loads(migration_entries[-1].details)
-    return details
+    """Return the details of an instance's last migration that was not undone, or None if there is none."""
+    in_force, _undone = _pair_with_undos(tx.connection.execute(_SELECT_MIGRATIONS, {"run": instance_id}).all())
+    return codec.loads(in_force[-1].details) if in_force else None
 
 
 class Journal:
@@ -98,14 +105,28 @@ class Journal:
 
 
 def rows_match_journal(connection: Connection, entries: Iterable[Sequence[Any]]) -> bool:
-    """Return whether all columns that a journal changed still have the values that it wrote."""
+    """Return whether the rows that a journal changed still wait as it left them.
+
+    Changes to an open task or to a timer's time do not count, because they move no token.
+    """
     for table_name, key, _before, after in entries:
         table = Base.metadata.tables[table_name]
-        columns = [table.c[column] for column in after]
-        row = connection.execute(select(*columns).where(table.c.id == key)).mappings().first()
-        if row is None or dict(row) != after:
-            return False
+        expected = {name: value for name, value in after.items() if name not in _TIME_COLUMNS}
+        if expected and table_name != TaskRow.__tablename__:
+            query = select(*(table.c[name] for name in expected)).where(table.c.id == key)
+            if dict(connection.execute(query).mappings().first() or {}) != expected:
+                return False
     return True
+
+
+def journalled_values(entries: Iterable[Sequence[Any]], row_class: type[Base], row_id: int) -> dict[str, Any]:
+    """Return the values that a journal wrote to one row."""
+    return {
+        name: value
+        for table_name, key, _before, after in entries
+        if (table_name, key) == (row_class.__tablename__, row_id)
+        for name, value in after.items()
+    }
 
 
 def undo_journal(connection: Connection, entries: Sequence[Sequence[Any]]) -> None:

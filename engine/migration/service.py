@@ -7,20 +7,21 @@ could never continue.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import asdict, replace
 from functools import partial
 from typing import Any, Final
 
-from sqlalchemy import bindparam, select, update
+from sqlalchemy import bindparam, func, select, update
 
 from saanphaen.engine.bpmn.model import CallSettings, Element, Process
-from saanphaen.engine.errors import InstanceNotFound, InvalidArgument, ProcessNotFound, VersionGetsStuck
+from saanphaen.engine.errors import InstanceNotFound, InvalidArgument, ProcessNotFound, StateConflict, VersionGetsStuck
 from saanphaen.engine.execution.rows import Columns, instance_view
 from saanphaen.engine.execution.run_locks import lock_instance
 from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.migration import mapping, redirects
-from saanphaen.engine.migration.apply import apply_migration, retry_stuck, undo
+from saanphaen.engine.migration.apply import apply_migration, retry_stuck
+from saanphaen.engine.migration.needed_values import can_evaluate
 from saanphaen.engine.migration.plan import (
     MigrationPlan,
     MigrationPromise,
@@ -38,8 +39,10 @@ from saanphaen.engine.migration.reserved import (
     find_repeated_records,
     find_unlawful_skips,
 )
-from saanphaen.engine.migration.rows import load_last_migration
+from saanphaen.engine.migration.rows import load_last_migration, rows_match_journal
+from saanphaen.engine.migration.snapshots import load_snapshot
 from saanphaen.engine.migration.step_changes import step_changes
+from saanphaen.engine.migration.undo import undo_migration
 from saanphaen.engine.migration.version_analysis import VersionAnalysis
 from saanphaen.engine.services.authority import check_permission
 from saanphaen.engine.services.deciding_calls import find_calls_with_decisions
@@ -56,6 +59,12 @@ _BATCH_COLUMNS: Final = MigrationBatchRow.__table__.c
 _ITEM_COLUMNS: Final = MigrationItemRow.__table__.c
 _SELECT_INSTANCE: Final = select(InstanceRow.__table__).where(_INSTANCE_COLUMNS.id == bindparam("key"))
 _RUNNING_STATES: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
+_UNDO_REFUSALS: Final = {
+    "ended": "Expected a running instance, but it has ended.",
+    "never_migrated": "Expected a migrated instance, but it was never migrated or is back already.",
+    "other_migration": "Expected this migration to be the instance's last, but it is undone or a later one follows it.",
+    "moved_on": "Expected an instance unchanged since its last migration, but it has continued or has other data.",
+}
 
 
 class Migrations:
@@ -189,19 +198,62 @@ class Migrations:
             self._tx.dispatch()
         return verdict
 
-    def undo(self, instance_id: str, *, reason: str = "") -> Instance:
-        """Restore the version and state that an instance had before its last migration.
+    def can_evaluate(
+        self, definition_id: int, element_id: str, expression: str | None, variables: Mapping[str, object]
+    ) -> bool:
+        """Return whether a step of a version gets a value, and no error, from an expression with these variables.
+
+        Without an expression, this evaluates the step's decision.
+        """
+        return can_evaluate(self._tx, definition_id, element_id, expression, variables)
+
+    def why_not_undo(self, instance_id: str, *, between: tuple[int, int] | None = None) -> StateConflict | None:
+        """Return the error with which `undo` would refuse an instance in its present state, or None.
+
+        Unless it is `VersionGetsStuck`, its `facts["reason"]` is `ended`, `never_migrated`, `other_migration` or
+        `moved_on`. An instance has moved on if its tokens or variables have changed, or a failed call was retried.
 
         Raises:
             InstanceNotFound: The instance does not exist.
-            StateConflict: The instance has advanced since the migration, or was never migrated.
+        """
+        row = self._load_instance_row(parse_id(instance_id, InstanceNotFound))
+        snapshot = load_snapshot(self._tx, row["id"])
+        if row["state"] not in _RUNNING_STATES:
+            reason = "ended"
+        elif between is not None and between[1] != row["definition_id"]:
+            reason = "other_migration"
+        elif snapshot is None:
+            reason = "moved_on" if load_last_migration(self._tx, row["id"]) else "never_migrated"
+        elif between is not None and between[0] != snapshot.record["source"]:
+            reason = "other_migration"
+        elif not (snapshot.is_current and rows_match_journal(self._tx.connection, snapshot.record["rows"])):
+            reason = "moved_on"
+        else:
+            source = snapshot.record["source"]
+            stuck = self._stuck_path_obstacles(source)
+            return VersionGetsStuck(definition_id=source, element_id=stuck[0].to) if stuck else None
+        return StateConflict(_UNDO_REFUSALS[reason], instance_id=instance_id, reason=reason)
+
+    def undo(self, instance_id: str, *, reason: str = "", between: tuple[int, int] | None = None) -> Instance:
+        """Restore the version and state that an instance had before its last migration.
+
+        A later claim, offer, priority or due date of a task stays. A further call undoes the migration before that
+        one. With `between`, the last migration must have led from the first definition ID to the second.
+
+        Raises:
+            InstanceNotFound: The instance does not exist.
+            StateConflict: The instance has advanced since the migration, or was never migrated. See `why_not_undo`.
             VersionGetsStuck: The earlier version has a stuck path, and `Ports.refuse_stuck` is set.
             NotAuthorized: The actor lacks permission.
         """
         instance = lock_instance(self._tx, parse_id(instance_id, InstanceNotFound))
         before = self._load_instance_row(instance.id)
         check_permission(self._tx, "migrate", self._view(before))
-        undo(instance, reason=reason, check_version=self._refuse_stuck)
+        if refusal := self.why_not_undo(instance_id, between=between):
+            raise refusal
+        snapshot = load_snapshot(self._tx, instance.id)
+        assert snapshot is not None
+        undo_migration(instance, snapshot, reason=reason)
         instance.save()
         self._mark_undone_in_batches(instance.id, undone_version=before["definition_id"])
         self._tx.dispatch()
@@ -212,12 +264,8 @@ class Migrations:
         stuck_paths = self._stuck.find(version) if self._tx.ports.refuse_stuck else ()
         return tuple(Obstacle(ObstacleCode.TARGET_GETS_STUCK, to=stuck.outer_step) for stuck in stuck_paths[:1])
 
-    def _refuse_stuck(self, definition_id: int) -> None:
-        if obstacles := self._stuck_path_obstacles(definition_id):
-            raise VersionGetsStuck(definition_id=definition_id, element_id=obstacles[0].to)
-
     def _mark_undone_in_batches(self, instance_id: int, *, undone_version: int) -> None:
-        """Mark an instance as restored in the batches that had migrated it to `undone_version`."""
+        """Mark an instance as restored in the last batch that had migrated it to `undone_version`."""
         batch_ids = select(_BATCH_COLUMNS.id).where(
             _BATCH_COLUMNS.source_id == self._load_instance_row(instance_id)["definition_id"],
             _BATCH_COLUMNS.target_id == undone_version,
@@ -228,7 +276,9 @@ class Migrations:
             _ITEM_COLUMNS.instance_id == instance_id,
             _ITEM_COLUMNS.state == str(MigrationState.MOVED),
         )
-        self._tx.connection.execute(update(MigrationItemRow).where(*conditions).values(state=str(MigrationState.BACK)))
+        last_batch = self._tx.connection.execute(select(func.max(_ITEM_COLUMNS.batch_id)).where(*conditions)).scalar()
+        item = update(MigrationItemRow).where(_ITEM_COLUMNS.batch_id == last_batch, *conditions)
+        self._tx.connection.execute(item.values(state=str(MigrationState.BACK)))
 
     def _check_and_preview(self, plan: MigrationPlan, row: Columns) -> tuple[MigrationVerdict, MigrationPreview | None]:
         """Return the verdict and the preview. The preview is None if the plan is already applied or rejected."""

@@ -349,7 +349,7 @@ class Verbs(MigrationVerbs, PurgeVerbs, RepairVerbs):
         return self._run_command(actor, lambda uow: uow.incidents.retry(incident_id))
 
     def resolve_incident(self, incident_id: int, actor: Actor | str = SYSTEM) -> Incident:
-        """Close an incident without retrying its job. See :meth:`.Incidents.resolve`."""
+        """Close an incident that stops no instance. See :meth:`.Incidents.resolve`."""
         return self._run_command(actor, lambda uow: uow.incidents.resolve(incident_id))
 
     def history(self, instance_id: str, *, limit: int = 1_000, after: int = 0) -> list[HistoryEntry]:

@@ -82,7 +82,7 @@ def change_due_dates(
     for move, row in zip(moves, changed, strict=True):
         parameters = {"key": row["id"], "seen_assignee": row["assignee"], "new_due": row["due_at"]}
         _SET_DUE_DATE.put(tx.connection, parameters, otherwise=lambda key=row["id"]: ConcurrentUpdate(task_id=str(key)))  # type: ignore[misc]
-        _move_timers(tx, move)
+        move_timers(tx, move)
         details = {"task": str(row["id"]), "due_at": row["due_at"], "previous": move.row["due_at"], "reason": reason}
         if order_ref:
             details["order_ref"] = order_ref
@@ -113,7 +113,7 @@ def postponed_time(tx: Transaction, instance: LockedInstance, job: Columns) -> d
     return due_at if due_at == NEVER or (due_at > tx.now and not is_run_early) else None
 
 
-def _move_timers(tx: Transaction, move: DueDateChange) -> None:
+def move_timers(tx: Transaction, move: DueDateChange) -> None:
     """Move the task's boundary timers that are bound to its due date or that fire exactly at the old one."""
     move_due_timers(tx, move.instance, move.row, move.due_at)
     elements = move.instance.deployed.process.elements

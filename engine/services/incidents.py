@@ -10,7 +10,7 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, func, or_, select, update
 
-from saanphaen.engine.errors import IncidentNotFound, InstanceNotFound, StateConflict
+from saanphaen.engine.errors import IncidentNotFound, IncidentStopsInstance, InstanceNotFound, StateConflict
 from saanphaen.engine.execution.incidents import open_incident, resolve_incident
 from saanphaen.engine.execution.jobs import RETRY_VALUES, insert_immediate_job
 from saanphaen.engine.execution.rows import AnyRow, incident_view, instance_view
@@ -33,6 +33,7 @@ _FIND: Final = select(IncidentRow.__table__).where(_INCIDENT.id == bindparam("ke
 _SELECT_JOB_WAIT_ID: Final = select(_JOB.wait_id).where(
     _JOB.id == bindparam("key"), _JOB.kind.in_([JobKind.EXTERNAL, JobKind.CONTINUE])
 )
+_SELECT_AWAITED_JOB: Final = select(_JOB.id).where(_JOB.id == bindparam("key"), _JOB.instance_id.is_not(None), OPEN_JOB)
 _SELECT_FAILED_JOB_RETRIES: Final = select(_JOB.retries).where(
     _JOB.id == bindparam("key"), _JOB.state == JobState.FAILED
 )
@@ -145,7 +146,7 @@ class Incidents:
             insert_immediate_job(self._tx, JobKind.CONTINUE, **position, **job_fields, retries=attempts)
         elif row["code"] == NO_WORKER:
             return incident_view(row)
-        return self._close(instance, row)
+        return self._close(instance, row, is_retry=True)
 
     def _should_restart_step(self, instance: LockedInstance, job: AnyRow, code: str) -> bool:
         """Return whether to restart the step instead of only offering its job again.
@@ -156,15 +157,22 @@ class Incidents:
         work = instance.deployed.process.elements[job.element_id].work
         return job.type in self._tx.ports.handlers or (code == NO_WORKER and work is not None and work.type.is_feel)
 
+    def stops_instance(self, incident: Incident) -> bool:
+        """Return whether an instance waits for the incident's job, so that `resolve` refuses the incident."""
+        return self._tx.connection.execute(_SELECT_AWAITED_JOB, {"key": incident.job_id}).first() is not None
+
     def resolve(self, incident_id: int) -> Incident:
-        """Close an incident without retrying. Its job, if it has failed, stays failed.
+        """Close an incident that stops no instance, such as that of an uncaught error or a failed start event.
 
         Raises:
             IncidentNotFound: The incident does not exist.
+            IncidentStopsInstance: The instance waits for the incident's job, so retry, repair or cancel.
             StateConflict: The incident is already resolved.
             NotAuthorized: The actor lacks permission.
         """
         instance, row = self._lock(incident_id, "resolve_incident")
+        if self.stops_instance(incident_view(row)):
+            raise IncidentStopsInstance(incident_id=incident_id)
         return self._close(instance, row)
 
     def _lock(self, incident_id: int, action: str) -> tuple[LockedInstance | None, dict[str, Any]]:
@@ -187,8 +195,8 @@ class Incidents:
             )
         return instance, row
 
-    def _close(self, instance: LockedInstance | None, row: dict[str, Any]) -> Incident:
-        resolve_incident(self._tx, instance, row["id"], row["element_id"])
+    def _close(self, instance: LockedInstance | None, row: dict[str, Any], *, is_retry: bool = False) -> Incident:
+        resolve_incident(self._tx, instance, row["id"], row["element_id"], is_retry=is_retry)
         if instance is not None:
             instance.save()
         self._tx.dispatch()

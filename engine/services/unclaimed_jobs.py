@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from itertools import islice, takewhile
 from typing import TYPE_CHECKING, Any, Final
 
-from sqlalchemy import and_, bindparam, case, func, or_, select
+from sqlalchemy import bindparam, func, select
 from sqlalchemy.dialects import postgresql, sqlite
 
 from saanphaen.engine.execution.incidents import open_incident, resolve_incident
@@ -34,12 +34,7 @@ _JOB: Final = JobRow.__table__.c
 _INCIDENT: Final = IncidentRow.__table__.c
 _COMMAND: Final = CommandRow.__table__.c
 _IS_OPEN: Final = _INCIDENT.state == str(IncidentState.OPEN)
-_AVAILABLE_SINCE: Final = case((_JOB.state == str(JobState.LOCKED), _JOB.lock_until), else_=_JOB.due_at)
-# An incident that someone has resolved is not opened again while its job remains unchanged.
-_EXISTING_INCIDENT: Final = select(_INCIDENT.id).where(
-    _INCIDENT.job_id == _JOB.id,
-    or_(_IS_OPEN, and_(_INCIDENT.code == NO_WORKER, _INCIDENT.created_at > _AVAILABLE_SINCE)),
-)
+_EXISTING_INCIDENT: Final = select(_INCIDENT.id).where(_INCIDENT.job_id == _JOB.id, _IS_OPEN)
 _UNREPORTED_JOBS: Final = select(
     _JOB.id, _JOB.type, _JOB.instance_id, _JOB.element_id, _JOB.state, _JOB.due_at, _JOB.lock_until
 ).where(EXTERNAL, ~_JOB.held, ~_EXISTING_INCIDENT.exists())

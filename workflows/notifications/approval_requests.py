@@ -22,7 +22,7 @@ from saanphaen.workflows.organization.roles import ADMIN
 SETTLED: Final = "settled"
 """The reason in the delivery log for a notification whose request no longer needs a decision."""
 
-_DECIDED: Final = frozenset({"approved", "returned", "refused"})
+_DECIDED: Final = frozenset({"approved", "returned", "refused", "overtaken"})
 _ENDS_WAITING: Final = _DECIDED | {"approved_alone", "withdrawn"}
 _NOTIFICATION: Final = Notification.__table__.c
 

@@ -108,7 +108,7 @@ def _incidents_are_counted(_read: UnitOfWork, connection: Connection) -> None:
     assert not _rows(connection, f"SELECT i.id FROM bpm_process_instance i WHERE incidents <> ({counted})")
     failed = (
         "SELECT j.id FROM bpm_job j WHERE j.state = 'failed' AND NOT EXISTS"
-        " (SELECT 1 FROM bpm_incident n WHERE n.job_id = j.id)"
+        " (SELECT 1 FROM bpm_incident n WHERE n.job_id = j.id AND (n.state = 'open' OR j.instance_id IS NULL))"
     )
     assert not _rows(connection, failed), "given up and told to nobody"
 

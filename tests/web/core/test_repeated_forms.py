@@ -103,12 +103,19 @@ def stuck(office: Office) -> str:
     return office.engine.start("budget", {"budget": None}, "plan:TH-52").id
 
 
-def test_a_case_is_closed_once(office: Office, admin: Browser, stuck: str) -> None:
-    (case,) = office.engine.incidents(instance_id=stuck)
+@pytest.fixture
+def failed(office: Office) -> str:
+    """A case that has ended with an error, and whose incident can therefore be closed."""
+    office.engine.deploy(process("failing").start().end(error="refused").file())
+    return office.engine.start("failing").id
+
+
+def test_a_case_is_closed_once(office: Office, admin: Browser, failed: str) -> None:
+    (case,) = office.engine.incidents(instance_id=failed)
 
     twice(admin, f"/operations/{case.id}/resolve")
 
-    assert times(office, stuck, "incident_resolved") == 1
+    assert times(office, failed, "incident_resolved") == 1
 
 
 def test_a_step_is_tried_again_once_and_leads_to_the_case_that_is_open_now(
@@ -132,10 +139,10 @@ def test_a_repair_is_written_once(office: Office, admin: Browser, stuck: str) ->
 
 
 def test_a_case_that_another_administrator_has_closed_is_told_as_that(
-    office: Office, admin: Browser, stuck: str
+    office: Office, admin: Browser, failed: str
 ) -> None:
     office.hire("boss", "อีกคน", "system_admin@TH")
-    (case,) = office.engine.incidents(instance_id=stuck)
+    (case,) = office.engine.incidents(instance_id=failed)
     admin.post(f"/operations/{case.id}/resolve")
 
     assert office.browser("boss").post(f"/operations/{case.id}/resolve").status_code == 409

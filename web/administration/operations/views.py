@@ -46,10 +46,12 @@ from saanphaen.web.processes.repairs.values import InstanceValues
 from saanphaen.web.processes.tasks.assignees import MAX_NAMED, join_with_remaining_count
 from saanphaen.web.processes.text.expressions.instance_data import instance_data
 from saanphaen.web.processes.text.repairs import describe_repair_obstacle
+from saanphaen.workflows.install import BINDINGS
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 from saanphaen.workflows.organization.safeguards.two_person_rule import actions_needing_approval
 from saanphaen.workflows.plans.access.masked_variables import masked_variables
 from saanphaen.workflows.processes.repairs import needs_second_approver
+from saanphaen.workflows.processes.repairs.closing_incidents import can_close_incident
 from saanphaen.workflows.processes.repairs.task_reassignment import offer_unassignable_tasks
 
 if TYPE_CHECKING:
@@ -114,9 +116,9 @@ def retry(incident_id: int) -> Response:
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Close an incident"), expect.RECORD_ADMINS)
 def resolve(incident_id: int) -> Response:
-    """Close an incident without retrying its step."""
+    """Close an incident that stops no case."""
     transact(lambda uow: uow.incidents.resolve(incident_id))
-    flash(_("The incident is closed. The step was not retried."), "done")
+    flash(_("The incident is closed."), "done")
     return redirect(url_for("operations.index"), code=303)
 
 
@@ -251,6 +253,7 @@ def _render(read: Reading, incident_id: int, form: TypedRepair, *, seen: str | N
         data=instance_data(row.instance) if row.instance else None,
         incident_row=row,
         is_open=incident.state is IncidentState.OPEN,
+        can_close=can_close_incident(read, BINDINGS, incident),
         may_repair=row.instance is not None and row.instance.state is InstanceState.ACTIVE,
         rescue_url=rescue_url(read, row.instance),
         resolved_by=_resolver_name(read, incident),

@@ -68,7 +68,7 @@ def search_incidents() -> Response:
 @blueprint.post("/incidents/<key>/resolution")
 @requires("operate")
 def resolve_incident(key: str) -> Response:
-    """Retry the step that failed. Only closing the incident would leave its job stranded."""
+    """Retry the step that failed."""
     read_body()
 
     def resolve(uow: UnitOfWork) -> Incident:

@@ -23,6 +23,9 @@ ENGINE_MESSAGES: Final[Mapping[str, str]] = {
     "task_already_claimed": N_("Someone else has claimed this task. Ask them to release or reassign it."),
     "instance_not_active": N_("This work has ended or is paused, so it cannot continue. Check the current status."),
     "draft_changed": N_("Somebody has saved this draft since you opened it. Check the current status."),
+    "incident_stops_instance": N_(
+        "The case cannot continue, so its incident stays open. Try the step again, or repair or end the case."
+    ),
     "version_gets_stuck": N_(
         "Cases get stuck in the previous version, so this case cannot return to it. Migrate it to a corrected version."
     ),

@@ -9,13 +9,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from saanphaen.engine import SYSTEM
+from saanphaen.engine import SYSTEM, RepairAct
 from saanphaen.web.core.text.template_texts import language
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.workflows.core.calendar import Unit
@@ -91,8 +91,8 @@ HISTORY_KINDS: dict[str, LazyString] = {
     "task_repeated": _l("Submission withdrawn"),
     "task_reopened": _l("Open again, because the action that closed it was withdrawn"),
     "task_cancelled": _l("No longer needed"),
-    "incident_created": _l("Incidents"),
-    "incident_resolved": _l("Repaired"),
+    "incident_created": _l("Incident opened"),
+    "incident_resolved": _l("Incident closed"),
     "message_received": _l("Answer arrived"),
     "timer_fired": _l("Time reached"),
 }
@@ -369,19 +369,25 @@ def pending_step_label(pending: Pending) -> str:
 
 
 def history_entry_label(
-    kind: str, actor: str, kinds: dict[str, LazyString] = HISTORY_KINDS, *, reason: object = ""
+    kind: str, actor: str, kinds: dict[str, LazyString] = HISTORY_KINDS, *, details: Mapping[str, Any] | None = None
 ) -> str:
     """Return the label of a history entry.
 
     The system repairs an instance only when a body withdraws a decision or agendas are merged, so those repairs get
-    their own labels.
+    their own labels. A retry is not called a repair, because the step may fail again.
     """
     from saanphaen.workflows.plans.review.agendas import AGENDAS_MERGED_AUDIT_KIND, MERGE_REASON
 
+    details = details or {}
+    repair_acts = {step["act"] for step in details.get("steps", ())} if kind == "instance_repaired" else set()
+    if repair_acts == {RepairAct.RETRY} or (kind == "incident_resolved" and details.get("retried")):
+        return str(_("Tried again"))
+    if repair_acts == {RepairAct.END}:
+        return str(_("Ended by an administrator"))
     if kind == "instance_repaired" and actor == SYSTEM.id:
         return (
             label(HISTORY_KINDS, AGENDAS_MERGED_AUDIT_KIND)
-            if reason == MERGE_REASON
+            if details.get("reason") == MERGE_REASON
             else str(_("A decision was withdrawn"))
         )
     return label(kinds, kind)

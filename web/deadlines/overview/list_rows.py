@@ -126,7 +126,7 @@ def _describe_last_action(work_item: WorkItem, action: HistoryEntry | None, name
 
 
 def _describe_action(action: HistoryEntry, names: dict[str, str]) -> str:
-    label = labels.history_entry_label(action.kind, action.actor, reason=action.details.get("reason"))
+    label = labels.history_entry_label(action.kind, action.actor, details=action.details)
     kind = str(_("a step was finished")) if action.kind == "task_completed" else label
     if action.actor not in names:
         return f"{short_date(action.at)} {kind}"

@@ -316,6 +316,10 @@ _RESULTS: dict[str, LazyString] = {
     "approved_later": _l("Your change to the process “%(process)s” was approved and takes effect on %(day)s."),
     "returned": _l("Your change to the process “%(process)s” was returned for correction."),
     "refused": _l("Your change to the process “%(process)s” did not take effect because it now fails validation."),
+    "overtaken": _l(
+        "Your change to the process “%(process)s” is no longer scheduled, because another version came into force "
+        "first. Merge it with that version, and propose it again."
+    ),
     "deployed": _l("Your change to the process “%(process)s” has come into force."),
     "unchanged": _l("Your change to the process “%(process)s” is the same as the version already in force."),
 }

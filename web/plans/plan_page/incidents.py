@@ -14,7 +14,6 @@ from saanphaen.web.core.permissions.route_guards import opens
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
 from saanphaen.workflows.organization.roles import ADMIN
 from saanphaen.workflows.plans.models import Document
-from saanphaen.workflows.plans.states import FINAL_STATES, DocumentState
 from saanphaen.workflows.plans.tracking.incidents import find_stuck_instance
 
 _MAX_ADMINISTRATORS_SHOWN: Final = 3
@@ -32,23 +31,19 @@ class StuckNotice:
     rescue_url: str
 
 
-def stuck_notice(read: Reading, document: Document, *, has_tasks: bool) -> StuckNotice | None:
+def stuck_notice(read: Reading, document: Document) -> StuckNotice | None:
     """Return the notice for a plan, or None if the plan is not stuck."""
-    # A submitted or finished plan has no tasks of its own, which does not mean that it is stuck.
-    is_elsewhere = document.state in {DocumentState.SUBMITTED, *FINAL_STATES}
-    stuck = find_stuck_instance(read, document.plan_key, has_tasks=has_tasks or is_elsewhere)
+    stuck = find_stuck_instance(read, document.plan_key)
     if stuck is None:
         return None
     process = read.deployments.process(stuck.instance.definition_id)
     incident = stuck.incident
     return StuckNotice(
-        step=element_names(process).get(stuck.element_id) or process.name or process.id,
-        cause=describe_incident(incident) if incident else "",
+        step=element_names(process).get(incident.element_id or "") or process.name or process.id,
+        cause=describe_incident(incident),
         administrators=sorted({holder.name for holder in holders_of_any(read.session, {ADMIN}, read.now)})[
             :_MAX_ADMINISTRATORS_SHOWN
         ],
-        incident_url=url_for("operations.show", incident_id=incident.id)
-        if incident and opens("operations.show")
-        else "",
+        incident_url=url_for("operations.show", incident_id=incident.id) if opens("operations.show") else "",
         rescue_url=rescue_url(read, stuck.instance),
     )

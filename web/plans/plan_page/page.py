@@ -524,7 +524,7 @@ def render_page(
         findings=analysis_results,
         own_input=input_from(read.session, document) if "dates" in codes else None,
         runs=instances,
-        stuck=stuck_notice(read, document, has_tasks=bool(view.waits)),
+        stuck=stuck_notice(read, document),
         repair_url=repair_url(read, document),
         run=select_instance(instances, instance_id) if instance_id else None,
         whole_map=lambda: plan_process_map(read, instances, view.page.steps, view.waits, view.phases),

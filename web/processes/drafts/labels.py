@@ -47,6 +47,8 @@ EVENTS: Final[dict[str, LazyString]] = {
     "deployed": _l("Put in force"),
     "unchanged": _l("Put in force; identical to the current version, so no new version was created"),
     "refused": _l("Failed validation on its effective date and was returned to its author"),
+    "overtaken": _l("Returned to its author, because another version came into force first"),
+    "kept_after_rollback": _l("Stays scheduled, although an earlier version was restored"),
     "grounds_named": _l("Legal change cited"),
     "grounds_confirmed": _l("Confirmed that the law no longer requires this step as before"),
     "merged": _l("Merged with the version in force"),

@@ -81,6 +81,7 @@ class DraftPage:
     decisions: Sequence[WrittenDecision]
     scenarios: Sequence[ScenarioRow]
     restored_version: ProcessDefinition | None  # The earlier version that the draft restores unchanged.
+    scheduled_drafts: Sequence[tuple[Draft, bool]]  # Those that such a rollback affects, and whether it keeps each.
     newer_version: NewerVersion | None  # The version deployed since the draft was started.
     is_update: bool  # Whether an upgrade created the draft from a shipped process.
 
@@ -189,6 +190,7 @@ def render_draft_page(
         decisions=describe_decisions(processes, files),
         scenarios=build_scenario_rows(read, draft_id),
         restored_version=read.proposals.goes_back_to(draft_id),
+        scheduled_drafts=read.proposals.scheduled_after_rollback(draft_id),
         newer_version=describe_newer_version(read, draft_id),
         is_update=read.drafts.offered_release(draft_id) is not None,
     )

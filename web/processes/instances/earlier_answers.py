@@ -223,7 +223,7 @@ def _describe_entry(
 ) -> EarlierStep:
     if entry.kind == _REPAIRED:
         describe_value = InstanceValues(known_values.of_all_steps(), {}).describe
-        title = history_entry_label(entry.kind, entry.actor)
+        title = history_entry_label(entry.kind, entry.actor, details=entry.details)
         lines: Sequence[LabelledValue] = [
             LabelledValue(_("Repairs made"), [describe_applied_repair(entry.details, names, describe_value)]),
             LabelledValue(_("Reason"), [str(entry.details.get("reason") or "–")]),

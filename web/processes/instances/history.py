@@ -42,7 +42,7 @@ from saanphaen.workflows.plans.rules.correction_notes import original_of_entry
 from saanphaen.workflows.plans.signing.document_evidence import EDITION_DECIDED
 
 _OMITTED_DETAILS: Final = frozenset(
-    {"lines", "outcome", "comment", "reason", "task", "words", "job", "incident", "child"}
+    {"lines", "outcome", "comment", "reason", "task", "words", "job", "incident", "retried", "child"}
 )
 """The details that are not listed: those that the row already shows, and database IDs."""
 _LABELS: Final[Mapping[str, LazyString]] = {
@@ -161,7 +161,7 @@ def _add_confirmation_warning(read: Reading, row: HistoryRow, entry: HistoryEntr
 
 
 def _describe_entry(entry: HistoryEntry, lookups: _HistoryLookups) -> HistoryRow:
-    text = labels.history_entry_label(entry.kind, entry.actor, AUDIT_ENTRY_LABELS, reason=entry.details.get("reason"))
+    text = labels.history_entry_label(entry.kind, entry.actor, AUDIT_ENTRY_LABELS, details=entry.details)
     text = lookups.skipped.get((entry.instance_id, entry.seq), text)
     subject = (
         _MANUAL_ACTION_DESCRIBERS[entry.kind](entry.details, lookups)

@@ -39,7 +39,9 @@ def approval_questions(
             options = {str(ApprovalChoice.GO_BACK): _("Go back to it, and repeat the steps after it"), **options}
         else:
             text = _(
-                "Without “%(step)s”, the cases that wait there may end at once. What should they do?", step=old[step]
+                "Without “%(step)s”, the cases that wait there may end at once. A case that has ended cannot go back. "
+                "What should they do?",
+                step=old[step],
             )
         options[""] = _("Stay on their version")
         questions.append(

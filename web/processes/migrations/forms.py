@@ -5,7 +5,9 @@ from __future__ import annotations
 from typing import Final
 
 from flask_babel import gettext as _
+from typing_extensions import override
 
+from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.inputs import Action, ByKey, Code, Flag, Many, Parameter, Query
 from saanphaen.web.processes.inputs import ReasonForm
 
@@ -25,29 +27,32 @@ class MigrationChoices(Action):
     approvals = ByKey(APPROVAL_FIELD_PREFIX)
     legal_bases = ByKey(BASIS_FIELD_PREFIX)
 
-    def carried_inputs(self) -> list[tuple[str, object]]:
-        """Return the choices as inputs, which the next form must submit again."""
-        return [
-            *((name, value) for name, value in (("to", self.to), ("only", self.only)) if value),
-            *((STEP_FIELD_PREFIX + step, place) for step, place in self.places.items()),
-            *((DEADLINE_FIELD_PREFIX + step, choice) for step, choice in self.times.items()),
-            *((APPROVAL_FIELD_PREFIX + step, choice) for step, choice in self.approvals.items()),
-            *((BASIS_FIELD_PREFIX + step, basis) for step, basis in self.legal_bases.items()),
-        ]
-
 
 class MigrationQuery(MigrationChoices, Query):
     """The choices to preview."""
 
 
 class MigrationForm(ReasonForm, MigrationChoices):
-    """Migrates the ticked plans."""
+    """Migrates the ticked plans, or previews the choices again."""
 
     chosen_ids = Many(str, name="run")
     shown_ids = Many(str, name="shown")
     includes_unlisted = Flag(name="rest")
     promises = ByKey("promise:")
+    previewed_plan = Code(name="previewed")  # the ID of the migration plan that the page showed
+    only_previews = Flag(name="preview")
 
     def __init__(self) -> None:
         super().__init__()
         self.change("reason", label=_("Reason (kept in each case's history)"))
+
+    @override
+    def check(self, read: Reading, /) -> None:
+        if not self.only_previews:
+            super().check(read)
+
+
+class UndoAction(Action):
+    """The batch whose migration is withdrawn."""
+
+    batch = Parameter(int)

@@ -12,7 +12,8 @@ from typing import Final, NamedTuple
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from saanphaen.engine import MigrationVerdict, Obstacle, ObstacleCode, StepOutlook, TimeChoice, TimeMove
+from saanphaen.engine import MigrationVerdict, Obstacle, ObstacleCode, StateConflict, StepOutlook, TimeChoice, TimeMove
+from saanphaen.web.core.error_pages.user_messages import user_message
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.text.repairs import describe_deadline_change
 
@@ -109,6 +110,13 @@ _CANCELLED: Final = _l("leaves unfinished")
 _STARTS: Final = _l("continues at")
 _SKIPS: Final = _l("skips, on record")
 _RESUMES: Final = _l("is stuck, and will try again at")
+_ENDS: Final = _l("may end at once and for good, without")
+_UNDO_REFUSALS: Final[Mapping[object, LazyString]] = {
+    "ended": _l("The migration cannot be withdrawn, because the case has ended."),
+    "never_migrated": _l("The case has no migration to withdraw."),
+    "other_migration": _l("This is not the case's last migration. Withdraw any later one first."),
+    "moved_on": _l("The migration cannot be withdrawn, because the case has continued or its data has changed."),
+}
 
 
 class StepOutlookGroup(NamedTuple):
@@ -152,8 +160,9 @@ def group_steps_by_outlook(
         "starts", str(_STARTS), [f"“{new[target_id]}”" for _step_id, target_id in verdict.redirected]
     )
     skipped_names = [*(new[step] for step in verdict.skipped), *(old[step] for step in verdict.final_steps)]
+    ends = StepOutlookGroup("ends", str(_ENDS), [f"“{old[step]}”" for step in verdict.final_steps])
     skipped = StepOutlookGroup("skipped", str(_SKIPS), [f"“{name}”" for name in skipped_names])
-    return [line for line in (cancelled, starts, skipped, resumes, *lines.values()) if line.steps]
+    return [line for line in (cancelled, starts, skipped, ends, resumes, *lines.values()) if line.steps]
 
 
 def describe_obstacle(obstacle: Obstacle, old: Mapping[str, str], new: Mapping[str, str]) -> str:
@@ -177,3 +186,8 @@ def describe_deadline_changes(times: Iterable[TimeMove], new: Mapping[str, str])
             str(_ALREADY_DUE) % {"time": sentence} if time.at_once and time.after != time.before else sentence
         )
     return sentences
+
+
+def describe_undo_refusal(refusal: StateConflict) -> str:
+    """Say why a migration cannot be withdrawn."""
+    return str(_UNDO_REFUSALS.get(refusal.facts.get("reason")) or user_message(refusal))

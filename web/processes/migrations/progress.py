@@ -28,13 +28,14 @@ from saanphaen.engine import (
 )
 from saanphaen.web.core.composition import Reading, directory, reading, transact
 from saanphaen.web.core.display.instance_labels import element_names
-from saanphaen.web.core.inputs import Action, Code, Parameter, Query
+from saanphaen.web.core.inputs import Code, Parameter, Query
 from saanphaen.web.core.pagination import CursorPage, cursor_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import requires_role
 from saanphaen.web.processes.blueprint import blueprint
-from saanphaen.web.processes.migrations.labels import describe_obstacle
+from saanphaen.web.processes.migrations.forms import UndoAction
+from saanphaen.web.processes.migrations.labels import describe_obstacle, describe_undo_refusal
 from saanphaen.web.processes.text.instance_rows import InstanceRow, build_instance_rows
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
@@ -49,13 +50,13 @@ STATES: Final[dict[MigrationState, LazyString]] = {
 
 @dataclass(frozen=True, slots=True)
 class MovedPlan:
-    """The result for one plan. `reasons` explain why it was not migrated."""
+    """The result for one plan. `reasons` explain why it was not migrated, or cannot go back."""
 
     instance_row: InstanceRow
     state: MigrationState
     reasons: Sequence[str]
     can_preview: bool  # The plan was not migrated and still runs on the old version.
-    can_undo: bool  # The plan was migrated and still runs on the new version.
+    can_undo: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,12 +103,6 @@ class BatchQuery(Query):
     after = Parameter(str)
 
 
-class UndoBatchAction(Action):
-    """The batch to undo."""
-
-    batch = Parameter(int, default=0)
-
-
 @blueprint.get("/processes/<int:definition_id>/moved")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Migration results"), expect.RECORD_ADMINS)
@@ -130,7 +125,7 @@ def moved(definition_id: int) -> str:
 @describe_route(_l("Withdraw a bulk migration"), expect.RECORD_ADMINS)
 def move_back(definition_id: int) -> Response:
     """Undo the migrations of a batch, except for plans that have advanced since."""
-    batch = UndoBatchAction().batch
+    batch = UndoAction().batch or 0
     with reading() as read:
         read.deployments.get(definition_id)  # An unknown version gives the same error as on other pages.
     try:
@@ -172,16 +167,21 @@ def _describe_plans(
 ) -> list[MovedPlan]:
     old, new = (element_names(read.deployments.process(version.id)) for version in (source, target))
     rows = build_instance_rows(read, [read.instances.get(item.instance_id) for item in items])
-    return [
-        MovedPlan(
-            row,
-            item.state,
-            list(dict.fromkeys(_reasons_for_staying(item, old, new))),
-            can_preview=item.state is MigrationState.STAYS and _runs_on(row, source),
-            can_undo=item.state is MigrationState.MOVED and _runs_on(row, target),
+    plans = []
+    for row, item in zip(rows, items, strict=True):
+        is_moved = item.state is MigrationState.MOVED
+        refusal = read.migrations.why_not_undo(item.instance_id, between=(source.id, target.id)) if is_moved else None
+        reasons = [describe_undo_refusal(refusal)] if refusal else _reasons_for_staying(item, old, new)
+        plans.append(
+            MovedPlan(
+                row,
+                item.state,
+                list(dict.fromkeys(reasons)),
+                can_preview=item.state is MigrationState.STAYS and _runs_on(row, source),
+                can_undo=is_moved and refusal is None,
+            )
         )
-        for row, item in zip(rows, items, strict=True)
-    ]
+    return plans
 
 
 def _runs_on(row: InstanceRow, version: ProcessDefinition) -> bool:
@@ -191,7 +191,7 @@ def _runs_on(row: InstanceRow, version: ProcessDefinition) -> bool:
 
 def _reasons_for_staying(item: MigrationItem, old: Mapping[str, str], new: Mapping[str, str]) -> Iterator[str]:
     if item.state is MigrationState.STAYS and not item.obstacles:
-        yield str(_("It has moved on since."))
+        yield str(_("It has moved on or was migrated again since."))
     for obstacle in item.obstacles:
         if obstacle.code is ObstacleCode.CANNOT_TELL and NotAuthorized.code in obstacle.message:
             yield str(_("The requester no longer has permission to migrate cases."))

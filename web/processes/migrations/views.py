@@ -37,11 +37,10 @@ from saanphaen.engine import (
     StateConflict,
     StepOutlook,
     TimeChoice,
-    VersionGetsStuck,
+    UnitOfWork,
 )
 from saanphaen.web.core.composition import Reading, reading, transact
 from saanphaen.web.core.display.instance_labels import distinct_element_names, element_names
-from saanphaen.web.core.error_pages.user_messages import user_message
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import requires_role
@@ -54,14 +53,17 @@ from saanphaen.web.processes.migrations.forms import (
     MigrationChoices,
     MigrationForm,
     MigrationQuery,
+    UndoAction,
 )
 from saanphaen.web.processes.migrations.labels import (
     DEADLINE_CHOICE_LABELS,
     StepOutlookGroup,
     describe_deadline_changes,
     describe_obstacle,
+    describe_undo_refusal,
     group_steps_by_outlook,
 )
+from saanphaen.web.processes.migrations.lost_answers import describe_lost_answers
 from saanphaen.web.processes.migrations.missing_values import MissingValueCheck
 from saanphaen.web.processes.text.instance_rows import InstanceRow, build_instance_rows
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
@@ -103,6 +105,7 @@ class PlanPreview:
     steps: Sequence[StepOutlookGroup] = ()
     needs_choice: bool = False  # Only unanswered questions prevent the migration.
     missing_values: Sequence[str] = ()  # The missing values that steps of the new version need.
+    lost_answers: Sequence[str] = ()  # The typed, unsent answers for which the new version has no place.
     promise: str = ""  # what this preview says, which the confirmation sends back
 
 
@@ -118,7 +121,7 @@ class MigrationPage:
     approval_questions: Sequence[ApprovalQuestion] = ()
     verdicts: Sequence[PlanPreview] = ()
     unlisted_count: int = 0  # The number of plans on this version that are not shown.
-    suggested: Sequence[tuple[str, str]] = ()  # the preselected fields, which the confirmation must send too
+    plan_id: str = ""  # Identifies the previewed choices, so that a confirmation of other ones is noticed.
 
     @property
     def migratable_count(self) -> int:
@@ -150,7 +153,7 @@ def migration(definition_id: int) -> str:
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Migrate running cases to another version"), expect.RECORD_ADMINS.checked)
 def migrate(definition_id: int) -> Response | tuple[str, int]:
-    """Queue any number of chosen plans for migration. A worker migrates them one by one."""
+    """Queue the chosen plans for a worker to migrate. Choices that the page did not preview are previewed first."""
     form = MigrationForm()
     chosen_ids = form.chosen_ids
     includes_unlisted = form.includes_unlisted
@@ -158,13 +161,19 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
         source = read.deployments.get(definition_id)
         target = _target_version(read, source, form)
         form.validate()
-        if target is None:
+        plan = _build_plan(read, source, target, form) if target else None
+        if plan is None:
             form.add_error("to", _("Choose a different target version."))
+        elif form.only_previews:
+            return _render_page(read, source, form, form), form.status
+        elif form.previewed_plan not in ("", plan.id):
+            form.add_error(
+                "to", _("Your choices have changed, so nothing was migrated. Check this preview and confirm.")
+            )
         elif not includes_unlisted and not chosen_ids:
             form.add_error("run", _("Choose at least one case that can be migrated."))
-        if target is None or form.errors:
+        if plan is None or form.errors:
             return _render_page(read, source, form, form), form.status
-        plan = _build_plan(read, source, target, form)
         promises = _read_promises(read, plan, chosen_ids, form.promises)
     batch_options: dict[str, Any] = (
         {"without": set(form.shown_ids) - set(chosen_ids)} if includes_unlisted else {"only": chosen_ids}
@@ -184,19 +193,23 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
 @describe_route(_l("Withdraw a case's migration"), expect.RECORD_ADMINS)
 def undo_migration(instance_id: str) -> Response:
     """Return a plan to its previous version, unless it has advanced since the migration."""
+    batch_id = UndoAction().batch
+
+    def undo(uow: UnitOfWork) -> None:
+        batch = uow.migration_batches.get(batch_id) if batch_id else None
+        uow.migrations.undo(instance_id, between=(batch.source, batch.target) if batch else None)
+
     try:
-        transact(lambda uow: uow.migrations.undo(instance_id))
-        flash(_("The case is back in the previous version, with all its dates."), "done")
-    except VersionGetsStuck as error:
-        flash(user_message(error), "late")
-    except StateConflict:
-        flash(_("The case has moved on since, or is back already: nothing was changed."), "late")
+        transact(undo)
+        flash(_("The case is back in the previous version."), "done")
+    except StateConflict as refusal:
+        flash(describe_undo_refusal(refusal), "late")
     return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
 
 
 def _render_page(read: Reading, source: ProcessDefinition, choices: MigrationChoices, form: MigrationForm) -> str:
     page = _build_page(read, source, choices)
-    return render_template("processes/migration.html", page=page, submitted_choices=choices.carried_inputs(), form=form)
+    return render_template("processes/migration.html", page=page, only=choices.only, form=form)
 
 
 # Building the migration plan
@@ -232,7 +245,7 @@ def _build_plan(
         for step, choice in form.approvals.items()
         if (step in new.elements or step in old.elements) and choice in set(ApprovalChoice)
     }
-    legal_bases = {step: basis for step, basis in form.legal_bases.items() if step in new.elements}
+    legal_bases = {step: basis for step, basis in form.legal_bases.items() if step in new.elements and basis}
     return read.migrations.propose(source.id, target.id).edited(places, times, approvals, legal_bases)
 
 
@@ -289,10 +302,11 @@ def _build_page(read: Reading, source: ProcessDefinition, form: MigrationChoices
             verdicts,
             (element_names(old), element_names(new)),
             form,
+            target_id=target.id,
             missing_values=MissingValueCheck(read, source.id, target.id),
         ),
         unlisted_count=max(0, count_running_instances(read, source.key).get(source.id, 0) - len(instances)),
-        suggested=[(f"{STEP_FIELD_PREFIX}{step}", destination) for step, destination in suggested.items()],
+        plan_id=plan.id,
     )
 
 
@@ -374,6 +388,7 @@ def _describe_verdicts(
     names: tuple[Mapping[str, str], Mapping[str, str]],
     form: MigrationChoices,
     *,
+    target_id: int,
     missing_values: MissingValueCheck,
 ) -> list[PlanPreview]:
     old, new = names
@@ -391,6 +406,7 @@ def _describe_verdicts(
             steps=group_steps_by_outlook(verdict, old, new),
             needs_choice=not verdict.moves and all(map(is_question, verdict.obstacles)),
             missing_values=missing_values.describe_missing(read, verdict),
+            lost_answers=describe_lost_answers(read, verdict, target_id),
             promise=missing_values.promise(verdict).to_text() if verdict.moves else "",
         )
         for row, verdict in zip(build_instance_rows(read, instances), verdicts, strict=True)

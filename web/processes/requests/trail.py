@@ -62,7 +62,12 @@ def past_entries(record: RequestRecord, answers: RequestAnswers) -> Iterator[Tra
             step = translated(record.task_of(entry).name)
             yield _action(record, entry, _("Completion withdrawn"), step)
         elif entry.kind == REPAIRED:
-            yield _action(record, entry, history_entry_label(entry.kind, entry.actor), _describe_repair(record, entry))
+            yield _action(
+                record,
+                entry,
+                history_entry_label(entry.kind, entry.actor, details=entry.details),
+                _describe_repair(record, entry),
+            )
         elif entry.kind == CANCELLED and cause is not None and _was_late(record, entry, cause):
             task = record.task_of(entry)
             yield TrailEntry(title=_("Not done in time"), at=entry.at, step=translated(task.name), url=_own_url(task))

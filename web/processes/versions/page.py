@@ -99,7 +99,7 @@ def show_history(read: Reading, definition_id: int, form: RestoreForm | None = N
         "processes/history.html",
         page=page,
         now=read.now,
-        form=form or RestoreForm(),
+        form=form or RestoreForm([draft for draft in page.upcoming_drafts if draft.state is DraftState.APPROVED][::-1]),
         state=query.state or "",
         approvers=approvers,
         header=read_header(read, page.version_row.definition),

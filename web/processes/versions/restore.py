@@ -33,7 +33,12 @@ from saanphaen.workflows.simulation.test_runs.scenarios import inherit_scenarios
 @describe_route(_l("What going back to an earlier version changes"), expect.RECORD_ADMINS)
 def undone(definition_id: int) -> str:
     """Preview what restoring a version would undo, including the scenarios that would no longer apply."""
-    return _render_preview(definition_id, RestoreForm())
+    return _render_preview(definition_id, _restore_form(definition_id))
+
+
+def _restore_form(definition_id: int) -> RestoreForm:
+    with reading() as read:
+        return RestoreForm(read.proposals.scheduled(read.deployments.get(definition_id).key))
 
 
 def _render_preview(definition_id: int, form: RestoreForm, refusal: DeploymentRejected | None = None) -> str:
@@ -70,14 +75,16 @@ def _render_preview(definition_id: int, form: RestoreForm, refusal: DeploymentRe
 @describe_route(_l("Propose to go back to an earlier version"), expect.RECORD_ADMINS)
 def put_back(definition_id: int) -> Response | tuple[str, int]:
     """Propose restoring a version."""
-    form = RestoreForm()
+    form = _restore_form(definition_id)
     if not form.validate():
         with reading() as read:
             return show_history(read, definition_id, form), 422
 
     def propose(uow: UnitOfWork) -> Draft:
         version = uow.deployments.get(definition_id)
-        proposal = uow.proposals.roll_back(definition_id, title=rollback_title(version), note=form.reason)
+        proposal = uow.proposals.roll_back(
+            definition_id, title=rollback_title(version), note=form.reason, keep_scheduled=form.kept_draft_ids
+        )
         inherit_scenarios(uow, proposal, back_to=version.deployment_id)
         return proposal
 

@@ -149,10 +149,7 @@ def _open_steps(session: Session, cycle: Cycle, condition: ColumnElement[bool]) 
 
 
 def _stop_reason(read: UnitOfWork, document: Document) -> WaitKind | None:
-    stuck = find_stuck_instance(read, document.plan_key, has_tasks=False)
-    if stuck is None:
-        return None
-    return WaitKind.INCIDENT if stuck.incident else WaitKind.STOPPED
+    return WaitKind.INCIDENT if find_stuck_instance(read, document.plan_key) else None
 
 
 def _wait_kind_without_task(read: UnitOfWork, document: Document) -> WaitKind:

@@ -7,10 +7,10 @@ feature refers to a step, and the binding's contract says which actions are requ
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, Final
 
-from saanphaen.engine import HistoryEntry, Instance, InstanceState, UnitOfWork
+from saanphaen.engine import HistoryEntry, Incident, Instance, InstanceState, UnitOfWork
 from saanphaen.workflows.processes.bindings.binding import Binding
 from saanphaen.workflows.processes.contracts import APPROVE, Action, Required
 
@@ -48,6 +48,27 @@ def report_missing_steps(uow: UnitOfWork, binding: Binding[Any], record: object)
             uow.incidents.resolve(incident.id)
     for step, message in sorted(needed_incidents, key=str):
         uow.incidents.open(instance_id, code=STEP_MISSING, message=message, element_id=step)
+
+
+def running_records(
+    read: UnitOfWork, bindings: Iterable[Binding[Any]], instance_id: str
+) -> Iterator[tuple[Binding[Any], object]]:
+    """Yield the record of a case that has not ended, with its binding."""
+    instance = read.instances.get_many([instance_id])[instance_id]
+    for binding in bindings if instance.ended_at is None else ():
+        if binding.contract.process_id == instance.process_id and (record := binding.find(read.session, instance_id)):
+            yield binding, record
+
+
+def blocks_task(read: UnitOfWork, bindings: Iterable[Binding[Any]], incident: Incident) -> bool:
+    """Return whether an incident reports a missing step without which an open task still cannot be completed."""
+    if incident.code != STEP_MISSING or incident.instance_id is None:
+        return False
+    return any(
+        (step, missing_step_message(binding.contract.title(action))) == (incident.element_id, incident.message)
+        for binding, record in running_records(read, bindings, incident.instance_id)
+        for step, action in _find_blocked_steps(read, binding, record)
+    )
 
 
 def _find_blocked_steps(uow: UnitOfWork, binding: Binding[Any], record: object) -> Iterator[tuple[str | None, Action]]:

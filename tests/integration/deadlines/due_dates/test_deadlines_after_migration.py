@@ -6,7 +6,7 @@ import datetime as dt
 
 import pytest
 
-from saanphaen.workflows.core.calendar import end_of
+from saanphaen.workflows.core.calendar import DueDates, end_of
 from saanphaen.workflows.deadlines.due_dates import DeadlineState
 from tests.integration.deadlines.due_dates.conftest import DUE, HEAD, Clockwork
 from tests.support.engine.bpmn import process
@@ -44,3 +44,23 @@ def test_a_clock_is_kept_restarted_or_counted_again_and_comes_back(
     assert back is not None
     assert (back.element_id, back.role, back.due) == ("draft", "planner", before.due)
     assert (back.rule, back.period, back.period_from) == (before.rule, before.period, before.period_from)
+
+
+@pytest.mark.parametrize("cause", ["grant", "holiday"])
+def test_an_undo_keeps_granted_time_and_counts_a_new_holiday_in_the_old_period(
+    clockwork: Clockwork, cause: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run = clockwork.begin()
+    engine = clockwork.driver.engine
+    clockwork.deploy("working-days:5")
+    assert engine.migrate(engine.plan_migration("p", 1, 2).edited(times={"draft": "rebase"}), run.id).moves
+    day = dt.timedelta(days=1)
+    if cause == "holiday":
+        resolve = DueDates.resolve
+        monkeypatch.setattr(DueDates, "resolve", lambda *arguments, **more: resolve(*arguments, **more) + day)
+    moved = clockwork.clock().due + day
+    clockwork.set_due(moved, reason=cause)
+
+    engine.undo_migration(run.id)
+
+    assert clockwork.clock().due == (moved if cause == "grant" else end_of(DUE) + day)

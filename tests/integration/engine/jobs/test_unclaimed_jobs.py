@@ -12,7 +12,7 @@ from functools import partial
 import pytest
 from sqlalchemy import text
 
-from saanphaen.engine import BpmnError, HandlerContext, Rehearsal
+from saanphaen.engine import BpmnError, HandlerContext, IncidentStopsInstance, Rehearsal
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 
@@ -115,17 +115,19 @@ def test_a_worker_that_is_gone_is_missed_a_minute_after_its_lease(memory_driver:
     assert told(driver) == [("mail", "job_failed")]
 
 
-def test_what_was_laid_down_stays_so_and_a_retry_without_a_taker_hides_nothing(memory_driver: Driver) -> None:
+def test_neither_closing_nor_a_retry_hides_a_job_without_a_worker(memory_driver: Driver) -> None:
     driver = memory_driver
     driver.deploy(MAIL)
     runs = [driver.start("p").id for _ in range(2)]
     driver.pass_time(minutes=1)
 
-    driver.engine.resolve_incident(driver.engine.incidents(instance_id=runs[0])[0].id)
+    (unclosed,) = driver.engine.incidents(instance_id=runs[0])
+    with pytest.raises(IncidentStopsInstance):
+        driver.engine.resolve_incident(unclosed.id)
     again = driver.engine.retry_incident(driver.engine.incidents(instance_id=runs[1])[0].id)
 
-    assert (again.state, driver.engine.incidents()) == ("open", [again])
-    assert (driver.pass_time(minutes=2), driver.engine.incidents()) == (0, [again])
+    assert (again.state, driver.engine.incidents()) == ("open", [again, unclosed])
+    assert (driver.pass_time(minutes=2), driver.engine.incidents()) == (0, [again, unclosed])
     assert len(driver.engine.fetch_jobs("send-mail", limit=2)) == 2
     assert driver.engine.incidents() == []
 

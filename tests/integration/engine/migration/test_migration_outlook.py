@@ -107,8 +107,7 @@ def test_a_join_that_loses_its_impossible_flow_continues_once(memory_driver):
     run = driver.start("p", {"other": False}, version=1)
     driver.complete("a")
     driver.complete("b")
-    (incident,) = driver.engine.incidents()
-    driver.engine.resolve_incident(incident.id)
+    assert len(driver.engine.incidents()) == 1
 
     _resume(driver, moving, run)
 

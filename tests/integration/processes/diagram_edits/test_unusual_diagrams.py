@@ -4,14 +4,16 @@ from contextlib import closing
 
 import pytest
 
-from saanphaen.engine import DiagramSteps
+from saanphaen.engine import DiagramSteps, IncidentStopsInstance
 from saanphaen.workflows.participation.committees import meetings
 from saanphaen.workflows.participation.committees.errors import NotHeld
 from saanphaen.workflows.participation.committees.models import Meeting
 from saanphaen.workflows.participation.partnerships.errors import RecordMissing
 from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.repairs import closing_incidents
 from saanphaen.workflows.simulation.replay.participation.committees import plan_today
 from tests.support.budget.project_changes import ANSWERS, CUT, ChangeOffice
+from tests.support.core.conversions import run_conversion
 from tests.support.participation import partnerships
 from tests.support.processes.customising import without_contracts
 from tests.support.processes.diagram_edits import DiagramEdit
@@ -62,6 +64,25 @@ def test_an_agreement_cannot_be_closed_without_its_signature(office):
     assert reported(office) == ("close_partnership", "บันทึกการลงนามข้อตกลง")
     with pytest.raises(RecordMissing):
         office.do("planner", "close_partnership", result=COMMENT)
+
+
+def test_a_blocked_case_keeps_its_incident_and_gets_back_one_that_an_earlier_release_closed(office, monkeypatch):
+    remove(office, "partnership", "record_agreement")
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        partnerships.proposed(uow, office.unit)
+    office.do("secretary", "committee_decision", "approve", **ANSWERS)
+    blocked = reported(office)
+    (incident,) = office.engine.incidents()
+
+    with pytest.raises(IncidentStopsInstance):
+        office.engine.resolve_incident(incident.id)
+    assert "/resolve" not in office.browser("admin").get(f"/operations/{incident.id}").text
+
+    with monkeypatch.context() as earlier_release:
+        earlier_release.setattr(closing_incidents, "blocks_task", lambda *_arguments: False)
+        office.engine.resolve_incident(incident.id)
+    run_conversion(office.engine, "blocked_cases")
+    assert reported(office) == blocked
 
 
 def test_an_approved_change_that_ends_without_its_transfer_is_reported(office):

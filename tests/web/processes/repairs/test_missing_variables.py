@@ -15,6 +15,7 @@ from saanphaen.web.core.task_forms import TaskForm, parse_form
 from saanphaen.web.processes.text.expressions.result_roles import assignee_for_role
 from saanphaen.workflows import install
 from saanphaen.workflows.organization.custom_cases import NewCase, offices_for, start_case
+from saanphaen.workflows.processes.tasks.drafts import save_draft
 from tests.support.engine.bpmn import Builder, process
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.processes.migration_pages import confirmation
@@ -254,3 +255,74 @@ def test_a_blank_or_hidden_answer_fails_a_test_for_equality(product: Product, an
     product.engine.complete(product.engine.tasks(instance_id=case)[0].id, answers)
 
     assert product.engine.instance(case).state == "completed"
+
+
+def _table(kind_cell: str) -> bytes:
+    kind = '<input id="k"><inputExpression id="ke"><text>kind</text></inputExpression></input><output'
+    cell = f'<inputEntry id="c"><text>{kind_cell}</text></inputEntry><outputEntry'
+    return TABLE.replace(b"<output ", f"{kind} ".encode()).replace(b"<outputEntry", cell.encode())
+
+
+@pytest.mark.parametrize(
+    ("number", "cell", "condition", "is_needed"),
+    [
+        (1, "-", "true", False),
+        (2, 'not("a")', "true", False),
+        (3, "&gt; 3", "true", True),
+        (4, "-", 'kind = "a"', False),
+        (5, "-", "kind > 3", True),
+    ],
+)
+def test_the_preview_objects_only_to_an_empty_answer_on_which_a_step_would_fail(
+    product: Product, admin: Browser, number: int, cell: str, condition: str, *, is_needed: bool
+) -> None:
+    engine, key = product.engine, f"needs{number}"
+    fields = [DAYS, {"type": "number" if is_needed else "textfield", "key": "kind", "label": "ประเภท"}]
+    forms = _forms() | {"ask.form": json.dumps({"id": "ask", "components": fields}).encode()}
+
+    def checked() -> Builder:
+        return _asking(key).user_task("check", groups=assignee_for_role("province_strategy"), form="plain")
+
+    engine.deploy(checked().end("no").file() | forms)
+    run = _start(product, key)
+    engine.complete(engine.tasks(instance_id=run)[0].id, {"days": 9, "kind": None})
+    deciding = checked().decide("rule", "long", result="long").exclusive("x").flow_if(f"= long and {condition}")
+    engine.deploy(deciding.end("yes").at("x").otherwise().end("no").file() | forms | {"long.dmn": _table(cell)})
+    address = f"/processes/{engine.instance(run).definition_id}/migrate"
+
+    page = admin.get(address).text
+
+    assert ("data-lacks" in page, "run" not in confirmation(page)) == (is_needed, is_needed)
+    admin.post(address, confirmation(page) | {"run": run})
+    engine.run_due()
+    engine.complete(engine.tasks(instance_id=run)[0].id, {})
+    assert bool(engine.incidents(instance_id=run)) == is_needed
+
+
+def test_an_own_field_named_kind_has_only_its_own_options(product: Product, admin: Browser) -> None:
+    kind = {"type": "select", "key": "kind", "label": "ประเภท", "values": [{"value": "car", "label": "รถยนต์"}]}
+    product.engine.deploy(_asking("kinds").end().file() | _forms(kind))
+
+    page = html.fromstring(admin.get(f"/processes/runs/{_start(product, 'kinds')}/repair?value=kind").text)
+
+    assert page.xpath("//select[@name='v:new%3Akind']/option[@value!='']/@value") == ["car"]
+
+
+@pytest.mark.parametrize(
+    ("new_key", "is_typed", "is_named"), [("days", True, False), ("nights", False, False), ("nights", True, True)]
+)
+def test_the_preview_names_the_typed_answers_that_will_go(
+    product: Product, admin: Browser, new_key: str, *, is_typed: bool, is_named: bool
+) -> None:
+    engine, key = product.engine, f"typed-{new_key}{is_typed:d}"
+    engine.deploy(_asking(key).end().file() | _forms())
+    (task,) = engine.tasks(instance_id=_start(product, key))
+    with engine.unit_of_work() as uow:
+        person = product.holder("province_strategy@TH-52").actor.id
+        save_draft(uow.session, task.id, {"v:days": ["73519" if is_typed else ""]}, person_id=person, now=uow.now)
+    engine.deploy(_asking(key).end().file() | _forms(DAYS | {"key": new_key, "label": "จำนวนคืน"}))
+
+    page = admin.get(f"/processes/{task.definition_id}/migrate").text
+
+    named = ["“จำนวนวันเดินทาง”" in line.text_content() for line in html.fromstring(page).xpath("//*[@data-loses]")]
+    assert (named, "73519" in page) == ([True] * is_named, False)

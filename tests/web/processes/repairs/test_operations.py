@@ -185,18 +185,36 @@ def test_an_entry_chosen_from_the_data_comes_with_its_present_value(
     assert "[1, {&#34;ก&#34;: true}]</textarea>" in page
 
 
-def test_a_closed_case_cannot_be_tried_again_and_says_who_closed_it(
-    office: Office, stuck: Instance, admin: Browser
-) -> None:
+def test_the_incident_of_a_stopped_case_cannot_be_closed(office: Office, stuck: Instance, admin: Browser) -> None:
     case = case_of(office, stuck)
+
+    refused = admin.post(f"/operations/{case}/resolve", headers={"Referer": f"http://localhost/operations/{case}"})
+
+    assert (refused.status_code, "จึงปิดรายการติดขัดไม่ได้" in refused.text) == (409, True)
+    assert case_of(office, stuck) == case
+    assert "/resolve" not in admin.get(f"/operations/{case}").text
+
+
+def test_a_failed_retry_is_not_called_a_repair(office: Office, stuck: Instance, admin: Browser) -> None:
+    admin.post(f"/operations/{case_of(office, stuck)}/retry")
+    admin.post("/preferences/language", {"language": "en"})
+
+    history = admin.get(f"/processes/runs/{stuck.id}").text
+
+    assert ("Tried again: " in history, "Repaired" in history) == (True, False)
+
+
+def test_a_closed_incident_cannot_be_tried_again_and_says_who_closed_it(office: Office, admin: Browser) -> None:
+    office.engine.deploy(process("failing").start().end(error="refused").file())
+    ended = office.engine.start("failing")
+    case = case_of(office, ended)
+    assert f"/operations/{case}/resolve" in admin.get(f"/operations/{case}").text
 
     assert admin.post(f"/operations/{case}/resolve").status_code == 303
 
-    page = admin.get(f"/operations/{case}").text
-    assert "โดย ผู้ดูแล ระบบ" in page
-    assert "ลองอีกครั้ง" not in page
+    assert "โดย ผู้ดูแล ระบบ" in admin.get(f"/operations/{case}").text
     assert admin.post(f"/operations/{case}/retry").status_code == 409
-    assert office.engine.incidents(instance_id=stuck.id, state=IncidentState.RESOLVED)[0].resolved_by == "admin"
+    assert office.engine.incidents(instance_id=ended.id, state=IncidentState.RESOLVED)[0].resolved_by == "admin"
 
 
 def test_of_two_who_try_again_at_once_the_second_is_told_that_somebody_was_faster(

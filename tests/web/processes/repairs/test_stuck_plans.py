@@ -77,16 +77,6 @@ def test_a_stuck_plan_says_so_has_one_incident_and_is_rescued(product, key, step
     assert not _find(planner, page, "//*[@data-stuck]")
 
 
-def test_closing_the_incident_does_not_hide_a_stuck_plan(product):
-    deploy_with(product.engine, JOIN, before="work_plan")
-    story = ProductStory(product)
-    story.do("cluster_input", {"summary": "สรุป"}, unit=UNIT)
-    product.engine.resolve_incident(product.engine.incidents()[0].id, actor=product.holder(ADMIN).actor)
-
-    assert _reports(product) == ["stopped"]
-    assert _find(_browser(product, PLANNER), f"/plans/{story.key(UNIT)}", "//*[@data-stuck]")
-
-
 def test_the_command_line_shows_the_preview(product, monkeypatch):
     story = ProductStory(product)
     deploy_with(product.engine, REVIEW, before="sign_submission")

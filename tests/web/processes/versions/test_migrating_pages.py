@@ -281,3 +281,48 @@ def test_a_withdrawn_return_to_a_new_approval_is_described_as_such(office, admin
     assert "ไม่ต้องดำเนินการแล้ว: ตรวจทานร่าง" in history
     assert "เปิดอีกครั้ง เพราะการดำเนินการที่ปิดงานนี้ถูกถอนแล้ว: พิจารณาแผน" in history
     assert "งานนี้เกิดจากการย้ายรุ่น ซึ่งถูกถอนแล้ว" in office.browser("wichai").get(f"/tasks/{added.id}").text
+
+
+def test_choices_that_were_not_previewed_are_previewed_and_not_applied(office: Office, admin: Browser) -> None:
+    ticked, unticked = (office.start(f"plan:{number}", due=DUE).instance_id for number in range(2))
+    old, _second = deploy_longer(office, "P9D")
+    address = f"/processes/{old}/migrate"
+    asked = confirmation(admin.get(address).text) | {"time:draft": "keep", "preview": "1", "reason": ""}
+    previewed = admin.post(address, asked)
+    assert previewed.status_code == 200
+
+    changed = admin.post(address, confirmation(previewed.text) | {"time:draft": "restart", "run": ticked})
+    office.engine.run_due()
+
+    assert (changed.status_code, "มีขั้นตรวจทาน</textarea>" in changed.text) == (422, True)
+    assert office.engine.instance(ticked).version == 1
+    admin.post(address, confirmation(changed.text))
+    office.engine.run_due()
+    assert [office.engine.instance(run).version for run in (ticked, unticked)] == [2, 1]
+    (entry,) = (entry for entry in office.engine.history(ticked) if entry.kind == "instance_migrated")
+    assert entry.details["times"][0][1] == "restart"
+
+
+def test_the_button_withdraws_only_its_own_migration_and_appears_only_if_it_works(
+    office: Office, admin: Browser
+) -> None:
+    run = office.start(due=DUE).instance_id
+    pages = []
+    for due in ("=due", "= due"):
+        old, _new = deploy_longer(office, due)
+        address = f"/processes/{old}/migrate"
+        pages.append(admin.post(address, confirmation(admin.get(f"{address}?time:draft=keep").text)).location)
+        office.engine.run_due()
+
+    def buttons(page: str) -> list[tuple[str, dict[str, str]]]:
+        forms = html.fromstring(admin.get(page).text).xpath("//form[contains(@action, 'undo-migration')]")
+        return [(form.action, dict(form.form_values())) for form in forms]
+
+    assert buttons(pages[0]) == []
+    assert "โปรดถอนการย้ายครั้งหลังก่อน" in admin.get(pages[0]).text
+    ((action, fields),) = buttons(pages[1])
+    for _press in range(2):
+        admin.post(action, {"batch": fields["batch"]})
+    assert office.engine.instance(run).version == 2
+    admin.post(*buttons(pages[0])[0])
+    assert office.engine.instance(run).version == 1

@@ -14,6 +14,7 @@ from tests.support.command import Command
 from tests.support.pages.page_text import element_texts, fetch_page
 from tests.support.plans.signing_files import LAMPANG
 from tests.support.processes.drafts import ADMIN, FILE, approved_by_committee
+from tests.support.processes.migration_pages import confirmation
 from tests.support.processes.statutory_step import FIRST
 
 
@@ -77,8 +78,7 @@ def test_a_plan_leaves_a_removed_review(product, tmp_path):
         page = admin.get(address + query).text
         assert 'data-outlook="cancelled"' in page
         assert 'data-outlook="lost"' not in page
-        fields = re.findall(r'<input [^>]*name="(place:[^"]+|seen|run)" value="([^"]*)"', page)
-        admin.post(address, {**dict(fields), "reason": "ยกเลิกการตรวจ"})
+        admin.post(address, confirmation(page) | {"reason": "ยกเลิกการตรวจ"})
         engine.run_due()
 
     for refused in ("announce", "signed", "submit", ""):

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import json
 import re
 from html import unescape
 
 import pytest
+from lxml import html
 
-from saanphaen.engine import ProcessDefinition
+from saanphaen.engine import Actor, ProcessDefinition
 from tests.support.engine.bpmn import process
 from tests.support.processes.drafts import revision
 from tests.support.web import DECIDE_FORM, GOVERNOR, Browser, Office
@@ -168,6 +170,33 @@ def test_going_back_to_an_earlier_version_needs_two_as_well(office: Office, admi
     assert office.start("plan:TH-51").element_id == "draft"
     nothing = admin.post(f"/processes/{old.id}/put-back", {"reason": "อีกครั้ง"}, follow_redirects=True)
     assert "จึงไม่ได้เสนออะไร" in nothing.text
+
+
+@pytest.mark.parametrize("is_kept", [False, True])
+def test_going_back_asks_what_becomes_of_a_scheduled_version(
+    office: Office, admin: Browser, second: Browser, *, is_kept: bool
+) -> None:
+    approve(second, admin.deploy(*files()).location)
+    with office.engine.unit_of_work(Actor("admin", "system_admin@TH", frozenset({"system_admin@TH"}))) as uow:
+        later = dict(files(step="ตัดสินแผน"))
+        scheduled = uow.proposals.submit(later, note="พรุ่งนี้", effective_at=uow.now + dt.timedelta(minutes=5))
+    approve(second, f"/processes/drafts/{scheduled.id}")
+    address = f"/processes/{versions(office)[1].id}/put-back"
+    page = html.fromstring(admin.get(address).text)
+    answers = page.xpath("//input[@name='scheduled']/@value")
+    assert f"“{scheduled.title}” ได้รับอนุมัติให้เริ่มใช้" in page.text_content()
+    assert admin.post(address, {"reason": "กลับไปก่อน"}).status_code == 422
+
+    rollback = admin.post(address, {"reason": "กลับไปก่อน", "scheduled": answers[is_kept]}).location
+    assert ("ยังคงเริ่มใช้ตามกำหนด" if is_kept else "ระบบจะส่งคืนผู้จัดทำเป็นร่าง") in second.get(rollback).text
+    approve(second, rollback)
+    office.clock.advance(minutes=5)
+    with office.engine.unit_of_work() as uow:
+        uow.proposals.deploy_due()
+        state = uow.drafts.get(scheduled.id).state
+
+    assert (state, len(versions(office))) == (("deployed", 4) if is_kept else ("editing", 3))
+    assert ("มีรุ่นอื่นเริ่มใช้ก่อน" in admin.get(f"/processes/drafts/{scheduled.id}").text) != is_kept
 
 
 def test_any_two_versions_are_compared(office: Office, admin: Browser, second: Browser) -> None:

@@ -43,7 +43,7 @@ export function startDialogs() {
   document.addEventListener("change", (event) => {
     if (event.target.matches("[data-submit-on-change]")) event.target.form.requestSubmit();
     // A preview that no longer matches its form's choices must not be confirmed.
-    document.getElementById(event.target.form?.dataset.outdates ?? "")?.setAttribute("hidden", "");
+    document.getElementById(event.target.closest("[data-outdates]")?.dataset.outdates ?? "")?.setAttribute("hidden", "");
   });
 
   document.querySelector("[data-error-summary]")?.focus();

@@ -6,7 +6,6 @@ A field that has become read-only counts as removed.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 from urllib.parse import unquote
@@ -136,14 +135,21 @@ def _forms_of_other_versions(read: Reading, task: Task) -> Iterator[TaskForm]:
         if old.version in numbers
         for step_id in _possible_steps(read, task, old.id)
     )
-    for content in dict.fromkeys(contents):
-        with suppress(FormSchemaError):
-            yield TaskForm(
-                translated_form(parse_form(content)),
-                evaluate=evaluate,
-                today=bangkok_date(read.now),
-                references=lambda kind: composition().panels.references(read, task, kind),
-            )
+    return filter(None, (read_task_form(read, task, content) for content in dict.fromkeys(contents)))
+
+
+def read_task_form(read: Reading, task: Task, content: bytes) -> TaskForm | None:
+    """Return the form that a task has in some version, or None if the content is no form."""
+    try:
+        schema = translated_form(parse_form(content))
+    except FormSchemaError:
+        return None
+    return TaskForm(
+        schema,
+        evaluate=evaluate,
+        today=bangkok_date(read.now),
+        references=lambda kind: composition().panels.references(read, task, kind),
+    )
 
 
 def _possible_steps(read: Reading, task: Task, definition_id: int) -> list[str]:

@@ -32,7 +32,12 @@ def draft_in_current_version(read: Reading, task: Task, draft: Draft) -> Draft:
         return draft
     versions = read.deployments.find(process_id=task.process_id)
     saved_in = next((old.id for old in versions if old.version == since[-1].details["from"]), task.definition_id)
-    renamed = renamed_fields(form_in_version(read, task, saved_in), form_in_version(read, task, task.definition_id))
+    return rename_draft(draft, form_in_version(read, task, saved_in), form_in_version(read, task, task.definition_id))
+
+
+def rename_draft(draft: Draft, old_form: bytes, new_form: bytes) -> Draft:
+    """Return a draft of one form with the input names that its fields have in another."""
+    renamed = renamed_fields(old_form, new_form)
 
     def rename_input(name: str) -> str:
         """Rename `v:KEY` or `v:LIST:ROW:KEY`, each of which can have a suffix."""

@@ -140,7 +140,9 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
             ", ".join(abbreviate_positions(positions, titles)),
         ]
         is_system_repair = _is_system_repair(entry)
-        action = skipped.get((entry.instance_id, entry.seq)) or labels.history_entry_label(entry.kind, entry.actor)
+        action = skipped.get((entry.instance_id, entry.seq)) or labels.history_entry_label(
+            entry.kind, entry.actor, details=entry.details
+        )
         actor_parts = [] if is_hidden else [people.at(entry.actor, entry.at), capacities[entry.capacity]]
         # For work that was done on paper and entered later, the record's origin replaces the actor.
         if actor_parts and entry.kind == _COMPLETED and group_task_ids[0] in paper_ids:

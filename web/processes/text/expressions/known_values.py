@@ -176,7 +176,7 @@ class KnownValues:
         ]
         # A value of the cycle keeps its label in a table that already reads it, whichever process has the table.
         tables = b"".join(content for name, content in self._files.items() if name.endswith(".dmn"))
-        already_read = [value for value in _start_values() if f">{value.name}<".encode() in tables]
+        already_read = [value for value in self._cycle_values() if f">{value.name}<".encode() in tables]
         if not steps:
             return _merge_by_name([*self._all_outputs(), *self._start_data, *already_read])
         earlier = (
@@ -188,7 +188,17 @@ class KnownValues:
 
     def of_all_steps(self) -> tuple[KnownValue, ...]:
         """Return the values of all steps, and the start data."""
-        return _merge_by_name([*self._all_outputs(), *_start_values()])
+        return _merge_by_name([*self._all_outputs(), *self._cycle_values()])
+
+    def _cycle_values(self) -> list[KnownValue]:
+        """Return the values of a cycle, except where a process without one uses the name for its own value."""
+        own_names = {value.name for value in self._all_outputs()}
+        process_ids = {process.id for process in self._process_of.values()}
+        return [
+            value
+            for value in _start_values()
+            if value.name not in own_names or not process_ids.isdisjoint(_PROCESSES_BY_START_VALUE[value.name])
+        ]
 
     def for_editor(self) -> EditorValues:
         """Return all values for the diagram editor, indexed by the elements that can have conditions."""
