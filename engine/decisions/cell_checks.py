@@ -27,6 +27,8 @@ SIMPLE_KINDS: Final = (FeelValueKind.NUMBER, FeelValueKind.DATE, FeelValueKind.S
 _PLACEHOLDER_NOW: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
 # Conditions that FEEL reads otherwise than people do: `500,000` and `< 1,500` are two tests each, and `5-10` is -5.
 _MISREAD: Final = re.compile(r'[^"()]*(?:\d,0\d\d|[<>]=?\s*\d{1,3},\d{3})(?!\d)[^"()]*|[\d.,]+\s*-\s*[\d.,]+')
+# A phrase such as `more than 1 million`, or Thai digits, which FEEL takes for the name of a variable.
+_PHRASE: Final = re.compile(r"\d.*|.* .*")
 
 
 def evaluate_constant(node: Node, tested_value: Value = None) -> Value:
@@ -49,35 +51,38 @@ def constant_of(node: Node) -> Value:
 def check_cells(table: Table, xml: etree._Element, parse_context: ParseContext) -> None:
     """Report cells that can never match, results that become null, and conditions that FEEL misreads."""
     types = [*(column.type.name for column in table.columns), *(output.type.name for output in table.outputs)]
+    declared = {element.get("name", "") for element in xml.getroottree().iter("*")}
     for number, (rule, row) in enumerate(zip(table.rules, children(xml, "rule"), strict=True), start=1):
         entries = (*children(row, "inputEntry"), *children(row, "outputEntry"))
         for cell, kind, entry in zip((*rule.tests, *rule.outputs), types, entries, strict=False):
             if isinstance(cell, Tests) and _MISREAD.fullmatch(text_of(entry)):
                 parse_context.report(rules.DECISION_CELL_MISREAD, entry, place=f"rule {number}", text=text_of(entry))
-            elif text := next(_unsuitable_parts(cell, kind), None):
+            elif text := next(_unsuitable_parts(cell, kind, declared), None):
                 parse_context.report(rules.DECISION_CELL, entry, place=f"rule {number}", type=kind, text=text)
     for output, column in zip(table.outputs, children(xml, "output"), strict=True):
-        if text := next(_unsuitable_parts(output.default, output.type.name), None):
+        if text := next(_unsuitable_parts(output.default, output.type.name, declared), None):
             parse_context.report(
                 rules.DECISION_CELL, column, place="a default output", type=output.type.name, text=text
             )
 
 
-def _unsuitable_parts(cell: Node | None, kind: str) -> Iterator[str]:
-    """Yield the constants of another type than the column's, and the ranges that end before they begin."""
+def _unsuitable_parts(cell: Node | None, kind: str, declared: set[str]) -> Iterator[str]:
+    """Yield the constants of another type than the column's, phrases, and ranges that end before they begin."""
     if kind not in SIMPLE_KINDS:
         return
     match cell:
         case Tests(tests):
             for test in tests:
-                yield from _unsuitable_parts(test, kind)
+                yield from _unsuitable_parts(test, kind, declared)
         case UnaryRange(_, end):
-            yield from _unsuitable_parts(end, kind)
+            yield from _unsuitable_parts(end, kind, declared)
         case RangeLiteral(start, end):
-            yield from _unsuitable_parts(Tests((start, end), negated=False), kind)
+            yield from _unsuitable_parts(Tests((start, end), negated=False), kind, declared)
             low, high = constant_of(start), constant_of(end)
             if kind_of(low) == kind_of(high) == kind and low > high:
                 yield f"{shown(low)}..{shown(high)}"
+        case Name(name) if _PHRASE.fullmatch(name) and name not in declared:
+            yield name
         case Node() if (value := constant_of(cell)) is not None:
             if kind_of(value) in SIMPLE_KINDS and kind_of(value) != kind:
                 yield value if value and isinstance(value, str) else shown(value)

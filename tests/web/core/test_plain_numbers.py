@@ -8,7 +8,7 @@ from saanphaen.web.cli.output import print_table
 from saanphaen.web.core.task_forms.process_variables import feel_text
 from saanphaen.web.core.task_forms.schema_reader import read_option
 from saanphaen.web.processes.changes.forms import _format_limit
-from saanphaen.web.processes.editor.decisions.try_out import format_result
+from saanphaen.web.processes.text.tables.cells import format_result
 
 pytestmark = pytest.mark.parametrize(("value", "text"), [(17 / Decimal("0.1"), "170"), (0.00005, "0.00005")])
 

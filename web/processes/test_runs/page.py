@@ -31,7 +31,6 @@ from saanphaen.web.core.text.escalation import describe_audience, describe_timin
 from saanphaen.web.core.text.formatting import weekday_date
 from saanphaen.web.core.text.labels import PROCESS_MESSAGES, label
 from saanphaen.web.core.text.translated_names import translated
-from saanphaen.web.processes.editor.decisions.try_out import format_result
 from saanphaen.web.processes.tasks.assignees import describe_task_holders
 from saanphaen.web.processes.test_runs.coverage import UnreachedSteps, tested_bundle, unreached_steps
 from saanphaen.web.processes.test_runs.forms import (
@@ -40,7 +39,7 @@ from saanphaen.web.processes.test_runs.forms import (
 )
 from saanphaen.web.processes.text.expressions.instance_data import DescribedData, describe_instance_data
 from saanphaen.web.processes.text.expressions.known_values import KnownValues
-from saanphaen.web.processes.text.tables.cells import column_heading
+from saanphaen.web.processes.text.tables.cells import column_heading, format_result
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.deadlines.due_dates import explain_period_rule
 from saanphaen.workflows.organization.roles import split_group, unit_of

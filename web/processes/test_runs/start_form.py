@@ -5,7 +5,6 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Mapping
 from decimal import Decimal
-from functools import reduce
 from typing import Any, Final
 
 from flask_babel import gettext as _
@@ -73,7 +72,9 @@ class TrialStartForm(VariablesForm):
         self._inputs = {_key_of(start_input): start_input for start_input in usual.inputs}
         for key, start_input in self._inputs.items():
             self.add(key, self._field_for(start_input))
-            before: Any = reduce(lambda parent, name: mapping(parent).get(name), start_input.name.split("."), data)
+            before: object = data
+            for name in start_input.name.split("."):
+                before = mapping(before).get(name)
             self.initial[key] = _as_typed(start_input, start_input.sample if before is None else before)
         self.fields["data"] = self.fields.pop("data")  # The additional data comes last.
         self._answers: dict[str, object] = {}

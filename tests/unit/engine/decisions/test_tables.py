@@ -218,6 +218,8 @@ def test_a_text_in_a_column_of_numbers_is_told_and_says_where() -> None:
     ("kind", "cell", "found"),
     [
         ("number", '> "5"', ["decision_cell"]),
+        ("number", "more than 1 million", ["decision_cell"]),
+        ("number", "> limit", []),
         ("number", "true", ["decision_cell"]),
         ("number", "[10..5]", ["decision_cell"]),
         ("date", "< 2570", ["decision_cell"]),

@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
-import datetime as dt
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
 from flask_babel import LazyString
-from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from saanphaen.engine import ONE_WORD, ExpressionError, FeelError, Grid, GridColumn, compile_expression
 from saanphaen.web.core.composition import Reading, evaluate
-from saanphaen.web.core.text.formatting import long_date
-from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.editor.decisions.submitted_grid import SubmittedForm, column_for
 from saanphaen.web.processes.text.expressions.known_values import KnownValue, KnownValuesByName
 from saanphaen.web.processes.text.tables.cells import (
@@ -23,9 +19,9 @@ from saanphaen.web.processes.text.tables.cells import (
     column_choice_labels,
     column_type,
     column_unit,
+    format_result,
     parse_trial_value,
 )
-from saanphaen.workflows.core.numbers import without_exponent
 from saanphaen.workflows.processes.decision_tables.contracts import CONTRACTS
 
 _VARIABLE_PATH: Final = re.compile(rf"{ONE_WORD}(?:\.{ONE_WORD})*")
@@ -112,16 +108,3 @@ def try_table(
     return TrialRunResult(
         matched, format_result(outcome.value), [str(FAILURES.get(code, FAILURES["table_input"])) for code in codes]
     )
-
-
-def format_result(value: object) -> str:
-    """Format a decision's result for display."""
-    if value is None:
-        return str(_("nothing"))
-    if isinstance(value, bool):
-        return str(_("yes") if value else _("no"))
-    if isinstance(value, Mapping):
-        return ", ".join(f"{name}: {format_result(part)}" for name, part in value.items())
-    if isinstance(value, list):
-        return ", ".join(map(format_result, value)) or str(_("nothing"))
-    return long_date(value) if isinstance(value, dt.date) else translated(str(without_exponent(value)))

@@ -33,6 +33,7 @@ from saanphaen.web.processes.text.tables.comparisons import (
     Comparison,
     read_comparison,
 )
+from saanphaen.workflows.core.numbers import without_exponent
 from saanphaen.workflows.core.typed_values.dates import read_date
 from saanphaen.workflows.core.typed_values.numbers import BAHT
 
@@ -63,6 +64,7 @@ _SYMBOLS: Final = {"=": "", "<": "< ", "<=": "≤ ", ">": "> ", ">=": "≥ "}
 _BOOLEANS: Final = {"yes": "true", "true": "true", "ใช่": "true", "no": "false", "false": "false", "ไม่ใช่": "false"}
 _OR: Final = re.compile(r" or |หรือ")
 _EQUALS_WORDS: Final = re.compile(r"==? ([^\"'()\[\]?+*<>=]+)")  # as in `= construction`
+_LOOKALIKES: Final = str.maketrans("−＜＞＝", "-<>=", "\u200b")
 _MAX_NUMBER_LENGTH: Final = 34  # FEEL rounds a longer number.
 
 
@@ -214,6 +216,19 @@ def parse_trial_value(
     return next((choice for choice, label in labels.items() if label == text), text)
 
 
+def format_result(value: object) -> str:
+    """Format a decision's result for display."""
+    if value is None:
+        return str(_("nothing"))
+    if isinstance(value, bool):
+        return str(_("yes") if value else _("no"))
+    if isinstance(value, Mapping):
+        return ", ".join(f"{name}: {format_result(part)}" for name, part in value.items())
+    if isinstance(value, list):
+        return ", ".join(map(format_result, value)) or str(_("nothing"))
+    return long_date(value) if isinstance(value, dt.date) else translated(str(without_exponent(value)))
+
+
 def _formula(typed: str) -> str:
     """Return the FEEL after an equals sign. `=< limit` and `=> limit` include the limit."""
     return f"{typed[1]}={typed[2:]}" if re.match("=[<>](?!=)", typed) else typed.lstrip("= ")
@@ -324,7 +339,7 @@ def _explain_alternative(bounds: Alternative) -> str:
 
 
 def _simplified(typed: str) -> str:
-    return " ".join(plain_digits(typed).replace("\u200b", "").replace("−", "-").lower().split())
+    return " ".join(plain_digits(typed).translate(_LOOKALIKES).lower().split())
 
 
 def _is_plain_text(text: str) -> bool:

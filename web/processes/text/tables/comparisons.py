@@ -45,12 +45,13 @@ class _Token(NamedTuple):
 _PREFIXES: Final = {
     ">": ">|more than|greater than|higher than|larger than|later than|over|above|exceeds|exceeding|after"
     "|เกิน|เกินกว่า|มากกว่า|สูงกว่า|หลัง|หลังจาก",
-    ">=": ">=|=>|≥|⩾|≧|at least|no less than|not less than|not under|not below|not before|on or after|from|since"
+    ">=": ">=|> =|=>|≥|⩾|≧|at least|no less than|not less than|not under|not below|not before|on or after|from|since"
     "|minimum|min|more than or equal to|greater than or equal to|equal to or more than|equal to or greater than"
     "|ตั้งแต่|นับแต่|จาก|อย่างน้อย|อย่างต่ำ|ขั้นต่ำ|ไม่น้อยกว่า|ไม่ต่ำกว่า|ไม่ก่อน|มากกว่าหรือเท่ากับ|สูงกว่าหรือเท่ากับ|เท่ากับหรือมากกว่า",
     "<": "<|less than|fewer than|lower than|smaller than|earlier than|under|below|before|น้อยกว่า|ต่ำกว่า|ไม่ถึง|ก่อน",
-    "<=": "<=|=<|≤|⩽|≦|at most|no more than|not more than|not greater than|not over|not above|not exceeding|not after"
-    "|no later than|not later than|on or before|within|maximum|max|less than or equal to|equal to or less than"
+    "<=": "<=|< =|=<|≤|⩽|≦|at most|no more than|not more than|not greater than|not over|not above|not exceeding"
+    "|not after|no later than|not later than|on or before|within|maximum|max|less than or equal to"
+    "|equal to or less than"
     "|ไม่เกิน|ไม่เกินกว่า|ไม่มากกว่า|ไม่สูงกว่า|อย่างมาก|สูงสุด|ภายใน|น้อยกว่าหรือเท่ากับ|ต่ำกว่าหรือเท่ากับ|เท่ากับหรือน้อยกว่า",
     "=": "=|==|equals|equal to|exactly|เท่ากับ",
 }
