@@ -96,6 +96,4 @@ def _move_draft(uow: UnitOfWork, author_id: str, source_tasks: Sequence[Task], c
         if all(answers.get(name) == values for name, values in typed.items()):
             drafts.drop_draft(uow.session, source_id, author_id)
     if answers:
-        drafts.save_draft(
-            uow.session, combined_task.id, answers, person_id=author_id, version=0, force=True, now=uow.now
-        )
+        drafts.save_draft(uow.session, combined_task.id, answers, person_id=author_id, now=uow.now)
