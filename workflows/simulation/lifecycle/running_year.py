@@ -17,7 +17,7 @@ from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
 from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.ledger.states import LineMeaning, StatementKind
 from saanphaen.workflows.budget.ledger.years import activities_of
 from saanphaen.workflows.budget.monitoring.reports.form_input import CHANGED
 from saanphaen.workflows.budget.monitoring.reports.queries import projects_for_request
@@ -68,7 +68,7 @@ def first_half(simulation: Simulation) -> None:
 
 
 def change(simulation: Simulation) -> None:
-    """Reduce the largest activity by one million baht."""
+    """Reduce the largest activity by one million baht, and record the allotment letter that follows the transfer."""
     with simulation.acting() as uow:
         activity = max(activities_of(uow.session, _year_id(uow)).values(), key=lambda activity: activity.requested or 0)
         project = uow.session.get_one(YearProject, activity.project_id)
@@ -77,6 +77,10 @@ def change(simulation: Simulation) -> None:
     simulation.complete("2027-04-20", "bureau_opinion", "approve", document_number="นร 0731/88")
     simulation.complete("2027-04-28", "committee_decision", "approve", document_number="2/2570")
     simulation.complete("2027-05-06", "record_transfer", "approve", document_number="นร 0731/131")
+    with simulation.acting() as uow:
+        line = NewLine(activity.name, -MILLION_BAHT, shares={activity.id: -MILLION_BAHT}, meaning=LineMeaning.FOLLOWS)
+        letter = NewStatement(StatementKind.ALLOTMENT, simulation.today, [line], "นร 0731/140", is_partial=True)
+        record_statement(uow, _year_id(uow), letter)
 
 
 def second_half(simulation: Simulation) -> None:
