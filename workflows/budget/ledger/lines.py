@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
 from sqlalchemy import ColumnElement, CompoundSelect, Executable, Integer, Select, bindparam, exists, select
 from sqlalchemy.orm import Session, aliased
@@ -164,18 +164,25 @@ def load_statement_lines(session: Session, statement: LedgerStatement) -> list[A
 
 
 def assigned_lines(
-    session: Session, statements: Sequence[LedgerStatement], *, activity_ids: Collection[int] | None = None
+    session: Session,
+    statements: Sequence[LedgerStatement],
+    *,
+    activity_ids: Collection[int] | None = None,
+    as_rows: bool = False,
 ) -> dict[int, list[AssignedLine]]:
     """Return the lines of several statements by statement id, in two queries.
 
-    With `activity_ids`, the result omits the lines in which these activities never had a share.
+    With `activity_ids`, the result omits the lines in which these activities never had a share. With `as_rows`, the
+    lines are plain rows with the same attributes, which load much faster but do not belong to the session.
     """
     years = {statement.id: statement.year_id for statement in statements}
     values = {"statements": list(years), "years": list(set(years.values())), "activities": list(activity_ids or ())}
     by_activity = activity_ids is not None
     confirmed = _confirmations(session.execute(_shares_query(by_activity=by_activity), values).all())
     lines_by_statement: dict[int, list[AssignedLine]] = {statement_id: [] for statement_id in years}
-    for line in session.scalars(_lines_query(by_activity=by_activity), values):
+    query = _lines_query(by_activity=by_activity)
+    rows = session.connection().execute(query, values) if as_rows else session.scalars(query, values)
+    for line in cast("Sequence[StatementLine]", rows.all()):
         lines_by_statement[line.statement_id].append(
             _resolve_shares(line, confirmed.get((years[line.statement_id], line.key), {}))
         )

@@ -121,6 +121,8 @@ def file_changes(before: Counter[int | None], stated: Counter[int | None]) -> Co
 
 def apply_letters(year: YearPosition) -> None:
     """Set the recalled money, the money that awaits a transfer, and the falls that lack a letter."""
+    if not year.allotments:
+        return
     answered = list(answered_lines(year))
     for activity_id, satang in (-_amounts_meaning(answered, LineMeaning.ACTIVITY)).items():
         (year.unassigned if activity_id is None else year.activities[activity_id]).recalled = satang
@@ -142,7 +144,8 @@ def _set_awaited_transfers(year: YearPosition, following: Counter[int | None]) -
     for move in year.transfers:
         given[move.source_id] += move.amount
     for activity_id, money in year.activities.items():
-        if money.allotted is None:
+        is_plain = activity_id not in answered and (money.allotted or 0) <= (money.budget or 0)
+        if is_plain or money.allotted is None:
             continue
         taken = max(0, -following[activity_id])
         money.moved_away = max(0, taken - given[activity_id] - money.recorded_return)

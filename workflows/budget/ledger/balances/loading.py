@@ -66,7 +66,7 @@ def load_budgets(
     statements = statements_in_force(session, year_ids, without_statement=without_statement)
     if not all_sheets:
         statements = _without_earlier_files(_without_restated_sheets(session, statements))
-    years = _read_statements(session, year_ids, statements)
+    years = _read_statements(session, year_ids, statements, as_rows=not all_sheets)
     _read_activities(session, years)
     values = {"year_ids": list(year_ids)}
     for year_id, activity_id, amount in session.execute(_reservations_query(), values):
@@ -116,9 +116,9 @@ def _reports_query() -> Executable:
 
 
 def _read_statements(
-    session: Session, year_ids: Collection[int], statements: Sequence[LedgerStatement]
+    session: Session, year_ids: Collection[int], statements: Sequence[LedgerStatement], *, as_rows: bool
 ) -> dict[int, YearPosition]:
-    lines = assigned_lines(session, statements)
+    lines = assigned_lines(session, statements, as_rows=as_rows)
     years = {year_id: YearPosition({}, {}) for year_id in year_ids}
     for statement in statements:
         year = years[statement.year_id]
