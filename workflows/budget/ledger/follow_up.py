@@ -11,7 +11,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
-from typing import Any, Final
+from typing import Any, Final, cast
 
 from sqlalchemy import select
 
@@ -202,7 +202,7 @@ def ask_for_review(uow: UnitOfWork, year: BudgetYear) -> None:
 def amounts_to_review(read: UnitOfWork, year: BudgetYear) -> list[dict[str, Any]]:
     """Return the changed amounts that the year's open task after an upgrade lists."""
     for request in _running_reentries(read, year, {REVIEW_AMOUNTS.name}):
-        return list(read.instances.get(str(request.process_instance_id)).variables["changes"])
+        return cast("list[dict[str, Any]]", read.instances.get(str(request.process_instance_id)).variables["changes"])
     return []
 
 
