@@ -38,13 +38,13 @@ class Payer(NamedTuple):
     def figures(self) -> list[SpendingFigure]:
         """The figures that include the activity's payments: its own, and that of a project with a row."""
         whole = self.ledger.whole_projects.get(self.id)
-        return list(filter(None, (self.ledger.figures.get(self.id), whole and whole.spending.on().figure)))
+        return list(filter(None, (self.ledger.figures.get(self.id), whole.spending.on().figure if whole else None)))
 
     @property
     def latest_total(self) -> StatedAmount | None:
         """The newest total that includes the activity's contracts."""
         whole = self.ledger.whole_projects.get(self.id)
-        totals = filter(None, (self.spending.latest_total, whole and whole.spending.row.latest_total))
+        totals = filter(None, (self.spending.latest_total, whole.spending.row.latest_total if whole else None))
         return max(totals, key=lambda total: total.day, default=None)
 
     @property

@@ -224,7 +224,7 @@ def _submit_or_render(
 
 def _repeated_payments(read: Reading, task: Task) -> list[dict[str, Any]]:
     """Return the reports that an upgrade has found to repeat a divided payment."""
-    reports = read.instances.get(task.instance_id).variables.get("repeated_payments", ())
+    reports: Any = read.instances.get(task.instance_id).variables.get("repeated_payments", ())
     return [report | {"day": dt.date.fromisoformat(report["day"])} for report in reports]
 
 

@@ -118,7 +118,7 @@ def year_end_amounts(year: YearPosition, decision: YearEndDecision) -> dict[int 
     outside = positions[None]
     outside_figure = SpendingFigure(min(decision.first_day, year.carry_until), outside.stated_committed, outside.paid)
     undivided = max(0, outside_figure.used + outside.returned - (outside.budget or 0))
-    results = {}
+    results: dict[int | None, YearEndAmounts] = {}
     for key, money in positions.items():
         if key in year.whole_projects:
             results[key] = whole_project_year_end(year, year.whole_projects[key], rule)

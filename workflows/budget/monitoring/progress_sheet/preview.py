@@ -163,8 +163,8 @@ class SheetPreview:
         activity_ids = {key: [activity.id for activity in target.activities] for key, target in self.matched.items()}
         for key in (key for key in activity_ids if self.lines[key].has_spending):
             days |= {activity_id: max(days[activity_id], self.day(key)) for activity_id in activity_ids[key]}
-        newest = {key: min(map(days.__getitem__, activity_ids.get(key) or [key])) for key in self.lines}
-        return {key for key in self.lines if max(days[key], newest[key]) > self.day(key)}
+        newest = {key: min(days[activity_id] for activity_id in ids) for key, ids in activity_ids.items() if ids}
+        return {key for key in self.lines if max(days[key], newest.get(key, dt.date.min)) > self.day(key)}
 
     @cached_property
     def history_rows(self) -> set[str]:
