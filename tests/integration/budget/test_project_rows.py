@@ -7,9 +7,9 @@ import pytest
 from sqlalchemy import select
 
 from saanphaen.workflows.budget.ledger.balances import load_year_position, load_year_positions
+from saanphaen.workflows.budget.ledger.balances.expiry import expired_amounts
 from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown, budget_breakdown
 from saanphaen.workflows.budget.ledger.contracts.committed import Cause
-from saanphaen.workflows.budget.ledger.expiry import expired_amounts
 from saanphaen.workflows.budget.ledger.models import BudgetYear, Share
 from saanphaen.workflows.budget.ledger.statements import withdraw_statement
 from saanphaen.workflows.budget.monitoring.progress_sheet.prefilled import prefilled_sheet

@@ -82,6 +82,11 @@ class AmountInput:
             typed.error = str(INVALID_AMOUNT) if typed.satang is None else ""
         return typed
 
+    @staticmethod
+    def is_sent(name: str) -> bool:
+        """Return whether the submitted form has an input with this name."""
+        return name in request.form
+
     @property
     def meaning_name(self) -> str:
         """The name of the input for the meaning."""

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from flask import abort, request
+from flask import abort
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
@@ -75,7 +75,7 @@ class LetterForm(EntryForm):
     @override
     def _sent_inputs(self, row: EntryRow) -> list[AmountInput]:
         inputs = [AmountInput.sent(row.name)]
-        while (name := _part_name(row, len(inputs))) in request.form:
+        while AmountInput.is_sent(name := _part_name(row, len(inputs))):
             inputs.append(AmountInput.sent(name))
         for typed in inputs.copy():
             if typed.meaning == SPLIT:

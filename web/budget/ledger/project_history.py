@@ -17,8 +17,8 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.permissions.visibility import sight
 from saanphaen.web.core.withdrawals.kinds import take_back_url
 from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition
+from saanphaen.workflows.budget.ledger.balances.expiry import expired_amounts, expiry_day
 from saanphaen.workflows.budget.ledger.balances.letters import allotment_changes
-from saanphaen.workflows.budget.ledger.expiry import expired_amounts, expiry_day
 from saanphaen.workflows.budget.ledger.models import LedgerStatement, Movement, YearProject
 from saanphaen.workflows.budget.ledger.origins import ProjectOrigin
 from saanphaen.workflows.budget.ledger.states import LineMeaning, MovementKind, StatementKind

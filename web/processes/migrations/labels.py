@@ -110,7 +110,7 @@ _CANCELLED: Final = _l("leaves unfinished")
 _STARTS: Final = _l("continues at")
 _SKIPS: Final = _l("skips, on record")
 _RESUMES: Final = _l("is stuck, and will try again at")
-_ENDS: Final = _l("may end at once and for good, without")
+_ENDS: Final = _l("may end at once and permanently, without")
 _UNDO_REFUSALS: Final[Mapping[object, LazyString]] = {
     "ended": _l("The migration cannot be withdrawn, because the case has ended."),
     "never_migrated": _l("The case has no migration to withdraw."),

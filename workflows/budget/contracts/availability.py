@@ -14,8 +14,8 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.budget.contracts.errors import SignedTooLate
 from saanphaen.workflows.budget.contracts.shares import ProjectContracts
 from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.balances.expiry import amounts_before_expiry
 from saanphaen.workflows.budget.ledger.contracts.values import Contract, Terms
-from saanphaen.workflows.budget.ledger.expiry import amounts_before_expiry
 from saanphaen.workflows.budget.ledger.models import YearActivity
 from saanphaen.workflows.core.calendar import day_of
 

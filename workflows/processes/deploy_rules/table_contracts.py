@@ -23,7 +23,7 @@ from saanphaen.engine import GATE_RULES, DecisionGrids, DeploymentRejected, Prob
 from saanphaen.workflows.processes.decision_tables.contracts import CONTRACTS, contracts_of
 from saanphaen.workflows.processes.decision_tables.evaluation import CompiledDecisionTable, compile_decision_table
 from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, names_read
-from saanphaen.workflows.processes.deploy_rules.table_fields import CELL_MISFITS_FIELD, misfit_cells
+from saanphaen.workflows.processes.deploy_rules.step_settings.table_fields import CELL_MISFITS_FIELD, misfit_cells
 
 if TYPE_CHECKING:
     from saanphaen.engine import Definitions, Grid, GridColumn, GridRule, Process

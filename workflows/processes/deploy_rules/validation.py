@@ -82,8 +82,8 @@ from saanphaen.workflows.processes.deploy_rules.step_settings.misfit_conditions 
     CONDITION_WITHOUT_FIELD,
     check_conditions_fit,
 )
+from saanphaen.workflows.processes.deploy_rules.step_settings.table_fields import CELL_MISFITS_FIELD
 from saanphaen.workflows.processes.deploy_rules.table_contracts import DECISION_MISTAKES, TABLE_RULES, table_contracts
-from saanphaen.workflows.processes.deploy_rules.table_fields import CELL_MISFITS_FIELD
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session

@@ -10,12 +10,12 @@ from sqlalchemy import Executable, Select, bindparam, case, func, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.ledger.balances.budgets import TRANSFERS, apply_movement, derive_budgets
+from saanphaen.workflows.budget.ledger.balances.lapses import CarryException, YearEndDecision
 from saanphaen.workflows.budget.ledger.balances.letters import allotted_lines, apply_letters, in_counting_order
 from saanphaen.workflows.budget.ledger.balances.positions import BudgetPosition, YearPosition
 from saanphaen.workflows.budget.ledger.balances.spending import derive_spending
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
 from saanphaen.workflows.budget.ledger.contracts.loading import HAS_CONTRACTS, load_contracts
-from saanphaen.workflows.budget.ledger.lapses import CarryException, YearEndDecision
 from saanphaen.workflows.budget.ledger.lines import Allotment, assigned_lines, statements_in_force
 from saanphaen.workflows.budget.ledger.models import (
     BudgetYear,

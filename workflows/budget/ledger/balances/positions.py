@@ -8,10 +8,10 @@ from dataclasses import dataclass, field, fields
 from operator import attrgetter
 from typing import Any, Final
 
+from saanphaen.workflows.budget.ledger.balances.lapses import YearEndDecision
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending, Disagreement, in_order
 from saanphaen.workflows.budget.ledger.contracts.values import YearContracts
 from saanphaen.workflows.budget.ledger.contracts.whole_project import ProjectSpending
-from saanphaen.workflows.budget.ledger.lapses import YearEndDecision
 from saanphaen.workflows.budget.ledger.lines import Allotment, AllotmentChange, AssignedLine
 from saanphaen.workflows.budget.ledger.models import LedgerStatement, Movement
 from saanphaen.workflows.budget.ledger.reconciliation import (

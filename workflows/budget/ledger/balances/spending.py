@@ -7,7 +7,9 @@ from collections import Counter
 from collections.abc import Collection, Sequence
 from itertools import accumulate
 
+from saanphaen.workflows.budget.ledger.balances.lapses import YearEndAmounts, YearEndDecision, YearEndRule
 from saanphaen.workflows.budget.ledger.balances.positions import YearPosition, add_amount, sum_positions
+from saanphaen.workflows.budget.ledger.balances.project_row_history import projects_with_rows
 from saanphaen.workflows.budget.ledger.balances.whole_projects import (
     keep_known_excesses,
     limit_activities,
@@ -15,8 +17,6 @@ from saanphaen.workflows.budget.ledger.balances.whole_projects import (
     whole_project_year_end,
 )
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
-from saanphaen.workflows.budget.ledger.lapses import YearEndAmounts, YearEndDecision, YearEndRule
-from saanphaen.workflows.budget.ledger.project_row_history import projects_with_rows
 from saanphaen.workflows.budget.ledger.reconciliation import (
     SpendingFigure,
     UnattributedSpending,

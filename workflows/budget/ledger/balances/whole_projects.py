@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from saanphaen.workflows.budget.ledger.balances.lapses import CarryException, YearEndAmounts, YearEndRule
 from saanphaen.workflows.budget.ledger.balances.positions import (
     BudgetPosition,
     WholeProject,
     YearPosition,
     sum_positions,
 )
+from saanphaen.workflows.budget.ledger.balances.project_row_history import RowHistory, add_row_figures
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
 from saanphaen.workflows.budget.ledger.contracts.whole_project import ProjectSpending
-from saanphaen.workflows.budget.ledger.lapses import CarryException, YearEndAmounts, YearEndRule
-from saanphaen.workflows.budget.ledger.project_row_history import RowHistory, add_row_figures
 
 
 def set_whole_projects(year: YearPosition, histories: dict[int, RowHistory]) -> None:

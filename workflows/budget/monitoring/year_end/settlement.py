@@ -17,10 +17,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.ledger.balances import BudgetPosition, load_year_position, year_end_amounts
+from saanphaen.workflows.budget.ledger.balances.lapses import CarryException, YearEndAmounts, YearEndDecision
 from saanphaen.workflows.budget.ledger.balances.positions import WholeProject
 from saanphaen.workflows.budget.ledger.command_support import check_amount
 from saanphaen.workflows.budget.ledger.follow_up import carry_over_limits, is_closed, last_day
-from saanphaen.workflows.budget.ledger.lapses import CarryException, YearEndAmounts, YearEndDecision
 from saanphaen.workflows.budget.ledger.models import BudgetYear, Movement
 from saanphaen.workflows.budget.ledger.states import MovementKind
 from saanphaen.workflows.budget.monitoring.year_end.errors import (

@@ -8,7 +8,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.ledger.balances import YearPosition, year_end_amounts
-from saanphaen.workflows.budget.ledger.lapses import YearEndAmounts, YearEndDecision
+from saanphaen.workflows.budget.ledger.balances.lapses import YearEndAmounts, YearEndDecision
 from saanphaen.workflows.budget.ledger.models import YearEnd
 from saanphaen.workflows.core.calendar import day_of
 
