@@ -7,22 +7,25 @@ from contextlib import closing
 
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
 from tests.soak.harness.workspace import SoakWorkspace
-from tests.support.budget.random_ledger import HISTORY_LENGTH, RandomLedgers
-from tests.support.plans.random_negotiations import RandomNegotiations
+from tests.support.budget.ledger_simulation import search
+from tests.support.plans import random_negotiations
 
 WHAT = "money"
-FULL = 4_000
+FULL = 500
 SHORT = 4
 
 
 def run(place: SoakWorkspace, histories: int, seed: int, tell: ProgressCallback = silent) -> Outcome:
-    """Play random histories of the ledger, and a quarter as many negotiations.
+    """Play random histories of the ledger, and twice as many negotiations.
 
     The first failure ends the run, with the few actions that cause it.
     """
     played = stored = 0
-    total = histories + histories // 4
-    for simulation, count in ((RandomLedgers, histories), (RandomNegotiations, histories // 4)):
+    total = 3 * histories
+    for simulation, count in (
+        (search.RandomLedgers, histories),
+        (random_negotiations.RandomNegotiations, 2 * histories),
+    ):
         with closing(simulation(place.home(f"r19-{played}"))) as player:
             gc.freeze()  # The collector would otherwise scan the loaded modules again and again.
             for number in range(count):
@@ -30,4 +33,5 @@ def run(place: SoakWorkspace, histories: int, seed: int, tell: ProgressCallback 
                 played += 1
                 tell(played, total)
             stored += player.accepted.total()
-    return Outcome(f"{played * HISTORY_LENGTH:,} actions", f"{stored:,} were accepted")
+    actions = histories * search.HISTORY_LENGTH, 2 * histories * random_negotiations.HISTORY_LENGTH
+    return Outcome("{:,} actions on the ledger, {:,} on proposals".format(*actions), f"{stored:,} were accepted")

@@ -1,4 +1,4 @@
-"""Plays random fiscal years, and compares every output with a simple model of the money and with each other."""
+"""Plays random fiscal years, and compares every output with the simulation's figures and with each other."""
 
 import csv
 import datetime as dt
@@ -16,22 +16,26 @@ from saanphaen.web.api.mounting import mount_api
 from saanphaen.web.core.composition import EXTENSION
 from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
 from saanphaen.workflows.budget.ledger.breakdown import EXCESSES
+from saanphaen.workflows.budget.monitoring.progress_sheet.imports import SheetRecord
 from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
 from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.organization.approvals.undo import load_undo_record
 from tests.support.api.client import Api
 from tests.support.budget.ledger import MILLION
-from tests.support.budget.random_years import (
-    CONTRACTORS,
-    HIGHWAY,
-    IDLE,
-    PLANNED_END,
-    PROJECT_IDS,
-    YEAR_IDS,
-    RandomYears,
-)
+from tests.support.budget.ledger_simulation import checks
+from tests.support.budget.ledger_simulation.entries import Amendment
+from tests.support.budget.ledger_simulation.history import History
+from tests.support.budget.ledger_simulation.office import CONTRACTORS, LedgerOffice
+from tests.support.budget.ledger_simulation.search import BUDGET, PROJECTS, STAGES, choices, opening_entries
+from tests.support.budget.progress_files import upload
 from tests.support.files.pdf_text import bare, bare_text_of
+from tests.support.random_actions import draw_actions
 from tests.support.speedups.sampling import rounds
 
+UNIT = 61_803_399  # satang; no sum of a few units is a round number of baht
+BRIDGES = ("bridge", "next bridge")  # One contract covers both years.
+PLANNED_END = dt.date(2028, 6, 30)
 PARTS = {
     "paid": "เบิกจ่ายแล้ว",
     "committed": "ก่อหนี้แล้ว ยังไม่เบิกจ่าย",
@@ -74,15 +78,15 @@ def answered(record):
 class Outputs:
     """Everything that the product says about the year on one day."""
 
-    def __init__(self, years, fiscal_year):
-        self.year_id = YEAR_IDS[fiscal_year]
-        self.project_ids = PROJECT_IDS[fiscal_year]
+    def __init__(self, office, fiscal_year):
+        self.year_id = office.years[fiscal_year]
+        self.project_ids = [office.projects[name].id for name in PROJECTS[fiscal_year]]
         self.public_path = f"/p/TH-55/delivery/{fiscal_year}"
         self.briefing_path = f"/monitoring/TH-55/{fiscal_year}/sheet"
         self.evaluation_path = f"/evaluations/{EvaluationScope('TH-55', fiscal_year, fiscal_year).key}"
-        years.run(publish_year_progress, self.year_id)
-        self.browser = years.client
-        self.api = Api(years).client("TH-55")
+        office.run(publish_year_progress, self.year_id)
+        self.browser = office.client
+        self.api = Api(office).client("TH-55")
         self.table = self.page(f"/budget/{self.year_id}/projects")
         self.evaluated = self.page(f"{self.evaluation_path}/projects")
         self.export = self.rows(f"/budget/{self.year_id}/projects.csv")
@@ -141,35 +145,45 @@ class Outputs:
             headings, *rows = load_workbook(BytesIO(response.data)).active.values
         assert [exported(dict(zip(headings, row, strict=True))) for row in rows] == list(map(exported, self.export))
 
-    def check_contracts(self, project_id, contracts):
+    def check_contracts(self, project_id, contracts, entries):
         index = self.project_ids.index(project_id)
-        answers = {row["number"]: row for row in self.answers[index]["contracts"]}
-        public = {row["number"]: row for row in self.public["projects"][index]["contracts"]}
-        assert answers.keys() == public.keys() == {contract.number for contract in contracts}
+        answers, public = self.answers[index]["contracts"], self.public["projects"][index]["contracts"]
+        assert len(answers) == len(public) == len(contracts)
         for contract in contracts:
-            answer = answers[contract.number]
-            released = public[contract.number]
-            shares = Counter({part.fiscal_year: share for part, share in contract.shares().items()})
+            signature = contract.signature
+            changes = [entry for entry in entries if getattr(entry, "contract", None) is signature]
+            shares = Counter({year: share for (year, _uid), share in [signature, *changes][-1].shares.items()})
+            terms = [signature, *(change for change in changes if isinstance(change, Amendment))][-1]
+            same = (signature.number, str(contract.cancelled_on), sum(terms.shares.values()))
+            (answer,) = (row for row in answers if (row["number"], str(row["cancelledOn"]), row["satang"]) == same)
+            (released,) = (
+                row
+                for row in public
+                if (row["number"], str(row["cancelled_on"]), round(row["value_baht"] * 100)) == same
+            )
             assert Counter({row["fiscalYearBe"]: row["satang"] for row in answer["shares"]}) == shares
             assert (
                 Counter({row["fiscal_year"]: round(row["amount_baht"] * 100) for row in released["shares"]}) == shares
             )
-            assert answer["satang"] == round(released["value_baht"] * 100) == contract.value
-            assert str(answer["cancelledOn"]) == str(released["cancelled_on"]) == str(contract.cancelled_on)
-            assert released["contractor"] == (CONTRACTORS[True] if contract.is_company else None)
-            (row,) = (row for row in self.contracts if contract.number in row.values())
-            assert contract.value == Decimal(list(row.values())[7]) * 100
+            assert released["contractor"] == (CONTRACTORS[True] if signature.is_company else None)
+            rows = (list(row.values()) for row in self.contracts if signature.number in row.values())
+            assert same[-1] in {Decimal(row[7]) * 100 for row in rows}
 
     def check_progress(self, project_id, expected):
         index = self.project_ids.index(project_id)
         progress = self.answers[index]["progress"] or {}
-        assert progress.get("milestone") == expected.get("milestone")
-        planned_end = str(PLANNED_END) if project_id in HIGHWAY else None
-        assert self.answers[index]["plannedEnd"] == self.public["projects"][index]["planned_end"] == planned_end
+        assert progress.get("milestone") == expected["milestone"]
+        planned_end = self.answers[index]["plannedEnd"]
+        assert planned_end == self.public["projects"][index]["planned_end"]
         assert bool(self.export[index]["กำหนดแล้วเสร็จตามแผน"]) == bool(planned_end)
-        if planned_end and expected:
-            assert progress["percent"] == self.public["projects"][index]["percent"] == expected["percent"]
-            assert progress["daysLate"] == max(0, (expected["expected_end"] - PLANNED_END).days)
+
+    def check_continued(self, project_id, expected):
+        """Compare the progress that the years of one contract share."""
+        index = self.project_ids.index(project_id)
+        progress = self.answers[index]["progress"]
+        assert self.answers[index]["plannedEnd"] == str(PLANNED_END)
+        assert progress["percent"] == self.public["projects"][index]["percent"] == expected["percent"]
+        assert progress["daysLate"] == max(0, (expected["expected_end"] - PLANNED_END).days)
 
     def check_printed(self, expected):
         briefing = bare_text_of(self.browser.get(self.briefing_path).data)
@@ -190,47 +204,108 @@ class Outputs:
             assert f"{label} {count}" in words
 
 
-def compare(years, fiscal_year):
-    outputs = Outputs(years, fiscal_year)
-    for project_id in PROJECT_IDS[fiscal_year]:
-        activities = years.of(project_id)
-        outputs.check_project(project_id, years.parts(activities))
-        outputs.check_contracts(project_id, [contract for part in activities for contract in part.contracts])
-        outputs.check_progress(project_id, years.progress.get(project_id, {}))
-    outputs.check_total(years.total(fiscal_year))
+class OfficeWithPages(LedgerOffice):
+    """Uploads each sheet as a workbook, and confirms its preview."""
+
+    def enter_sheet(self, entry):
+        rows = [["โครงการ", "กิจกรรม", "งบประมาณ (บาท)", "วงเงินตามสัญญา", "เบิกจ่ายสะสม", "ความก้าวหน้า"]]
+        for number, row in enumerate(entry.rows):
+            budget = (BUDGET + number) * UNIT  # The reader would ask whether an equal row is a subtotal.
+            amounts = (satang and Decimal(satang) / 100 for satang in (budget, row.total, row.paid))
+            rows.append([*self.names_in_sheet(row), *amounts, row.percent])
+        url = upload(self, rows, entry.year)
+        day = entry.day
+        date = {"v:as_of:day": day.day, "v:as_of:month": day.month, "v:as_of:year": day.year + 543}
+        response = self._confirm(self.client.get(url), date)
+        if response.status_code != 303:  # The preview now shows that day's effect and doubts.
+            assert self._confirm(response, {}).status_code == 303
+        stored = self.rows(StoredImport)[-1]
+        return bool(statements := load_undo_record(stored, SheetRecord).statements) and (stored.id, statements[-1])
+
+    def _confirm(self, preview, values):
+        page = html.fromstring(preview.text)
+        forms = page.xpath("//form[.//input[@name='shown']]")
+        assert forms, " ".join(page.xpath("string(//main)").split())
+        (form,) = forms
+        ticked = {"confirmed": form.xpath("string(.//input[@name='confirmed']/@value)")}
+        return self.client.post(form.action, dict(form.form_values()) | ticked | values)
+
+
+def live(history, seed, stage):
+    """Move to a stage, and do random actions on all projects except the fair and the bridge's contract."""
+    history.go_to(STAGES[stage])
+    history.office.client = history.office.browser("planner")
+    activities = ["north", "south", "weir", "highway", *["hall", "next highway"] * (stage > 1)]
+    by_family = choices(activities, stage, UNIT)
+    kept_out = {"amend", "cancel", "withdraw", "import_true_sheet", "import_true_project_rows", "request", "transfer"}
+    weighted = [choice for family in ("sheets", "reports", "contracts", "letters") for choice in by_family[family]]
+    mistakes = [("withdraw", 3, ("sheet", "report"), (0, 1), (False, True))]
+    weighted = [choice for choice in weighted if choice[0] not in kept_out]
+    for action in draw_actions([*weighted, *mistakes], f"{seed}/{stage}", 12):
+        history.perform(action)
+
+
+def compare(history, fiscal_year):
+    """Compare every output with the figures that the simulation has checked against its books."""
+    outputs = Outputs(history.office, fiscal_year)
+    books = history.books(fiscal_year)
+    figures = history.figures[fiscal_year]
+    for name, activities in books.projects.items():
+        project_id = history.office.projects[name].id
+        outputs.check_project(project_id, amounts(figures.projects[name]))
+        contracts = [
+            contract
+            for contract in books.contracts.values()
+            if any(shares.keys() & activities for shares in contract.versions.values())
+        ]
+        outputs.check_contracts(project_id, contracts, history.entries)
+        outputs.check_progress(project_id, figures.projects[name])
+    outputs.check_total(amounts(figures.total))
     outputs.check_workbook()
     return outputs
 
 
-@pytest.mark.parametrize("seed", (8, 16, 0, 1, 14, 15)[: rounds(1, 6)])
+def amounts(figures):
+    return +Counter({name: satang or 0 for name, satang in figures["shown"].items()})
+
+
+@pytest.mark.parametrize("seed", range(rounds(1, 6)))
 def test_all_outputs_agree_throughout_two_random_years(sqlite_url, tmp_path, seed):
-    with closing(RandomYears(sqlite_url, tmp_path, seed)) as years:
-        mount_api(years.app, years.app.extensions[EXTENSION])
-        years.live_until("2027-03-31")
-        years.enter("2027-03-31")
-        years.give_up_money()
-        compare(years, 2570)
+    with closing(OfficeWithPages(sqlite_url, tmp_path)) as office:
+        mount_api(office.app, office.app.extensions[EXTENSION])
+        history = History(office)
+        history.go_to(STAGES[0])
+        for entry in opening_entries(2570, UNIT):
+            history.enter(entry)
+        history.sign("bridge", 1, 4, 3 * UNIT, 5 * UNIT)
+        history.amend(0, 3, 4 * UNIT)
+        history.sign("canal", 2, 3, 6 * UNIT, 0)
+        history.cancel(0, 1, 2 * UNIT)
+        history.release("bridge", UNIT)
+        history.report("fair", 0, 0, 0, "procuring")
+        history.settle("fair", None, UNIT, True)
+        live(history, seed, 0)
+        compare(history, 2570)
 
-        # The year end is recorded at any point among the entries of the last six months.
-        years.live_until("2027-09-30")
-        years.send_sheet(dt.date(2027, 9, 30), is_whole=True)
-        years.settle()
-        years.enter("2027-10-05")
-        compare(years, 2570).check_printed(years.total(2570))
+        live(history, seed, 1)
+        history.settle("fair", None, 0, True)
+        compare(history, 2570).check_printed(amounts(history.figures[2570].total))
 
-        years.open_next_year()
-        years.live_until("2028-01-31")
-        years.send_report(dt.date(2028, 1, 31), HIGHWAY[1])
-        years.enter("2028-01-31")
-        compare(years, 2570)
-        page = compare(years, 2571).page(f"/budget/2/projects/{HIGHWAY[1]}")
-        paid = format_baht(years.parts(years.of(*HIGHWAY))["paid"])
-        assert f"เบิกจ่ายแล้ว {paid} บาท" in page.get_element_by_id("years").text_content()
+        history.go_to(STAGES[2])
+        for entry in opening_entries(2571, UNIT):
+            history.enter(entry)
+        live(history, seed, 2)
+        history.report("bridge", 1, UNIT, 3 * UNIT, 20)
+        history.report("next bridge", 0, 2 * UNIT, 2 * UNIT, 80)
+        shared = checks.latest_progress(history.entries, {name: [name] for name in BRIDGES})
+        for year, name in zip(PROJECTS, BRIDGES, strict=True):
+            outputs = compare(history, year)
+            outputs.check_continued(office.projects[name].id, shared)
+        page = outputs.page(f"/budget/2/projects/{office.projects[BRIDGES[1]].id}")
+        assert f"เบิกจ่ายแล้ว {format_baht(3 * UNIT)} บาท" in page.get_element_by_id("years").text_content()
 
-        # So is the expiry of the carry-over.
-        years.live_until("2028-03-31")
-        years.settle()
-        years.enter("2028-04-05")
-        compare(years, 2571)
-        idle = compare(years, 2570).public["projects"][IDLE - 1]
+        live(history, seed, 3)
+        history.settle("fair", None, 0, True)
+        compare(history, 2571)
+        idle = compare(history, 2570).public["projects"][-1]
         assert (idle["project_status"], idle["expected_end"]) == ("lapsed", None)

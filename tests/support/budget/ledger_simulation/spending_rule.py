@@ -1,10 +1,12 @@
-"""A simple model of an activity's money. It knows only dated facts, and imports nothing from the product."""
+"""A simple model of what an activity or a whole project has paid and committed. It knows only dated facts."""
 
 import datetime as dt
 from collections import Counter
 from dataclasses import dataclass, field
 from itertools import dropwhile, pairwise
 from typing import NamedTuple
+
+from tests.support.budget.ledger_simulation.entries import Signature
 
 
 class Figure(NamedTuple):
@@ -22,36 +24,43 @@ class Money(NamedTuple):
     disagrees: bool
 
 
+class Compensation(NamedTuple):
+    """The part of a lapsed share that a new activity of the next year pays from a day on."""
+
+    day: dt.date
+    lapsed: str
+    activity: str
+    amount: int
+
+
 @dataclass(eq=False)
 class Contract:
-    number: str
-    is_company: bool = False
-    ends_on: dt.date | None = None
-    versions: dict = field(default_factory=dict)  # Each activity's share, by the day from which it applies.
-    value: int = 0
+    signature: Signature
+    versions: dict = field(default_factory=dict)  # The shares by activity, by the day from which they apply.
     cancelled_on: dt.date | None = None
-    id: int | None = None  # It has none until it is entered.
+    compensations: list = field(default_factory=list)
 
-    def shares(self, day=dt.date.max):
+    def agreed(self, day=dt.date.max):
         return self.versions.get(max((known for known in self.versions if known <= day), default=None), Counter())
 
+    def share(self, activities, day=dt.date.max):
+        """Return what some activities pay. A cut of a lapsed share lowers its compensation."""
+        agreed = self.agreed(day)
+        share = sum(agreed[activity] for activity in activities)
+        for moved in self.compensations:
+            if moved.activity in activities and moved.day <= day:
+                cut = self.agreed(moved.day - dt.timedelta(days=1))[moved.lapsed] - agreed[moved.lapsed]
+                share += max(0, moved.amount - max(0, cut))
+        return share
 
-@dataclass(eq=False)
-class Activity:
-    """The leftover money is an activity with the id and project 0."""
 
-    id: int
-    uid: str
-    project_id: int
-    fiscal_year: int
-    budget: int
-    returned: int = 0
-    figures: list = field(default_factory=list)  # Of two from one source and day, the later one counts.
-    contracts: list = field(default_factory=list)
+@dataclass
+class Spending:
+    """The figures of an activity, or the rows of a project, beside the contracts of its activities."""
 
-    @property
-    def last_day(self):
-        return dt.date(self.fiscal_year - 543, 9, 30)
+    activities: list
+    figures: list  # Of two from one source and day, the later one counts.
+    contracts: list
 
     def stated(self, until=dt.date.max):
         return sorted((figure for figure in self.figures if figure.day <= until), key=lambda figure: figure[:2])
@@ -61,8 +70,8 @@ class Activity:
         shares = {}
         for contract in self.contracts:
             is_live = contract.cancelled_on is None or day < contract.cancelled_on
-            if share := contract.shares(day)[self]:
-                shares.setdefault(contract.number if is_live else contract, []).append(share)
+            if share := contract.share(self.activities, day):
+                shares.setdefault(contract.signature.number if is_live else contract, []).append(share)
         return shares.values()
 
     def contracted(self, day=dt.date.max):
@@ -70,7 +79,7 @@ class Activity:
 
     def cuts(self, until=dt.date.max):
         histories = (
-            [contract.versions[day][self] for day in sorted(contract.versions) if day <= until]
+            [contract.share(self.activities, day) for day in sorted(contract.versions) if day <= until]
             for contract in self.contracts
         )
         return sum(max(0, before - after) for history in histories for before, after in pairwise(history))
@@ -96,25 +105,13 @@ class Activity:
         other = max([other, *(min(figure.paid, paid) - self.contracted(figure.day) for figure in figures)])
         return Money(paid, max(paid, self.contracted(day) + other), disagrees)
 
-    def closing(self, recorded_on):
-        """Return the money of 30 September. If that day has no total, the next one counts."""
+    def closing_day(self, last_day, recorded_on):
+        """Return the day of the figures that count for 30 September. If it has no total, the next one counts."""
         days = (figure.day for figure in self.stated(recorded_on) if figure.total is not None)
-        return self.money(self.last_day, min((day for day in days if day >= self.last_day), default=self.last_day))
+        return min((day for day in days if day >= last_day), default=last_day)
 
-    def parts(self, settled_on):
-        """Split the budget, given the day on which the year-end list was last recorded."""
-        funds = self.budget - self.returned
-        paid, contracted, _disagrees = self.money()
-        shortfall = max(0, contracted - max(funds, paid))  # It has no budget, so it cannot lapse.
-        usable = funds
-        if settled_on:
-            has_expired = settled_on > dt.date(self.last_day.year + 1, 3, 31)
-            usable = min(funds, max(paid, 0 if has_expired else self.money(self.last_day).used))
-        used = max(paid, min(contracted, usable))
-        rest = "uncommitted" if self.figures or self.contracts or not self.id else "unreported"
-        parts = Counter(paid=paid, committed=used - paid + shortfall, returned=self.returned, lapsed=funds - usable)
-        parts.update({rest: usable - used, "overspent": paid - funds, "shortfall": shortfall})
-        return +parts
+    def closing(self, last_day, recorded_on):
+        return self.money(last_day, self.closing_day(last_day, recorded_on))
 
 
 def _has_fallen(figures, amount):
