@@ -7,6 +7,7 @@ from urllib.parse import unquote, urlsplit
 
 from flask import Blueprint, Flask, current_app, redirect, request, session, url_for
 from flask_babel import lazy_gettext as _l
+from flask_login import current_user
 from flask_wtf.csrf import generate_csrf
 from werkzeug.exceptions import HTTPException
 from werkzeug.routing import RequestRedirect
@@ -121,8 +122,8 @@ def language() -> Response:
 @signed_in
 @describe_route(_l("A fresh form token for a page that stayed open"), expect.ANY_USER)
 def token() -> dict[str, str]:
-    """Return a fresh CSRF token for a page that stayed open while its session was replaced."""
-    return {"token": generate_csrf()}
+    """Return a fresh CSRF token for a page that stayed open while its session was replaced, and whose it is."""
+    return {"token": generate_csrf(), "person": current_user.person_id}
 
 
 @blueprint.post("/shortcuts")

@@ -154,6 +154,7 @@ def edit_draft(draft_id: int) -> str:
         editor_settings = {
             "file": file,
             "revision": draft.revision,
+            "begunAt": draft.created_at.isoformat(),  # After a restore from a backup, another draft may get its ID.
             "editable": draft.state is DraftState.EDITING,
             "words": editor_translations(),
             "durations": UNITS,

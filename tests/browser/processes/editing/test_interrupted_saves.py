@@ -11,6 +11,7 @@ from tests.support.pages.diagram_editor import RENAME
 from tests.support.processes.foreign_diagram import FOREIGN_DIAGRAM
 
 pytestmark = pytest.mark.browser
+KEPT = "() => Object.keys(localStorage).filter((key) => key.startsWith('diagram:'))"
 
 
 def stored(office, draft):
@@ -69,4 +70,40 @@ def test_edits_outlast_the_page_and_are_merged_with_later_changes(own_page, addr
     expect_saved(page, "merged")
     assert "ตรวจเอกสาร" in stored(office, draft)
     assert "เสร็จสิ้น" in stored(office, draft)
-    assert page.evaluate("() => Object.keys(localStorage).filter((key) => key.startsWith('diagram:'))") == []
+    assert page.evaluate(KEPT) == []
+
+
+def test_edits_reach_no_other_person_who_signs_in(own_page, address, office):
+    office.hire("wanida", "วนิดา พรหมมา", "system_admin@TH")
+    page = own_page("desk")
+    draft = edit_new_draft(page, address, office, {"a.bpmn": FOREIGN_DIAGRAM})
+    page.on("dialog", lambda question: question.accept())
+    sign_in(page, address, person="wanida")
+
+    with page.expect_response("**/preferences/token"):
+        page.evaluate(RENAME, ["ตรวจสอบ", "ตรวจเอกสาร"])
+    with page.expect_response("**/save") as retry:
+        page.evaluate("() => window.dispatchEvent(new Event('online'))")
+    assert not retry.value.ok
+    expect_obstacle(page, "signed-out")
+    open_editor(page, address, draft, "tools")
+
+    assert page.evaluate(KEPT) == []
+    assert "ตรวจเอกสาร" not in stored(office, draft)
+
+
+def test_edits_are_kept_while_a_save_hangs_and_deleted_when_they_expire_or_at_sign_out(own_page, address, office):
+    page = own_page("desk")
+    edit_new_draft(page, address, office, {"a.bpmn": FOREIGN_DIAGRAM})
+    page.route("**/save", lambda _route: None)
+    with page.expect_request("**/save"):
+        page.evaluate(RENAME, ["ตรวจสอบ", "ตรวจเอกสาร"])
+    (key,) = page.evaluate(KEPT)
+    page.evaluate("(key) => localStorage.setItem(key, JSON.stringify({ storedAt: 1 }))", f"{key}.old")
+
+    page.goto(f"{address}/processes/drafts")
+    assert page.evaluate(KEPT) == [key]
+
+    with page.expect_navigation():
+        page.locator("form[data-sign-out]").first.evaluate("(form) => form.requestSubmit()")
+    assert page.evaluate(KEPT) == []

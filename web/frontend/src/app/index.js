@@ -34,6 +34,7 @@ import { startProgress } from "./progress.js";
 import { startProjectGrid } from "./project-grid.js";
 import { startPush } from "./push.js";
 import { startReasonTemplates } from "./reason-templates.js";
+import { startUnsavedDiagrams } from "./unsaved-diagrams.js";
 import { startUnsavedParts } from "./unsaved-parts.js";
 import { startUnsavedText } from "./unsaved-text.js";
 import { startSameChoice } from "./same-choice.js";
@@ -56,6 +57,7 @@ startErrors();
 startPolling();
 startWholeWords();
 startUnsent();
+startUnsavedDiagrams();
 startConnectionMonitor(); // must precede the other modules that submit forms
 startFormToken();
 startSentAnswers();

@@ -39,16 +39,25 @@ export function startSessions() {
   document.addEventListener("visibilitychange", resumeSession);
 }
 
-async function resumeSession() {
-  if (!isSignedOut() || document.visibilityState === "hidden") return;
-  const expiredForm = document.querySelector("form[data-session-ended]");
-  const url = expiredForm?.dataset.tokenUrl ?? document.documentElement.dataset.tokenUrl;
-  const response = await fetch(url, { redirect: "manual", cache: "no-store" }).catch(() => null);
-  if (!response?.ok) return; // not signed in again yet
-  const { token } = await response.json();
-  if (!isSignedOut()) return; // both focus and visibilitychange call this function
+/**
+ * Give the page the form token of the present session, and return whether that worked. Another person's session is no
+ * use, because it would save what is on the page under their name.
+ */
+export async function renewToken() {
+  const page = document.documentElement.dataset;
+  const response = await fetch(page.tokenUrl, { redirect: "manual", cache: "no-store" }).catch(() => null);
+  const { token, person } = (response?.ok && (await response.json().catch(() => null))) || {};
+  if (!token || (page.person && page.person !== person)) return false;
   document.querySelector('meta[name="csrf-token"]').content = token;
   for (const input of document.querySelectorAll('input[name="csrf_token"]')) input.value = token;
+  return true;
+}
+
+async function resumeSession() {
+  if (!isSignedOut() || document.visibilityState === "hidden") return;
+  if (!(await renewToken())) return; // not signed in again yet
+  if (!isSignedOut()) return; // both focus and visibilitychange call this function
+  const expiredForm = document.querySelector("form[data-session-ended]");
   setSignedOut(false);
   document.querySelector("#messages")?.replaceChildren(...takeResubmitNotices());
   if (expiredForm) {

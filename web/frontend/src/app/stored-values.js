@@ -29,3 +29,15 @@ export function writeStored(key, value, storage = "sessionStorage") {
     // the browser allows no storage
   }
 }
+
+/**
+ * @param {string} prefix
+ * @param {StorageName} storage
+ */
+export function storedKeys(prefix, storage) {
+  try {
+    return Object.keys(window[storage]).filter((key) => key.startsWith(prefix));
+  } catch {
+    return [];
+  }
+}

@@ -1,8 +1,8 @@
 // Autosaves the diagram shortly after each change. The server merges it with other users' changes.
 import { PROXY_ERROR_STATUSES } from "../app/line.js";
 import { isSignedOut, reportEndedSession } from "../app/sessions.js";
+import { unsavedEdits } from "../app/unsaved-diagrams.js";
 import { askBeforeLeaving } from "../compat/leaving.js";
-import { unsavedEdits } from "./unsaved-edits.js";
 import { isBusy, replaceDiagram } from "./view.js";
 
 const SAVE_DELAY_MS = 1500;
@@ -39,7 +39,7 @@ export function startSaving({ modeler, settings, addresses: urls, state, isWhole
   let seenRevision;
   const pendingForms = {}; // forms of pieces that the draft does not have yet, by file name
   const removedForms = new Set(); // form files that the server deletes unless a step uses them
-  const kept = unsavedEdits(`${urls.save}:${settings.file}`);
+  const kept = unsavedEdits(`${urls.save}:${settings.begunAt}:${settings.file}`);
   const notices = [...document.querySelectorAll("[data-save-obstacle]")];
 
   const showObstacle = (name) => {
@@ -51,7 +51,7 @@ export function startSaving({ modeler, settings, addresses: urls, state, isWhole
   };
   const currentXml = async () => (await modeler.saveXML({ format: true })).xml;
   const send = (url, xml, before, extraFields) => postDiagram(url, settings.file, { xml, before, revision, forms: pendingForms, drop: [...removedForms].join("/"), ...extraFields }).catch(() => null);
-  const keepEdits = async () => kept.keep({ xml: await currentXml(), before: baseXml, revision, forms: pendingForms, removedForms: [...removedForms] });
+  const keepEdits = (xml) => kept.keep({ xml, before: baseXml, revision, forms: pendingForms, removedForms: [...removedForms] });
   const saveIn = (delay) => {
     clearTimeout(timer);
     timer = setTimeout(queueSave, delay);
@@ -61,8 +61,9 @@ export function startSaving({ modeler, settings, addresses: urls, state, isWhole
     showStatus("failed");
     showObstacle(obstacle);
     if (obstacle === "incomplete") return;
-    await keepEdits();
-    if (obstacle !== "too-large") saveIn(RETRY_MS);
+    if (obstacle === "too-large") return kept.forget(); // the next page could neither save nor undo them
+    keepEdits(await currentXml());
+    saveIn(RETRY_MS);
   };
   const save = async () => {
     if (!unsaved || conflict.open) return;
@@ -72,6 +73,7 @@ export function startSaving({ modeler, settings, addresses: urls, state, isWhole
     try {
       const xml = await currentXml();
       const [sentForms, sentRemovals] = [Object.keys(pendingForms), [...removedForms]];
+      keepEdits(xml); // on a dead network, the user may close the page before the request fails
       const response = await send(urls.save, xml, baseXml, conflictChoice);
       if (!response?.ok && response?.status !== 409) return await fail(obstacleOf(response));
       conflictChoice = {};

@@ -100,7 +100,7 @@ export function startStepDialog(file, onSubmit) {
   let hasEntries = false;
   let previewTimer = 0;
   let isStored = false;
-  const storageKey = `step-dialog:${url}:${file}`;
+  const storageKey = `step-dialog:${document.documentElement.dataset.person}:${url}:${file}`;
   const left = takeStoredDialog(storageKey);
   if (left) keptEntries.set(`${left.place.act}:${left.place.step}`, left);
   /** The dialog that the user left for the step's form, if they have come back from there. */

@@ -1,5 +1,6 @@
 // A form that autosaves. Each save includes the original values (`base`), so that the server can merge
 // concurrent edits.
+import { renewToken } from "../app/sessions.js";
 import { startEditor } from "./editor.js";
 import { plainText } from "./json.js";
 import { keep } from "./kept.js";
@@ -166,12 +167,4 @@ function fieldOf(input) {
     input.value = text;
   };
   return { get: () => input.value, set, isBusy: () => input === document.activeElement };
-}
-
-async function renewToken() {
-  const response = await fetch(document.documentElement.dataset.tokenUrl, { redirect: "manual", cache: "no-store" }).catch(() => null);
-  const token = response?.ok && (await response.json().catch(() => null))?.token;
-  if (!token) return;
-  document.querySelector('meta[name="csrf-token"]').content = token;
-  for (const input of document.querySelectorAll('input[name="csrf_token"]')) input.value = token;
 }

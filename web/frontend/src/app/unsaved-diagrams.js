@@ -1,8 +1,11 @@
 // @ts-check
-// Keeps the edits that a save could not deliver in this browser, so that they outlast the page.
-import { readStored, writeStored } from "../app/stored-values.js";
+// Keeps the edits of a diagram in this browser until they are saved, so that they outlast the page.
+import { readStored, storedKeys, writeStored } from "./stored-values.js";
 
 const KEPT_FOR_MS = 7 * 24 * 60 * 60 * 1000;
+const PREFIX = "diagram:";
+const { person } = document.documentElement.dataset;
+const OWN_PREFIX = `${PREFIX}${person}:`;
 
 /**
  * @typedef {object} Edits
@@ -18,7 +21,7 @@ const KEPT_FOR_MS = 7 * 24 * 60 * 60 * 1000;
  * @param {string} diagram identifies the draft and its file
  */
 export function unsavedEdits(diagram) {
-  const key = `diagram:${document.documentElement.dataset.person}:${diagram}`;
+  const key = OWN_PREFIX + diagram;
   /** @type {number | undefined} when the edits that this page stored or took up were stored */
   let storedAt;
   return {
@@ -31,13 +34,22 @@ export function unsavedEdits(diagram) {
     takeUp() {
       const edits = readStored(key, "localStorage");
       storedAt = edits?.storedAt;
-      if (edits && Date.now() - edits.storedAt < KEPT_FOR_MS) return edits;
-      this.forget();
-      return null;
+      return edits;
     },
     /** Delete this page's edits, and leave those that another tab has stored since. */
     forget() {
       if (readStored(key, "localStorage")?.storedAt === storedAt) writeStored(key, null, "localStorage");
     },
   };
+}
+
+/** Delete the edits that have expired or are another person's, and delete all of them when the user signs out. */
+export function startUnsavedDiagrams() {
+  /** @param {(key: string) => boolean} isUnwanted */
+  const discard = (isUnwanted) => {
+    for (const key of storedKeys(PREFIX, "localStorage").filter(isUnwanted)) writeStored(key, null, "localStorage");
+  };
+  discard((key) => Date.now() - readStored(key, "localStorage")?.storedAt > KEPT_FOR_MS);
+  if (person) discard((key) => !key.startsWith(OWN_PREFIX));
+  document.addEventListener("submit", ({ target }) => /** @type {Element} */ (target).matches("[data-sign-out]") && discard(() => true), true);
 }
