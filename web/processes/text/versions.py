@@ -200,11 +200,20 @@ class VersionDescriber:
         return describe_notice(element) if element else ""
 
     def first_inserted_step(self, source: str, target: str, other: VersionDescriber) -> str:
-        """Return the first step of a route from `source` to `target` whose steps the other version lacks."""
+        """Return the first step of a route from `source` to `target` whose steps the other version lacks.
+
+        A return or a refusal is no part of such a route, because approved work would skip `target`.
+        """
+        from saanphaen.workflows.processes.step_edits import is_objection
+
         new = self._process.elements.keys() - other._process.elements.keys()
+
+        def onward(step: str) -> list[str]:
+            flows = (self._process.flows[flow] for flow in self._process.elements[step].outgoing) if step in new else ()
+            return [flow.target for flow in flows if not is_objection(flow)]
+
         for first in self._successors(source):
-            beyond = self._successors(first) if first in new else []
-            if target in walk_from(beyond, lambda step: self._successors(step) if step in new else ()):
+            if target in walk_from(onward(first), onward):
                 return first
         return ""
 
@@ -249,7 +258,7 @@ class VersionDescriber:
             Change(ChangeKind.ADDED, flow.id, "sequenceFlow", source=flow.source, target=flow.target)
             for flow in self._process.flows.values()
             if not (flow.source in old and flow.target in old)
-            if (len(self._successors(flow.source)) > 1 and not self._is_rerouted(flow.id, other))
+            if ((len(self._successors(flow.source)) > 1 or flow.condition) and not self._is_rerouted(flow.id, other))
             or (flow.target in old and not self._rejoins_original_path(flow.target, flow.source, other))
         ]
 

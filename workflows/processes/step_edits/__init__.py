@@ -17,7 +17,7 @@ from saanphaen.workflows.processes.step_edits.offered_returns import (
     returns_for_existing_approval,
     returns_for_new_approval,
 )
-from saanphaen.workflows.processes.step_edits.outline import CORRECTION, SelectedStep
+from saanphaen.workflows.processes.step_edits.outline import CORRECTION, SelectedStep, is_objection
 from saanphaen.workflows.processes.step_edits.reading import StepSettings, has_refusal, read_step
 from saanphaen.workflows.processes.step_edits.removal import remove_step
 from saanphaen.workflows.processes.step_edits.settings import (
@@ -65,6 +65,7 @@ __all__ = [
     "group_templates_by_level",
     "has_refusal",
     "insert_step",
+    "is_objection",
     "offered_roles",
     "read_conditions",
     "read_due",

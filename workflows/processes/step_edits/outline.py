@@ -269,7 +269,7 @@ class SelectedStep:
         return max(
             flows,
             key=lambda flow: (
-                not (is_return(flow) or is_refusal(flow)),
+                not is_objection(flow),
                 flow.target in ending,
                 bool(re.search(r'(?<!!)=\s*"(approve|sign)"', _condition(flow))),
                 flow.id == gateway.default_flow,
@@ -280,6 +280,11 @@ class SelectedStep:
 def is_refusal(flow: SequenceFlow) -> bool:
     """Return whether a flow's condition tests for the outcome that refuses the request."""
     return _condition(flow).endswith('.outcome = "reject"')
+
+
+def is_objection(flow: SequenceFlow) -> bool:
+    """Return whether a flow's condition tests for a return or a refusal."""
+    return is_return(flow) or is_refusal(flow)
 
 
 def setting_text(expression: Expression | None) -> str:

@@ -28,6 +28,7 @@ RETURN_OUTCOME: Final = "return"
 REFUSAL_OUTCOME: Final = "reject"
 ROLE_VARIABLE: Final = "role"
 """The variable with the position of one task, where each of several roles gets its own."""
+APPROVAL_ANSWERS: Final = "={outcome: outcome, comment: comment}"
 RECIPIENTS: Final = "recipients"
 NOTICE_HEADER: Final = "text"
 # The starts of the IDs of the elements by which a parallel branch returns the work.
@@ -42,7 +43,7 @@ _FRAGMENT: Final = """<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN
 <bpmn:startEvent id="start" /><bpmn:endEvent id="next" />
 <bpmn:sequenceFlow id="begin" sourceRef="start" targetRef="task" />
 <bpmn:userTask id="task"><bpmn:extensionElements><zeebe:userTask /><zeebe:formDefinition formId="{key}" />
-<zeebe:ioMapping><zeebe:output source="={{{answers}}}" target="{key}" /></zeebe:ioMapping>
+<zeebe:ioMapping><zeebe:output source="{answers}" target="{key}" /></zeebe:ioMapping>
 </bpmn:extensionElements></bpmn:userTask>{rest}</bpmn:process></bpmn:definitions>"""
 _PLAIN_FLOW_XML: Final = '<bpmn:sequenceFlow id="flow" sourceRef="task" targetRef="next" />'
 _APPROVAL_GATEWAY_XML: Final = f"""<bpmn:sequenceFlow id="flow" sourceRef="task" targetRef="decided" />
@@ -78,7 +79,7 @@ _COMMENT_FIELD: Final = {
 
 def fragment(key: str, *, approval: bool) -> bytes:
     """Return a task whose form and result are named `key`. An approval includes its gateway."""
-    answers = "outcome: outcome, comment: comment" if approval else "comment: comment"
+    answers = APPROVAL_ANSWERS if approval else "={comment: comment}"
     return _FRAGMENT.format(
         key=key, answers=answers, rest=_APPROVAL_GATEWAY_XML if approval else _PLAIN_FLOW_XML
     ).encode()

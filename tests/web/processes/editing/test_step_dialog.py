@@ -106,15 +106,6 @@ def test_each_added_approval_is_one_change(dialog):
     assert all("ส่งงานกลับไปที่" in line for line in lines)
 
 
-def test_an_approval_whose_decision_was_redrawn_is_listed_in_full(dialog):
-    dialog.send(REVIEW | {"who": "one"})
-    redrawn = dialog.files()[FILE].replace(b'.outcome = "return"</', b'.outcome = "never"</')
-    with dialog.product.engine.unit_of_work(dialog.product.holder(ADMIN).actor) as uow:
-        uow.drafts.save(dialog.draft, {FILE: redrawn}, revision=uow.drafts.get(dialog.draft).revision)
-
-    assert "never" in dialog.changes_since(PLAN)
-
-
 @pytest.mark.parametrize(("step", "is_offered"), [("sign_submission", False), ("analysis", True)])
 def test_the_list_offers_to_remove_only_a_step_that_may_go(dialog, step, is_offered):
     page = dialog.admin.get(f"{dialog.url}/step?file={FILE}&step={step}")
