@@ -18,6 +18,7 @@ _LINE_HEIGHT: Final = 18.0
 _LETTER_WIDTH: Final = 11.0  # This is generous, because a viewer may show a longer translation.
 _FLOW_LABEL_OFFSET: Final = 15.0  # from a flow to the centre of a label that has no stored position
 _STRIDE: Final = 30.0  # between the places that are tried along a flow
+_MAX_DISTANCE: Final = 3000.0  # along one segment, which a file may give any length
 
 
 def default_label(drawing: Drawing, element: str, name: str) -> DiagramShape:
@@ -59,7 +60,7 @@ def _corners_along(points: Sequence[Point], label: DiagramShape) -> Iterator[Poi
         length = math.dist(start, end)
         extent = label.width if is_level else label.height
         distance = min(length / 2, LABEL_MARGIN + extent / 2)
-        while distance < length:
+        while distance < min(length, _MAX_DISTANCE):
             x, y = (start[axis] + (end[axis] - start[axis]) * distance / length for axis in (0, 1))
             if is_level:
                 yield from ((x - extent / 2, top) for top in (y - LABEL_MARGIN - label.height, y + LABEL_MARGIN))
