@@ -184,7 +184,7 @@ def _merge_files(before: Files, draft_files: Files, newer_files: Files, *, own_w
                 with suppress(DeploymentRejected):
                     merged = merge_diagrams(base_content, draft_content, newer_content, own_wins=own_wins, file=name)
             form = None
-            if base_content and draft_content and newer_content and name.endswith(".form"):
+            if base_content and draft_content and newer_content and name.lower().endswith(".form"):
                 form = merge_forms(base_content, draft_content, newer_content, own_wins=own_wins)
             if form is not None:
                 content, has_conflict = form

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 from collections import Counter
 from collections.abc import Iterator
 from typing import Any, Final
@@ -18,8 +19,8 @@ _ABSENT: Final = object()
 def merge_forms(before: bytes, ours: bytes, theirs: bytes, *, own_wins: bool) -> tuple[bytes, bool] | None:
     """Return the merged form and whether there was a conflict, or None if the forms cannot be merged by field."""
     try:
-        forms = [orjson.loads(content) for content in (before, ours, theirs)]
-    except orjson.JSONDecodeError:
+        forms = [json.loads(content) for content in (before, ours, theirs)]
+    except (ValueError, RecursionError):
         return None
     if not all(isinstance(form, dict) for form in forms):
         return None

@@ -7,11 +7,10 @@ label also counts as the same field.
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Final
-
-import orjson
 
 from saanphaen.engine.bpmn.model import Element, Process
 
@@ -123,8 +122,8 @@ def _form_of(version: VersionForms, step_id: str) -> bytes:
 
 def _form_fields(content: bytes) -> list[Component]:
     try:
-        form = orjson.loads(content)
-    except orjson.JSONDecodeError:
+        form = json.loads(content)
+    except (ValueError, RecursionError):
         return []
     return _fields_in(form) if isinstance(form, dict) else []
 

@@ -6,12 +6,11 @@ application's description of protected decision steps, such as approvals.
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress
 from functools import cached_property
 from typing import Final
-
-import orjson
 
 from saanphaen.engine.bpmn.model import Element, ElementKind, EventKind, Expression
 from saanphaen.engine.bpmn.walks import walk_from
@@ -180,7 +179,7 @@ class SettledConditions:
                 with suppress(NotFound, KeyError, ValueError, RecursionError):
                     return [
                         *_STANDARD_FORM_VARIABLES,
-                        *_form_variables(orjson.loads(self._read_form(element.user_task.form_id))),
+                        *_form_variables(json.loads(self._read_form(element.user_task.form_id))),
                     ]
             return None
         if computed := element.script or element.decision:

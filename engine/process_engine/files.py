@@ -30,7 +30,7 @@ def read_files(files: str | Path | Iterable[str | Path] | Mapping[str, bytes], l
     contents: dict[str, bytes] = {}
     for path in paths:
         file_paths = (
-            sorted(file_path for file_path in path.iterdir() if file_path.suffix in _SUFFIXES)
+            sorted(file_path for file_path in path.iterdir() if file_path.suffix.lower() in _SUFFIXES)
             if path.is_dir()
             else [path]
         )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import json
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import PurePath
@@ -85,10 +86,10 @@ def form_ids(files: Files) -> dict[str, str]:
     """Map form IDs to file names. A form without an `id` is identified by its file name without the extension."""
     names_by_id: dict[str, str] = {}
     for name, data in files.items():
-        if PurePath(name).suffix in (".form", ".json"):
+        if PurePath(name).suffix.lower() in (".form", ".json"):
             try:
-                content = orjson.loads(data)
-            except orjson.JSONDecodeError:
+                content = json.loads(data)
+            except (ValueError, RecursionError):
                 content = None
             declared_id = content.get("id") if isinstance(content, dict) else None
             names_by_id.setdefault(str(declared_id) if declared_id else PurePath(name).stem, name)

@@ -32,7 +32,7 @@ def deploy() -> Response:
     """Deploy the files of a multipart request. All units share the definitions."""
     files = _uploaded_files()
     options = JsonBody(request.form.to_dict(), ("tenantId",))
-    if all(name.endswith(".form") for name in files):
+    if all(name.lower().endswith(".form") for name in files):
         raise invalid(_UNUSED.format(", ".join(files)))
 
     def deploy_files(uow: UnitOfWork) -> dict[str, object]:
@@ -40,7 +40,7 @@ def deploy() -> Response:
         deployment = uow.deployments.deploy(files)
         entries = [*_processes(uow, deployment), *_decisions(deployment)]
         stored = {fields.get("resourceName") for _, fields in entries}
-        if unused := [name for name in files if not entries or (name.endswith(".form") and name not in stored)]:
+        if unused := [name for name in files if not entries or (name.lower().endswith(".form") and name not in stored)]:
             raise invalid(_UNUSED.format(", ".join(unused)))
         return {
             "deploymentKey": encode_key(KeyKind.DEPLOYMENT, deployment.id),

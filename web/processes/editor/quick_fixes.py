@@ -419,7 +419,7 @@ def _button(problem: DescribedProblem, remedy: Remedy) -> dict[str, object]:
         flow_arguments = (*arguments, facts["stance"], facts["condition"], facts["name"])
         action = action if facts["condition"] else _FORM.action
         arguments = flow_arguments if facts["condition"] else _FORM.arguments
-    if problem.file.endswith((".dmn", ".form")):
+    if problem.file.lower().endswith((".dmn", ".form")):
         action = FixAction.FILES
     return {
         "act": action,

@@ -215,7 +215,7 @@ def _laws(read: Reading, deployed: Sequence[ProcessDefinition], files: Mapping[s
 
 
 def _decisions(files: Mapping[str, bytes]) -> list[PickerOption]:
-    tables = {name: content for name, content in files.items() if name.endswith(".dmn")}
+    tables = {name: content for name, content in files.items() if name.lower().endswith(".dmn")}
     decisions = (element for file in read_decisions(tables, Limits()).files.values() for element in file.own())
     return [_choice(element.id, translated(element.name) or element.id) for element in decisions]
 

@@ -17,7 +17,7 @@ _OFFICE: Final = re.compile(rb"@(TH-\d+-[A-Za-z0-9_-]+)")
 
 def load_office_names(read: Reading, files: Mapping[str, bytes]) -> dict[str, str]:
     """Return the names of the offices in these files by code, and cache them for `office_or_area_name`."""
-    diagrams = (content for name, content in files.items() if name.endswith(".bpmn"))
+    diagrams = (content for name, content in files.items() if name.lower().endswith(".bpmn"))
     codes = {code.decode() for content in diagrams for code in _OFFICE.findall(content)}
     office_names = {code: names[0] for code, names in unit_names(read.session, codes).items()}
     if office_names:

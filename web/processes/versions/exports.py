@@ -47,5 +47,5 @@ def archive(definition_id: int) -> Response:
 
 def send_process_file(content: bytes, name: str) -> Response:
     """Send a process file as a download, so that the browser never shows it as a page."""
-    kind = "application/xml" if name.endswith((".bpmn", ".dmn", ".xml")) else "application/octet-stream"
+    kind = "application/xml" if name.lower().endswith((".bpmn", ".dmn", ".xml")) else "application/octet-stream"
     return download(content, name.rpartition("/")[2], kind)

@@ -35,7 +35,7 @@ _OPTION_TEXT: Final = re.compile(r'\b(?:label|explain)"?\s*:\s*"([^"\\]*)"')
 def source_texts(files: Mapping[str, bytes]) -> list[str]:
     """Return each Thai text of a process's diagrams, forms and decision tables once. Unreadable files are skipped."""
     texts: list[str] = []
-    for name, content in sorted(files.items(), key=lambda file: file[0].endswith(".form")):
+    for name, content in sorted(files.items(), key=lambda file: file[0].lower().endswith(".form")):
         try:
             if name.lower().endswith((".bpmn", ".xml")):
                 texts += _diagram_texts(content)

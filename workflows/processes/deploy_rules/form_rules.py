@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Iterator, Mapping
 from decimal import Decimal, InvalidOperation
+from pathlib import PurePosixPath
 from typing import Final
 
 from saanphaen.engine import Rule
@@ -155,12 +156,12 @@ def read_forms(resources: Mapping[str, bytes]) -> dict[str, Mapping[str, object]
     """Return the forms that can be read; the engine reports the others."""
     forms: dict[str, Mapping[str, object]] = {}
     for name, content in resources.items():
-        if not name.endswith(".form"):
+        if not name.lower().endswith(".form"):
             continue
         try:
             form = json.loads(content)
         except (ValueError, RecursionError):
             continue
         if isinstance(form, dict):
-            forms[str(form.get("id") or name.rpartition("/")[2].removesuffix(".form"))] = form
+            forms[str(form.get("id") or PurePosixPath(name).stem)] = form
     return forms

@@ -368,7 +368,9 @@ def _shadows_variable(process: Process, element: Element, variable: str) -> bool
 
 def outcomes_of(process: Process, resources: Mapping[str, bytes]) -> Outcomes:
     """Return the outcomes of a process's tasks, given its forms and decision tables."""
-    tables = "".join(content.decode(errors="replace") for name, content in resources.items() if name.endswith(".dmn"))
+    tables = "".join(
+        content.decode(errors="replace") for name, content in resources.items() if name.lower().endswith(".dmn")
+    )
     return Outcomes(process, read_forms(resources), tables)
 
 

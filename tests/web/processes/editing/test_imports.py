@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import io
 import json
 
@@ -70,3 +71,19 @@ def test_an_unreadable_diagram_in_an_archive_is_named(admin):
 
     assert page.status_code == 422
     assert "empty.bpmn: " in page.text
+
+
+def test_files_as_windows_saves_them_give_the_same_forms_and_findings(admin, office):
+    def opened(files):
+        upload(admin, files)
+        with office.engine.reading() as read:
+            draft = read.drafts.find()[0].id
+            forms = [file.form_id for file in read.drafts.bundles(draft)[0].files.values() if file.form_id]
+            return forms, sorted(problem.rule for problem in read.drafts.problems(draft))
+
+    form = json.dumps({"id": "check", "type": "default", "components": [{"type": "iframe"}]}).encode()
+
+    from_windows = opened({"a.BPMN": DIAGRAM.encode(), "Check (2).FORM": codecs.BOM_UTF8 + form})
+
+    assert from_windows == opened({"a.bpmn": DIAGRAM.encode(), "check.form": form})
+    assert from_windows[0] == ["check"]

@@ -175,7 +175,7 @@ class KnownValues:
             if (called := process.elements[name].decision) is not None and called.decision_id.text == decision_id
         ]
         # A value of the cycle keeps its label in a table that already reads it, whichever process has the table.
-        tables = b"".join(content for name, content in self._files.items() if name.endswith(".dmn"))
+        tables = b"".join(content for name, content in self._files.items() if name.lower().endswith(".dmn"))
         already_read = [value for value in self._cycle_values() if f">{value.name}<".encode() in tables]
         if not steps:
             return _merge_by_name([*self._all_outputs(), *self._start_data, *already_read])
