@@ -18,7 +18,7 @@ from saanphaen.engine.decisions.vocabulary import children, text_of
 from saanphaen.engine.feel.compiler import compile_tree
 from saanphaen.engine.feel.environment import Evaluation
 from saanphaen.engine.feel.errors import FeelError
-from saanphaen.engine.feel.free_names import read_names
+from saanphaen.engine.feel.free_names import free_names, read_names
 from saanphaen.engine.feel.tree import Call, Literal, Name, Negation, Node, RangeLiteral, Tests, UnaryRange
 from saanphaen.engine.feel.values import FeelValueKind, Value, kind_of
 
@@ -43,8 +43,11 @@ def constant_of(node: Node) -> Value:
     match node:
         case Literal(value):
             return value
-        case Negation(Literal()) | Call(Name("date")) if not read_names(node):
+        case Negation(Literal()):
             return evaluate_constant(node)
+        case Call(Name("date")) if free_names(node) == {"date"} and not read_names(node):
+            day = evaluate_constant(node)
+            return day if isinstance(day, dt.date) else None  # FEEL also has years outside 1 to 9999.
     return None
 
 
@@ -52,6 +55,7 @@ def check_cells(table: Table, xml: etree._Element, parse_context: ParseContext) 
     """Report cells that can never match, results that become null, and conditions that FEEL misreads."""
     types = [*(column.type.name for column in table.columns), *(output.type.name for output in table.outputs)]
     declared = {element.get("name", "") for element in xml.getroottree().iter("*")}
+    declared.update(*(read_names(column.node) for column in table.columns))
     for number, (rule, row) in enumerate(zip(table.rules, children(xml, "rule"), strict=True), start=1):
         entries = (*children(row, "inputEntry"), *children(row, "outputEntry"))
         for cell, kind, entry in zip((*rule.tests, *rule.outputs), types, entries, strict=False):

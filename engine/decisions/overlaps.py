@@ -123,6 +123,8 @@ class _Input:
         return None
 
     def _can_occur(self, sample: Value) -> bool:
+        if self._column.is_whole_number and isinstance(sample, Decimal) and sample != sample.to_integral_value():
+            return False
         is_allowed = self._column.is_allowed
         return is_allowed is None or is_allowed(sample, Evaluation({}, _EPOCH, dt.UTC, None))
 

@@ -32,6 +32,7 @@ class InputColumn:
     type: FeelType
     is_allowed: Constraint | None
     text: str = ""
+    is_whole_number: bool = False  # The file declares this with a type that FEEL lacks, such as `integer`.
 
 
 @dataclass(frozen=True, slots=True)

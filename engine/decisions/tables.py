@@ -36,6 +36,7 @@ from saanphaen.engine.feel.tree import Foreign, Literal, Name, Node, Tests
 from saanphaen.engine.feel.values import FeelType, FeelValueKind
 
 _EMPTY_CELLS: Final = frozenset({"", "-"})
+_WHOLE_NUMBER_TYPES: Final = frozenset({"integer", "long"})
 _CAMUNDA_INPUT_VARIABLE: Final = "{http://camunda.org/schema/1.0/dmn}inputVariable"
 
 
@@ -106,7 +107,8 @@ def _read_input_column(xml: etree._Element, reader: CellReader) -> InputColumn:
         case Name(name) | Foreign((Name(name),)):  # the second is a name with dots or operators
             reader.texts.append((name, kind.feel))
     test = _read_allowed_values(xml, "inputValues", reader)
-    return InputColumn(xml.get("label") or text, node, kind.feel, _column_constraint(kind, test), text)
+    is_whole_number = expression_xml.get("typeRef", "").strip() in _WHOLE_NUMBER_TYPES
+    return InputColumn(xml.get("label") or text, node, kind.feel, _column_constraint(kind, test), text, is_whole_number)
 
 
 def _column_constraint(kind: ItemType, own_values: Node | None) -> Constraint | None:

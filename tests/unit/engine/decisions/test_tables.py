@@ -229,6 +229,7 @@ def test_a_text_in_a_column_of_numbers_is_told_and_says_where() -> None:
         ("number", "5-10", ["decision_cell_misread"]),
         ("number", "100,200, [-5..-1], null", []),
         ("string", '"500,000"', []),
+        ("date", '[date("2027-01-01")..date(now())]', []),
         ("date", '[date("2027-01-01")..date("2027-02-01")]', []),
     ],
 )
@@ -246,6 +247,7 @@ def test_a_cell_must_suit_its_column(kind: str, cell: str, found: list[str]) -> 
         (["x"], ["> 30"], ["< 31"], "`x` = 30.5"),
         (["x"], ["? > 5 and ? < 9"], ["not(6)"], "`x` = 5.5"),
         (["x"], ['<= date("2027-10-01")'], ['> date("2027-09-30")'], "`x` = 2027-10-01"),
+        (["x"], ['< date("99999-12-31")'], ['> date("2027-09-30")'], "`x` = 2027-10-01"),
         (["x"], ['"a", "b"'], ['not("a")'], '`x` = "b"'),
         (["x"], ["-"], ["null"], "`x` = null"),
         (["x"], ["-"], ["-"], "any values"),
@@ -264,6 +266,19 @@ def test_overlapping_rules_are_reported_with_an_example(inputs, first, second, e
 
     assert examples("UNIQUE", "1") == examples("ANY", "2") == ([example] if example else [])
     assert examples("ANY", "1") == examples("FIRST", "2") == []
+
+
+@pytest.mark.parametrize(("second", "found"), [("< 31", []), ("< 32", ["decision_overlap"])])
+def test_whole_numbers_do_not_overlap_in_a_fraction(second: str, found: list[str]) -> None:
+    body = decision("d", table(["x"], ["r"], [["> 30", "1"], [second, "2"]]))
+
+    assert rules_of(body.replace("<inputExpression", '<inputExpression typeRef="integer"')) == found
+
+
+def test_a_name_with_a_space_that_a_column_reads_is_no_phrase() -> None:
+    body = decision("d", table(["loan amount", "credit limit"], ["r"], [["< credit limit", "-", "1"]]))
+
+    assert rules_of(body.replace("<inputExpression", '<inputExpression typeRef="number"')) == []
 
 
 def test_an_input_that_nobody_gives_is_null_though_a_function_is_called_so() -> None:
