@@ -115,7 +115,7 @@ def _result(call: DecisionCall, name: str, outcome: Outcome) -> object:
     try:
         return reshape_result(outcome, name, call.result_as)
     except TooManyRows as error:
-        raise _evaluation_error(call, f"{error}") from error
+        raise _evaluation_error(call, f"{error} ({call.decision_id}: result_shape)") from error
 
 
 def _not_found_error(call: DecisionCall) -> StepFailed:

@@ -268,7 +268,7 @@ class MigrationBatches:
         try:
             with self._tx.savepoint():
                 if batch.undoes is not None:
-                    self._migrations.undo(instance_id, reason=batch.reason, between=(batch.source_id, batch.target_id))
+                    self._migrations.undo(instance_id, reason=batch.reason, batch_id=batch.undoes)
                     return MigrationState.BACK, ()
                 promise = MigrationPromise.from_text(promise_text) if promise_text else None
                 verdict = self._migrations.migrate(

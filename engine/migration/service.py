@@ -58,11 +58,15 @@ _INSTANCE_COLUMNS: Final = InstanceRow.__table__.c
 _BATCH_COLUMNS: Final = MigrationBatchRow.__table__.c
 _ITEM_COLUMNS: Final = MigrationItemRow.__table__.c
 _SELECT_INSTANCE: Final = select(InstanceRow.__table__).where(_INSTANCE_COLUMNS.id == bindparam("key"))
+_SELECT_ITEM_STATE: Final = select(_ITEM_COLUMNS.state).where(
+    _ITEM_COLUMNS.batch_id == bindparam("batch"), _ITEM_COLUMNS.instance_id == bindparam("key")
+)
 _RUNNING_STATES: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 _UNDO_REFUSALS: Final = {
     "ended": "Expected a running instance, but it has ended.",
     "never_migrated": "Expected a migrated instance, but it was never migrated or is back already.",
-    "other_migration": "Expected this migration to be the instance's last, but it is undone or a later one follows it.",
+    "undone": "Expected a migration that is in force, but it is undone already.",
+    "other_migration": "Expected this migration to be the instance's last, but a later one follows it.",
     "moved_on": "Expected an instance unchanged since its last migration, but it has continued or has other data.",
 }
 
@@ -207,38 +211,38 @@ class Migrations:
         """
         return can_evaluate(self._tx, definition_id, element_id, expression, variables)
 
-    def why_not_undo(self, instance_id: str, *, between: tuple[int, int] | None = None) -> StateConflict | None:
+    def why_not_undo(self, instance_id: str, *, batch_id: int | None = None) -> StateConflict | None:
         """Return the error with which `undo` would refuse an instance in its present state, or None.
 
-        Unless it is `VersionGetsStuck`, its `facts["reason"]` is `ended`, `never_migrated`, `other_migration` or
-        `moved_on`. An instance has moved on if its tokens or variables have changed, or a failed call was retried.
+        Unless it is `VersionGetsStuck`, its `facts["reason"]` is `ended`, `never_migrated`, `undone`,
+        `other_migration` or `moved_on`. An instance has moved on if its tokens or variables have changed, or a failed
+        call was retried.
 
         Raises:
             InstanceNotFound: The instance does not exist.
         """
         row = self._load_instance_row(parse_id(instance_id, InstanceNotFound))
         snapshot = load_snapshot(self._tx, row["id"])
+        source = snapshot.record["source"] if snapshot else None
         if row["state"] not in _RUNNING_STATES:
             reason = "ended"
-        elif between is not None and between[1] != row["definition_id"]:
-            reason = "other_migration"
+        elif batch_id is not None and batch_id != self._last_batch_id(row["id"], source, row["definition_id"]):
+            item_state = self._tx.connection.execute(_SELECT_ITEM_STATE, {"batch": batch_id, "key": row["id"]}).scalar()
+            reason = "undone" if item_state == MigrationState.BACK else "other_migration"
         elif snapshot is None:
             reason = "moved_on" if load_last_migration(self._tx, row["id"]) else "never_migrated"
-        elif between is not None and between[0] != snapshot.record["source"]:
-            reason = "other_migration"
         elif not (snapshot.is_current and rows_match_journal(self._tx.connection, snapshot.record["rows"])):
             reason = "moved_on"
         else:
-            source = snapshot.record["source"]
-            stuck = self._stuck_path_obstacles(source)
+            stuck = self._stuck_path_obstacles(snapshot.record["source"])
             return VersionGetsStuck(definition_id=source, element_id=stuck[0].to) if stuck else None
         return StateConflict(_UNDO_REFUSALS[reason], instance_id=instance_id, reason=reason)
 
-    def undo(self, instance_id: str, *, reason: str = "", between: tuple[int, int] | None = None) -> Instance:
+    def undo(self, instance_id: str, *, reason: str = "", batch_id: int | None = None) -> Instance:
         """Restore the version and state that an instance had before its last migration.
 
         A later claim, offer, priority or due date of a task stays. A further call undoes the migration before that
-        one. With `between`, the last migration must have led from the first definition ID to the second.
+        one. With `batch_id`, that batch must have made the last migration, so the call is safe to repeat.
 
         Raises:
             InstanceNotFound: The instance does not exist.
@@ -249,13 +253,13 @@ class Migrations:
         instance = lock_instance(self._tx, parse_id(instance_id, InstanceNotFound))
         before = self._load_instance_row(instance.id)
         check_permission(self._tx, "migrate", self._view(before))
-        if refusal := self.why_not_undo(instance_id, between=between):
+        if refusal := self.why_not_undo(instance_id, batch_id=batch_id):
             raise refusal
         snapshot = load_snapshot(self._tx, instance.id)
         assert snapshot is not None
         undo_migration(instance, snapshot, reason=reason)
         instance.save()
-        self._mark_undone_in_batches(instance.id, undone_version=before["definition_id"])
+        self._mark_undone_in_batch(instance.id, snapshot.record["source"], before["definition_id"])
         self._tx.dispatch()
         return self._view(self._load_instance_row(instance.id))
 
@@ -264,20 +268,24 @@ class Migrations:
         stuck_paths = self._stuck.find(version) if self._tx.ports.refuse_stuck else ()
         return tuple(Obstacle(ObstacleCode.TARGET_GETS_STUCK, to=stuck.outer_step) for stuck in stuck_paths[:1])
 
-    def _mark_undone_in_batches(self, instance_id: int, *, undone_version: int) -> None:
-        """Mark an instance as restored in the last batch that had migrated it to `undone_version`."""
-        batch_ids = select(_BATCH_COLUMNS.id).where(
-            _BATCH_COLUMNS.source_id == self._load_instance_row(instance_id)["definition_id"],
-            _BATCH_COLUMNS.target_id == undone_version,
-            _BATCH_COLUMNS.undoes.is_(None),
-        )
-        conditions = (
+    def _last_batch_id(self, instance_id: int, source: int | None, target: int) -> int | None:
+        """Return the last batch whose migration of an instance to `target`, and from any given `source`, stands."""
+        batch_ids = select(_BATCH_COLUMNS.id).where(_BATCH_COLUMNS.target_id == target, _BATCH_COLUMNS.undoes.is_(None))
+        if source is not None:
+            batch_ids = batch_ids.where(_BATCH_COLUMNS.source_id == source)
+        last_batch = select(func.max(_ITEM_COLUMNS.batch_id)).where(
             _ITEM_COLUMNS.batch_id.in_(batch_ids),
             _ITEM_COLUMNS.instance_id == instance_id,
             _ITEM_COLUMNS.state == str(MigrationState.MOVED),
         )
-        last_batch = self._tx.connection.execute(select(func.max(_ITEM_COLUMNS.batch_id)).where(*conditions)).scalar()
-        item = update(MigrationItemRow).where(_ITEM_COLUMNS.batch_id == last_batch, *conditions)
+        batch_id: int | None = self._tx.connection.execute(last_batch).scalar()
+        return batch_id
+
+    def _mark_undone_in_batch(self, instance_id: int, source: int, target: int) -> None:
+        item = update(MigrationItemRow).where(
+            _ITEM_COLUMNS.batch_id == self._last_batch_id(instance_id, source, target),
+            _ITEM_COLUMNS.instance_id == instance_id,
+        )
         self._tx.connection.execute(item.values(state=str(MigrationState.BACK)))
 
     def _check_and_preview(self, plan: MigrationPlan, row: Columns) -> tuple[MigrationVerdict, MigrationPreview | None]:

@@ -154,7 +154,7 @@ def repair(incident_id: int) -> str | tuple[str, int] | Response:
     if RepairAction().then == "retry":
         return _retry(incident_id)
     name = instance_values.label(form.entry or form.name) if instance_values is not None else form.name
-    flash(_("“%(name)s” is repaired. Try the step again now.", name=name), "done")
+    flash(_("“%(name)s” is changed. Try the step again now.", name=name), "done")
     return redirect(url_for("operations.show", incident_id=incident_id), code=303)
 
 

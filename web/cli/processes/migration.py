@@ -4,16 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import asdict
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 import click
 
+from saanphaen.web.cli.language import use_language
 from saanphaen.web.cli.output import print_as_json, print_line
 
 if TYPE_CHECKING:
     from saanphaen.engine import Instance, MigrationPlan, MigrationVerdict, ProcessEngine
 
 _VERSION = click.IntRange(1, 2**31 - 1)
+
+
+class _Preview(NamedTuple):
+    instance: Instance
+    verdict: MigrationVerdict
+    lost_answers: dict[str, list[str]]
 
 
 @click.group("migration", short_help="Preview the migration of running plans.")
@@ -47,16 +54,16 @@ def preview(
     """
     from saanphaen.web.cli.context import open_installation
 
-    with open_installation() as engine:
+    with open_installation() as engine, use_language("en"):
         choices = dict.fromkeys(skips, "skip") | dict.fromkeys(returns, "go_back")
         plan = engine.plan_migration(process, source, target)
-        verdicts = list(_verdicts(engine, plan.edited(approvals=choices, legal_bases=dict.fromkeys(skips, basis))))
+        previews = list(_previews(engine, plan.edited(approvals=choices, legal_bases=dict.fromkeys(skips, basis))))
     if as_json:
-        print_as_json([_verdict_as_json(instance, verdict) for instance, verdict in verdicts])
+        print_as_json([_preview_as_json(instance_preview) for instance_preview in previews])
         return
-    if not verdicts:
+    if not previews:
         print_line(f"Nothing is running on version {source} of {process}.")
-    for instance, verdict in verdicts:
+    for instance, verdict, lost_answers in previews:
         print_line(f"{instance.business_key or instance.id}: {'can' if verdict.moves else 'cannot'} be migrated")
         for obstacle in verdict.obstacles:
             print_line(f"  {obstacle.code}: {obstacle.message}")
@@ -64,22 +71,27 @@ def preview(
             print_line(f"  redirected: {step} is cancelled, and {destination} starts")
         for step in (*verdict.skipped, *verdict.final_steps):
             print_line(f"  skipped: {step}")
+        for task, labels in lost_answers.items():
+            print_line(f"  lost_answers: what was typed in {', '.join(labels)} leaves the task {task}")
         for change in verdict.changes:
             print_line(f"  {change.outlook}: {change.name} ({'/'.join((*change.calls, change.element_id))})")
 
 
-def _verdicts(engine: ProcessEngine, plan: MigrationPlan) -> Iterator[tuple[Instance, MigrationVerdict]]:
+def _previews(engine: ProcessEngine, plan: MigrationPlan) -> Iterator[_Preview]:
+    from saanphaen.web.processes.migrations.lost_answers import lost_answers
+
     with engine.reading() as read:
         for state in ("active", "suspended"):
             after = None
             while page := read.instances.find(definition_id=plan.source, state=state, after=after):
-                yield from (
-                    (instance, read.migrations.try_with_default_times(plan, instance.id)[1]) for instance in page
-                )
+                for instance in page:
+                    _plan, verdict = read.migrations.try_with_default_times(plan, instance.id)
+                    yield _Preview(instance, verdict, lost_answers(read, verdict, plan.target))
                 after = page[-1].id
 
 
-def _verdict_as_json(instance: Instance, verdict: MigrationVerdict) -> dict[str, object]:
+def _preview_as_json(instance_preview: _Preview) -> dict[str, object]:
+    instance, verdict, lost_answers = instance_preview
     return {
         "instance_id": instance.id,
         "business_key": instance.business_key,
@@ -87,5 +99,6 @@ def _verdict_as_json(instance: Instance, verdict: MigrationVerdict) -> dict[str,
         "obstacles": [asdict(obstacle) for obstacle in verdict.obstacles],
         "redirected": dict(verdict.redirected),
         "skipped": [*verdict.skipped, *verdict.final_steps],
+        "lost_answers": [{"task": task, "fields": labels} for task, labels in lost_answers.items()],
         "changes": [asdict(change) for change in verdict.changes],
     }

@@ -26,7 +26,7 @@ AUDIT_ENTRY_LABELS: Final[dict[str, LazyString]] = {
     "element_entered": _l("Step started"),
     "element_cancelled": _l("Step cancelled"),
     "variables_changed": _l("Data changed"),
-    "variables_set": _l("Data repaired by an administrator"),
+    "variables_set": _l("Data changed by an administrator"),
     "elements_chosen": _l("Optional work chosen"),
     "optional_work_done": _l("Optional work marked as done"),
     "values_erased": _l("A name was removed, on request"),
@@ -135,6 +135,7 @@ _DECISION_FAILURE: Final = re.compile(r".*: ([a-z_]+)\)", re.DOTALL)
 _UNSUITABLE_RESULT: Final = _l("A rule gives a result that its column does not allow.")
 _TABLE_FAULTS: Final[dict[str, LazyString]] = {
     "hit_policy": _l("Several rules match this case, and the table does not say which of them decides."),
+    "result_shape": _l("The table gives more results than its step can use."),
     "table_cell": _l("A cell does not suit its column."),
     "unreadable": _l("A cell holds a formula that cannot be read."),
     **dict.fromkeys(("table_output", "result_type", "result_value"), _UNSUITABLE_RESULT),

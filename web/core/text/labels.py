@@ -78,7 +78,7 @@ HISTORY_KINDS: dict[str, LazyString] = {
     "cycle_joined": _l("Units have joined the cycle"),
     "instance_migrated": _l("Migrated to another process version"),
     "migration_undone": _l("Reverted to the previous version"),
-    "instance_repaired": _l("Repaired by an administrator"),
+    "instance_repaired": _l("Steps changed by an administrator"),
     "task_created": _l("Sent to whoever is responsible"),
     "task_claimed": _l("Claimed"),
     "task_released": _l("Released"),
@@ -374,7 +374,7 @@ def history_entry_label(
     """Return the label of a history entry.
 
     The system repairs an instance only when a body withdraws a decision or agendas are merged, so those repairs get
-    their own labels. A retry is not called a repair, because the step may fail again.
+    their own labels. Any other label says what was done, and never "repaired", because the step may fail again.
     """
     from saanphaen.workflows.plans.review.agendas import AGENDAS_MERGED_AUDIT_KIND, MERGE_REASON
 
@@ -390,6 +390,8 @@ def history_entry_label(
             if details.get("reason") == MERGE_REASON
             else str(_("A decision was withdrawn"))
         )
+    if repair_acts - {RepairAct.RETRY} == {RepairAct.SET}:
+        return str(_("Data changed by an administrator"))
     return label(kinds, kind)
 
 

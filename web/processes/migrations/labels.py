@@ -114,6 +114,7 @@ _ENDS: Final = _l("may end at once and permanently, without")
 _UNDO_REFUSALS: Final[Mapping[object, LazyString]] = {
     "ended": _l("The migration cannot be withdrawn, because the case has ended."),
     "never_migrated": _l("The case has no migration to withdraw."),
+    "undone": _l("This migration is withdrawn already. Nothing was changed."),
     "other_migration": _l("This is not the case's last migration. Withdraw any later one first."),
     "moved_on": _l("The migration cannot be withdrawn, because the case has continued or its data has changed."),
 }

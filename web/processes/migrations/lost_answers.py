@@ -29,23 +29,27 @@ _MAX_TASKS: Final = 100
 
 def describe_lost_answers(read: Reading, verdict: MigrationVerdict, target_id: int) -> list[str]:
     """Return one sentence for each step of a case at which typed answers would leave the form."""
+    return [
+        _(
+            "What was typed in %(fields)s will leave the task “%(step)s”.",
+            fields=", ".join(f"“{label}”" for label in labels),
+            step=step,
+        )
+        for step, labels in lost_answers(read, verdict, target_id).items()
+    ]
+
+
+def lost_answers(read: Reading, verdict: MigrationVerdict, target_id: int) -> dict[str, list[str]]:
+    """Return the labels of the fields whose typed answers would leave the form, by the name of their task."""
     if not verdict.moves:
-        return []
+        return {}
     kept_steps = dict(step for step in verdict.steps if step not in verdict.redirected)
     labels_by_step: dict[str, list[str]] = {}
     for task in read.tasks.find(TaskFilter(instance_id=verdict.instance_id), limit=_MAX_TASKS):
         if task.instance_id == verdict.instance_id:
             labels = _lost_labels(read, task, kept_steps.get(task.element_id), target_id)
             labels_by_step.setdefault(translated(task.name), []).extend(labels)
-    return [
-        _(
-            "What was typed in %(fields)s will leave the task “%(step)s”.",
-            fields=", ".join(f"“{label}”" for label in dict.fromkeys(labels)),
-            step=step,
-        )
-        for step, labels in labels_by_step.items()
-        if labels
-    ]
+    return {step: list(dict.fromkeys(labels)) for step, labels in labels_by_step.items() if labels}
 
 
 def _lost_labels(read: Reading, task: Task, new_step: str | None, target_id: int) -> Iterator[str]:

@@ -155,7 +155,7 @@ def _build_page(
         target=target,
         asked_by=names.get(batch.asked_by, batch.asked_by),
         counts=read.migration_batches.count(batch.id),
-        plans=_describe_plans(read, page_items, source, target),
+        plans=_describe_plans(read, batch.id, page_items, source, target),
         state=state,
         pagination=pagination,
         other_batches=[other for other in batches if other.id != batch.id],
@@ -163,14 +163,14 @@ def _build_page(
 
 
 def _describe_plans(
-    read: Reading, items: Sequence[MigrationItem], source: ProcessDefinition, target: ProcessDefinition
+    read: Reading, batch_id: int, items: Sequence[MigrationItem], source: ProcessDefinition, target: ProcessDefinition
 ) -> list[MovedPlan]:
     old, new = (element_names(read.deployments.process(version.id)) for version in (source, target))
     rows = build_instance_rows(read, [read.instances.get(item.instance_id) for item in items])
     plans = []
     for row, item in zip(rows, items, strict=True):
         is_moved = item.state is MigrationState.MOVED
-        refusal = read.migrations.why_not_undo(item.instance_id, between=(source.id, target.id)) if is_moved else None
+        refusal = read.migrations.why_not_undo(item.instance_id, batch_id=batch_id) if is_moved else None
         reasons = [describe_undo_refusal(refusal)] if refusal else _reasons_for_staying(item, old, new)
         plans.append(
             MovedPlan(

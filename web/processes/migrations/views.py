@@ -37,7 +37,6 @@ from saanphaen.engine import (
     StateConflict,
     StepOutlook,
     TimeChoice,
-    UnitOfWork,
 )
 from saanphaen.web.core.composition import Reading, reading, transact
 from saanphaen.web.core.display.instance_labels import distinct_element_names, element_names
@@ -194,13 +193,8 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
 def undo_migration(instance_id: str) -> Response:
     """Return a plan to its previous version, unless it has advanced since the migration."""
     batch_id = UndoAction().batch
-
-    def undo(uow: UnitOfWork) -> None:
-        batch = uow.migration_batches.get(batch_id) if batch_id else None
-        uow.migrations.undo(instance_id, between=(batch.source, batch.target) if batch else None)
-
     try:
-        transact(undo)
+        transact(lambda uow: uow.migrations.undo(instance_id, batch_id=batch_id))
         flash(_("The case is back in the previous version."), "done")
     except StateConflict as refusal:
         flash(describe_undo_refusal(refusal), "late")

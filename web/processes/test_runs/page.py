@@ -126,8 +126,8 @@ class TrialPage:
     tasks: Sequence[TrialTaskRow]
     choices: Sequence[AdHocChoice]  # The optional work that can be started.
     automatic_steps: Sequence[AutomaticStepRow]
-    # The messages for which the process is waiting.
     table_rows: Sequence[tuple[str, Sequence[str]]]  # The name of each table that no step calls, with its results.
+    # The messages for which the process is waiting.
     awaited: Sequence[Awaited]
     incident_rows: Sequence[tuple[str, str]]  # Each incident's step and error.
     # The next time to which the test run can advance.

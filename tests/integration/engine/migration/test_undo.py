@@ -79,7 +79,6 @@ def test_migrations_are_undone_one_after_another(driver, is_replaced):
         moving = driver.engine.plan_migration("p", number, number + 1)
         verdict = driver.engine.migrate(moving.edited({f"step{number}": f"step{number + 1}"}, times), run.id)
         assert verdict.obstacles == ()
-    assert _refusal(driver, run, between=(run.definition_id, moving.source)) == "other_migration"
 
     while seen:
         assert _refusal(driver, run) is None
@@ -132,3 +131,23 @@ def test_undoing_a_batch_leaves_a_later_migration_alone(driver):
     assert driver.engine.instance(run.id).version == 3
     with driver.engine.reading() as read:
         assert read.migration_batches.count(undoing.id) == {MigrationState.STAYS: 1}
+
+
+def test_a_batch_is_not_mistaken_for_another_between_the_same_versions(memory_driver):
+    driver = memory_driver
+    driver.plug(duties=(BatchedMigrations(),))
+    forward = plan(driver, _row("1"), _row("2"))
+    run = driver.start("p", version=1)
+    batch_ids = []
+    for moving in (forward, driver.engine.plan_migration("p", 2, 1), forward):
+        with driver.engine.unit_of_work() as uow:
+            batch_ids.append(uow.migration_batches.begin(moving).id)
+        driver.engine.run_due()
+    first, back, last = batch_ids
+    assert _refusal(driver, run, batch_id=first) == "other_migration"
+
+    for batch_id in (last, back):
+        with driver.engine.unit_of_work() as uow:
+            uow.migrations.undo(run.id, batch_id=batch_id)
+
+    assert [_refusal(driver, run, batch_id=batch_id) for batch_id in batch_ids] == [None, "undone", "undone"]

@@ -11,6 +11,7 @@ import pytest
 from lxml import html
 
 from saanphaen.engine.validation import validate
+from saanphaen.web.core.display.instance_labels import table_fault_of
 from saanphaen.web.core.task_forms import TaskForm, parse_form
 from saanphaen.web.processes.text.expressions.result_roles import assignee_for_role
 from saanphaen.workflows import install
@@ -137,6 +138,23 @@ def test_the_incident_of_a_blank_names_its_question(product: Product, admin: Bro
     product.engine.complete(product.engine.tasks(instance_id=_start(product, "fork"))[0].id, {"days": None})
 
     assert "ข้อมูลที่เว้นว่างไว้: “จำนวนวันเดินทาง (ยื่นคำขอ)”" in admin.get("/operations").text
+
+
+def test_a_table_with_more_results_than_its_step_takes_is_at_fault(product: Product) -> None:
+    rule = TABLE[TABLE.index(b"<rule") : TABLE.index(b"</decisionTable>")]
+    table = TABLE.replace(rule, rule + rule.replace(b'id="', b'id="second_')).replace(b"FIRST", b"COLLECT")
+    diagram = b"""<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" id="d" targetNamespace="d"
+    xmlns:c="http://camunda.org/schema/1.0/bpmn"><process id="single" isExecutable="true"><startEvent id="s"/>
+    <businessRuleTask id="b" c:decisionRef="long" c:resultVariable="r" c:mapDecisionResult="singleEntry"/>
+    <sequenceFlow id="f" sourceRef="s" targetRef="b"/><sequenceFlow id="g" sourceRef="b" targetRef="e"/>
+    <endEvent id="e"/></process></definitions>"""
+    with product.engine.unit_of_work() as uow:
+        uow.deployments.deploy_approved({"single.bpmn": diagram, "long.dmn": table})
+
+    run = product.engine.start("single", {"days": 9})
+
+    (incident,) = product.engine.incidents(instance_id=run.id)
+    assert table_fault_of(incident) == "The table gives more results than its step can use."
 
 
 @pytest.mark.parametrize("name", ["dayz", "trip.dayz"])

@@ -7,7 +7,7 @@ from decimal import Decimal
 
 import pytest
 
-from saanphaen.engine import IncidentState, Instance
+from saanphaen.engine import Actor, IncidentState, Instance, RepairAct, RepairPlan, RepairStep
 from saanphaen.web.administration.operations.worker import HeartbeatWriter
 from saanphaen.web.core.task_forms.process_variables import UnreadableValue, describe_variables, feel_text, read_value
 from tests.support.engine.bpmn import process
@@ -202,6 +202,18 @@ def test_a_failed_retry_is_not_called_a_repair(office: Office, stuck: Instance, 
     history = admin.get(f"/processes/runs/{stuck.id}").text
 
     assert ("Tried again: " in history, "Repaired" in history) == (True, False)
+
+
+def test_a_value_that_does_not_help_is_not_called_a_repair(office: Office, stuck: Instance, admin: Browser) -> None:
+    with office.engine.unit_of_work(Actor("admin", ADMIN, frozenset({ADMIN}))) as uow:
+        uow.repairs.carry_out(RepairPlan(stuck.id, (RepairStep(RepairAct.SET, variables={"other": 1}),)), reason="ลอง")
+    office.engine.set_variables(stuck.id, {"other": 2})
+    admin.post("/preferences/language", {"language": "en"})
+
+    history = admin.get(f"/processes/runs/{stuck.id}").text
+
+    assert office.engine.instance(stuck.id).has_incident
+    assert (history.count("Data changed by an administrator"), "epaired" in history) == (2, False)
 
 
 def test_a_closed_incident_cannot_be_tried_again_and_says_who_closed_it(office: Office, admin: Browser) -> None:

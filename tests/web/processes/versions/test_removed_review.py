@@ -9,6 +9,7 @@ import pytest
 
 from saanphaen.engine import NotAuthorized
 from saanphaen.workflows.processes.step_edits import remove_step
+from saanphaen.workflows.processes.tasks.drafts import save_draft
 from tests.acceptance.story import MEETING
 from tests.support.command import Command
 from tests.support.pages.page_text import element_texts, fetch_page
@@ -32,8 +33,10 @@ def test_a_signed_plan_is_submitted_when_the_review_after_the_signature_is_remov
 
 
 def test_both_previews_use_the_destination_that_the_migration_page_suggests(product, sqlite_url, tmp_path):
-    _story, edit, _address = approved_by_committee(product, tmp_path, before="sign_submission")
+    story, edit, _address = approved_by_committee(product, tmp_path, before="sign_submission")
+    review = story.task(edit.step, LAMPANG)
     with product.engine.unit_of_work() as uow:
+        save_draft(uow.session, review.id, {"v:comment": ["อ้างผิดมาตรา"]}, person_id=FIRST, now=uow.now)
         draft = uow.drafts.create(files := remove_step(edit.files, FILE, edit.step).files)
 
     page = fetch_page(product.browser(FIRST, ADMIN), f"/processes/drafts/{draft.id}/held-back")
@@ -43,8 +46,13 @@ def test_both_previews_use_the_destination_that_the_migration_page_suggests(prod
 
     product.engine.deploy(files)
     preview = partial(Command(sqlite_url, tmp_path / "files"), "migration", "preview", "provincial-plan", "2", "3")
-    assert f"can be migrated\n  redirected: {edit.step} is cancelled, and sign_submission starts" in preview().stdout
-    assert {edit.step: "sign_submission"} in [row["redirected"] for row in json.loads(preview("--json").stdout)]
+    printed = preview().stdout
+    (row,) = (row for row in json.loads(preview("--json").stdout) if row["instance_id"] == review.instance_id)
+    assert f"can be migrated\n  redirected: {edit.step} is cancelled, and sign_submission starts" in printed
+    assert row["redirected"] == {edit.step: "sign_submission"}
+    ((label,),) = (lost["fields"] for lost in row["lost_answers"])
+    assert f"lost_answers: what was typed in {label} leaves the task {review.name}" in printed
+    assert "อ้างผิดมาตรา" not in printed
 
 
 def test_the_governor_sees_the_objection_of_a_removed_review_beside_the_answer(product, tmp_path):
