@@ -18,6 +18,7 @@ from saanphaen.engine.decisions.vocabulary import children, text_of
 from saanphaen.engine.feel.compiler import compile_tree
 from saanphaen.engine.feel.environment import Evaluation
 from saanphaen.engine.feel.errors import FeelError
+from saanphaen.engine.feel.far_dates import FarDate
 from saanphaen.engine.feel.free_names import free_names, read_names
 from saanphaen.engine.feel.tree import Call, Literal, Name, Negation, Node, RangeLiteral, Tests, UnaryRange
 from saanphaen.engine.feel.values import FeelValueKind, Value, kind_of
@@ -40,15 +41,13 @@ def evaluate_constant(node: Node, tested_value: Value = None) -> Value:
 
 def constant_of(node: Node) -> Value:
     """Return the value of `5`, `-5`, `"a"`, `true` or `date("2027-10-01")`, and null for any other expression."""
+    value: Value = None
     match node:
-        case Literal(value):
-            return value
-        case Negation(Literal()):
-            return evaluate_constant(node)
-        case Call(Name("date")) if free_names(node) == {"date"} and not read_names(node):
-            day = evaluate_constant(node)
-            return day if isinstance(day, dt.date) else None  # FEEL also has years outside 1 to 9999.
-    return None
+        case Literal():
+            value = node.value
+        case Negation(Literal()) | Call(Name("date")) if free_names(node) <= {"date"} and not read_names(node):
+            value = evaluate_constant(node)
+    return None if isinstance(value, FarDate) else value  # The checks cannot count in years outside 1 to 9999.
 
 
 def check_cells(table: Table, xml: etree._Element, parse_context: ParseContext) -> None:
