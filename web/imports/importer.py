@@ -127,7 +127,8 @@ class Importer(ABC):
         """Return the formatted totals that the preview of an undo compares, by their labels."""
         return {}
 
-    def undo_dependents(self, _session: Session, _stored: StoredImport, /) -> Mapping[Hashable, str]:
+    @classmethod
+    def undo_dependents(cls, _session: Session, _stored: StoredImport, /) -> Mapping[Hashable, str]:
         """Return `Entry.dependents` for the preview of an undo that `is_previewed`."""
         return {}
 

@@ -8,6 +8,7 @@ import pytest
 from saanphaen.workflows.data.decisions import SERIES_ENTRY
 from saanphaen.workflows.data.releases.errors import RowsAreIndividuals
 from saanphaen.workflows.data.releases.suppression import are_individuals
+from tests.support.command import Command
 from tests.support.data.open_data import EMAIL, fetch, fields_of, release
 from tests.support.data.statistics import imported
 from tests.support.organization.demo_people import PLANNER
@@ -125,6 +126,15 @@ def test_an_undo_withdraws_what_the_import_made_public(product):
     assert "ผู้ป่วยทั้งหมด" in named
     assert [planner.post(f"{url}/undo", {"reason": "ผิดไฟล์"}).status_code for _click in range(2)] == [303, 303]
     assert [fetch(product, f"/p/data/{number}.csv").status_code for number in (1, 2)] == [200, 404]
+
+
+def test_the_command_names_the_release_that_goes_with_an_import(product, database_url, tmp_path):
+    imported(product.browser(PLANNER), "ปี,ผลผลิตข้าว (ตัน)\n2566,100\n2567,110\n")
+    release(product, 1)
+    run = Command(database_url, tmp_path)
+    for options, status in ((["--dry-run"], 200), ([], 404)):
+        assert "ผลผลิตข้าว" in run("imports", "undo", "1", *options).stdout
+        assert fetch(product, "/p/data/1.csv").status_code == status
 
 
 def test_a_withdrawn_series_takes_its_release_with_it(product):

@@ -70,9 +70,10 @@ class BudgetImporter(TableImporter):
     def undo_figures(self, session: Session, _stored: StoredImport, /) -> dict[str, str]:
         return year_figures(self.year_id, session)
 
+    @classmethod
     @override
-    def undo_dependents(self, session: Session, _stored: StoredImport, /) -> dict[Hashable, str]:
-        return year_dependents(self.year_id, session)
+    def undo_dependents(cls, session: Session, stored: StoredImport, /) -> dict[Hashable, str]:
+        return year_dependents(int(stored.scope), session)
 
     @override
     def url(self, import_id: int | None = None, /) -> str:

@@ -10,7 +10,9 @@ from saanphaen.web.cli.language import language_option, use_language
 from saanphaen.web.cli.output import print_as_json, print_line, print_table
 
 if TYPE_CHECKING:
-    from saanphaen.engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine, UnitOfWork
+    from saanphaen.workflows.imports.models import StoredImport
+    from saanphaen.workflows.organization.approvals.undo import UndoImport
 
 _json_option = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 
@@ -57,8 +59,9 @@ def list_(*, limit: int, as_json: bool, language: str | None) -> None:
 def undo(*, import_id: int, dry_run: bool, as_json: bool, language: str | None) -> None:
     """Undo all of an import.
 
-    If later work depends on the import, the command names it, changes nothing and exits with status 1. Like the import
-    commands, it needs no second person. It records your system account.
+    If later work depends on the import, the command names it, changes nothing and exits with status 1. It also names
+    the public releases and other entries that go with the import, so try `--dry-run` first. Like the import commands,
+    it needs no second person. It records your system account.
     """
     from flask_babel import gettext as _
 
@@ -69,7 +72,7 @@ def undo(*, import_id: int, dry_run: bool, as_json: bool, language: str | None) 
 
     with use_language(language), open_installation() as engine:
         try:
-            count = _undo(engine, import_id, dry_run=dry_run)
+            count, dependents = _undo(engine, import_id, dry_run=dry_run)
         except DomainError as error:
             if as_json:
                 dependencies = (
@@ -80,14 +83,16 @@ def undo(*, import_id: int, dry_run: bool, as_json: bool, language: str | None) 
                 print_as_json({"id": import_id, "done": False, "code": error.code, "dependencies": dependencies})
             raise click.ClickException(specific_error_message(error) or error.message) from error
         if as_json:
-            print_as_json({"id": import_id, "done": not dry_run, "changes": count})
+            print_as_json({"id": import_id, "done": not dry_run, "changes": count, "dependents": dependents})
         else:
             print_line(_("Changes to withdraw: %(count)s", count=f"{count:,}"))
+            for sentence in dependents:
+                print_line(sentence)
             print_line(_("Nothing has been changed.") if dry_run else _("The import is withdrawn."))
 
 
-def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> int:
-    """Undo an import as the operator, and return the number of changes."""
+def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> tuple[int, list[str]]:
+    """Undo an import as the operator. Return the number of changes, and what goes with them."""
     from saanphaen.web.cli.context import read_settings
     from saanphaen.web.organization.accounts.account_log import operator_name
     from saanphaen.web.organization.accounts.address_changes import StoredAccounts
@@ -107,6 +112,7 @@ def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> int:
         change = undo_command(stored, operator=operator_name())
         change.check(trial_run)
         count = len(change.differences(trial_run))
+        dependents = _try_undo(trial_run, stored, change)
     if not dry_run:
         with engine.unit_of_work() as uow:
             submit(uow, change)
@@ -115,4 +121,19 @@ def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> int:
         while has_more:
             with engine.unit_of_work() as uow:
                 has_more = bool(recounting().run(uow))
-    return count
+    return count, dependents
+
+
+def _try_undo(trial_run: UnitOfWork, stored: StoredImport, change: UndoImport) -> list[str]:
+    """Return a sentence about each other entry that an undo withdraws or changes, as its page does."""
+    from saanphaen.web.budget.monitoring.progress_sheet.views import SheetImporter
+    from saanphaen.web.budget.statements.importer import BudgetImporter
+    from saanphaen.web.data.imports.importer import DataImporter
+
+    importers = (known for known in (BudgetImporter, DataImporter, SheetImporter) if known.kind == stored.kind)
+    if (importer := next(importers, None)) is None:
+        return []
+    before = importer.undo_dependents(trial_run.session, stored)
+    change.apply(trial_run)
+    remaining = importer.undo_dependents(trial_run.session, stored)
+    return [sentence for key, sentence in before.items() if key not in remaining]

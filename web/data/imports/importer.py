@@ -162,8 +162,9 @@ class DataImporter(TableImporter):
             (finding.at, finding.text, describe_import_finding(finding)) for finding in findings if finding.at
         )
 
+    @classmethod
     @override
-    def undo_dependents(self, session: Session, stored: StoredImport, /) -> dict[Hashable, str]:
+    def undo_dependents(cls, session: Session, stored: StoredImport, /) -> dict[Hashable, str]:
         is_in_effect = stored.state == ImportState.APPLIED
         batches = load_undo_record(stored, DataRecord).batches if is_in_effect else ()
         return release_dependents(releases_containing_batches(session, batches))

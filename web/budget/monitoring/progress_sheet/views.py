@@ -157,9 +157,11 @@ class SheetImporter(TableImporter):
     def undo_figures(self, session: Session, _stored: StoredImport, /) -> dict[str, str]:
         return year_figures(self.year_id, session) if self.year_id else {}
 
+    @classmethod
     @override
-    def undo_dependents(self, session: Session, _stored: StoredImport, /) -> dict[Hashable, str]:
-        return year_dependents(self.year_id, session) if self.year_id else {}
+    def undo_dependents(cls, session: Session, stored: StoredImport, /) -> dict[Hashable, str]:
+        year = find_year(session, *imports.split_scope(stored.scope))
+        return year_dependents(year.id, session) if year else {}
 
     @override
     def undo_questions(self, session: Session, stored: StoredImport, /) -> list[RepeatQuestion]:
