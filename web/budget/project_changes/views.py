@@ -34,7 +34,6 @@ from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.models import YearProject
 from saanphaen.workflows.budget.ledger.permissions import budget_access_of, readable_project
 from saanphaen.workflows.budget.project_changes import commands, queries
-from saanphaen.workflows.budget.project_changes.decisions import change_step_of_task
 from saanphaen.workflows.budget.project_changes.errors import ChangeClosed, FormOutdated
 from saanphaen.workflows.budget.project_changes.fund_sources import readable_sources
 from saanphaen.workflows.budget.project_changes.models import ProjectChange
@@ -169,7 +168,7 @@ def record(change_id: int) -> ResponseReturnValue:
         task_ids = [
             candidate.id
             for candidate in tasks
-            if change_step_of_task(read, candidate) in kind.steps and ResolutionTask().task_id in {None, candidate.id}
+            if kind.can_record(read, candidate) and ResolutionTask().task_id in {None, candidate.id}
         ]
         if not task_ids:
             raise ChangeClosed

@@ -46,6 +46,7 @@ from saanphaen.workflows.plans.paper_records.recording import (
 )
 from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
 from saanphaen.workflows.processes.contracts import APPROVE, Action
+from saanphaen.workflows.processes.tasks.approvals import outcome_fields
 
 _REFUSALS: Final = {"return": ChangeState.RETURNED, "reject": ChangeState.REJECTED}
 _NOTHING_TO_DECIDE: Final = "คำขอนี้มีผลการพิจารณาแล้ว"
@@ -56,6 +57,11 @@ def change_step_of_task(read: UnitOfWork, task: Task) -> ProjectChangeStep | Non
     """Return the step under which a task's decision is stored, if it has one."""
     action = CHANGE.action_of(read, task)
     return _STEPS_BY_ACTION.get(action) if action else None
+
+
+def is_added_approval(read: UnitOfWork, task: Task) -> bool:
+    """Return whether a task of a change is an approval that an office has added to the diagram."""
+    return CHANGE.action_of(read, task) is None and bool(outcome_fields(read, task))
 
 
 def record_decision(
@@ -91,16 +97,20 @@ def record_decision(
     if decision.outcome == APPROVE:
         _ensure_order(uow.session, change, step)
         funding.ensure_current(uow, change)
-        if compensation := change.proposal.compensation:
-            lock_year(uow, compensation.year_id)
-        if not is_order_signed:
-            ensure_possible(why_not_move_money(uow.session, change, decision.dated))
+        _check_money(uow, change, decision.dated, is_order_signed=is_order_signed)
     uow.session.add(decision)
     if decision.outcome in _REFUSALS:
         funding.close(uow, change, _REFUSALS[decision.outcome], decision.comment)
     elif step == ProjectChangeStep.TRANSFER and decision.outcome == APPROVE:
         funding.apply(uow, year, change, decision)
     return decision
+
+
+def _check_money(uow: Context, change: ProjectChange, decided_on: dt.date, *, is_order_signed: bool) -> None:
+    if compensation := change.proposal.compensation:
+        lock_year(uow, compensation.year_id)
+    if not is_order_signed:
+        ensure_possible(why_not_move_money(uow.session, change, decided_on))
 
 
 def ensure_decision_date(uow: Context, change: ProjectChange, step: ProjectChangeStep, dated: dt.date) -> None:
@@ -207,6 +217,15 @@ def _decide(
     record_decision(acting, change, step, event.task_id, {**task_result, **event.variables})
 
 
+def _check_added_approval(acting: ActorContext, change: ProjectChange, event: engine.events.TaskCompleted) -> None:
+    """Refuse an approval that an office has added if the money is gone. It has no letter whose date could be late."""
+    is_order_signed = is_paper_decision(acting.session, event.task_id)
+    if not is_order_signed:
+        expire(acting.session, task_request_subject(event.task_id), acting.now)
+    if change.state == ChangeState.PENDING and APPROVE in (event.outcome, event.variables.get("outcome")):
+        _check_money(acting, change, dt.date.min, is_order_signed=is_order_signed)
+
+
 def _expire_paper_record(acting: ActorContext, _change: ProjectChange, event: engine.events.TaskCancelled) -> None:
     if not is_paper_decision(acting.session, event.task_id):
         expire(acting.session, task_request_subject(event.task_id), acting.now)
@@ -274,7 +293,7 @@ CHANGE: Final[Binding[ProjectChange]] = Binding(
         },
         REVISE: ActionEffects(opened=_return_to_requester, undone=_refuse_undo),
         # None covers the steps that an administrator has added to the diagram.
-        None: ActionEffects(undone=_undo_custom_step),
+        None: ActionEffects(completed=_check_added_approval, cancelled=_expire_paper_record, undone=_undo_custom_step),
     },
     lock=_lock_change,
     ended=_stop_pending_change,

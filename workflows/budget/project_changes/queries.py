@@ -19,8 +19,10 @@ from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
 from saanphaen.workflows.budget.ledger.states import ProjectState, ScreeningOutcome
 from saanphaen.workflows.budget.project_changes.errors import ChangePending
 from saanphaen.workflows.budget.project_changes.models import ChangeDecision, ChangedProject, ProjectChange
-from saanphaen.workflows.budget.project_changes.values import ChangeState, ProjectDifference
+from saanphaen.workflows.budget.project_changes.values import SIGNED_ORDER, ChangeState, ProjectDifference
 from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest, RequestState
+from saanphaen.workflows.plans.paper_records.recording import task_request_subject
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,8 +104,12 @@ def change_decisions_by_step(session: Session, change_id: int) -> dict[str, Chan
 
 
 def is_paper_decision(session: Session, task_id: str) -> bool:
-    """Return whether a task's decision was stored from a confirmed paper record."""
-    return session.scalar(select(ChangeDecision.request_id).filter_by(task_id=task_id)) is not None
+    """Return whether a task is decided by a confirmed paper record. An added approval stores no decision of its own."""
+    stored = select(ChangeDecision.request_id).filter_by(task_id=task_id)
+    signed_orders = select(ApprovalRequest.id).filter_by(
+        subject=task_request_subject(task_id), kind=SIGNED_ORDER, state=RequestState.APPROVED
+    )
+    return session.scalar(stored) is not None or session.scalar(signed_orders) is not None
 
 
 def standby_projects(session: Session, year_id: int, position: YearPosition) -> list[StandbyProject]:

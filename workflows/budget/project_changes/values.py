@@ -40,6 +40,10 @@ class ProjectChangeStep(StrEnum):
 BODIES: Final = (ProjectChangeStep.COMMITTEE, ProjectChangeStep.REGIONAL, ProjectChangeStep.NATIONAL)
 
 
+SIGNED_ORDER: Final = "change_signed_order"
+"""The kind of the paper record of an order that is already signed."""
+
+
 class ChangeState(StrEnum):
     """The state of a project change. Only a pending change reserves funds."""
 

@@ -110,10 +110,13 @@ def _gives_back(read: UnitOfWork, task: Task, request: Task) -> bool:
 
 def _returning_field(read: UnitOfWork, task: Task) -> Mapping[str, object]:
     """Return the outcome field of a task's form if it can return the work, and otherwise an empty mapping."""
+    return next((field for field in outcome_fields(read, task) if RETURN in _labels_by_outcome(field)), {})
+
+
+def outcome_fields(read: UnitOfWork, task: Task) -> list[Mapping[str, object]]:
+    """Return the fields of a task's form with which a person decides."""
     form = mapping(json.loads(read.deployments.form(task.definition_id, task.form_id))) if task.form_id else {}
-    return next(
-        (field for field in _fields(form) if is_outcome_field(field) and RETURN in _labels_by_outcome(field)), {}
-    )
+    return [field for field in _fields(form) if is_outcome_field(field)]
 
 
 def _fields(component: Mapping[str, object]) -> Iterator[Mapping[str, object]]:
