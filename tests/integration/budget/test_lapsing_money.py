@@ -10,6 +10,7 @@ from saanphaen.engine import NotAuthorized
 from saanphaen.workflows.budget.contracts.commands import record_contract
 from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
 from saanphaen.workflows.budget.ledger.errors import BudgetChanged
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from saanphaen.workflows.budget.monitoring.lapsing import LapseRisk, lapsing_groups
 from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalDecision
 from saanphaen.workflows.budget.monitoring.signals.withdrawal import withdraw_decision
@@ -98,6 +99,29 @@ def test_carried_money_is_listed_until_it_is_paid_or_its_last_day_has_passed(off
     with office.work() as uow:
         extend_carry_over(uow, office.year.id, dt.date(2028, 6, 30), "กค 0402/1")
     assert listed(office, "2028-04-01") == [(90, "carried", "road", 5)]
+
+
+def test_an_overspent_activity_does_not_hide_the_carry_over_of_another(office):
+    carry_over(office)
+    office.spend(paving=(5, 1), lights=(0, 3), weir=(0, 4))
+    assert listed(office, "2028-03-22") == [(9, "carried", "road", 5)]
+
+
+def test_a_row_counts_for_its_project_and_recalled_money_is_not_listed(office):
+    paving, lights, weir = (office.year.activities[uid] for uid in ("paving", "lights", "weir"))
+    shares = {paving: 6 * MILLION, lights: 2 * MILLION}
+    row = NewLine("road", 8 * MILLION, key="road", shares=shares, paid=MILLION, committed=4 * MILLION)
+    recall = NewLine("weir", -MILLION, shares={weir: -MILLION}, meaning="activity")
+    office.go_to("2027-04-05")
+    with office.work() as uow:
+        for kind, line in (("spending", row), ("allotment", recall)):
+            record_statement(uow, office.year.id, NewStatement(kind, dt.date(2027, 4, 1), [line], is_partial=True))
+    assert listed(office, "2027-09-30") == [(0, "uncommitted", "road", 3), (0, "uncommitted", "water", 3)]
+
+    office.go_to("2027-10-04")
+    with office.work() as uow:
+        settle_year(uow, office.year.id, unknown_is_zero=True)
+    assert listed(office, "2028-03-22") == [(9, "carried", "road", 4)]
 
 
 def test_commitments_are_listed_although_nobody_has_recorded_the_year_end(office):

@@ -154,7 +154,9 @@ def _risks_of(
     covered_commitments = max(0, (money.committed or 0) - money.shortfall - money.unmatched)
     if today > position.last_day:
         # Until the year end is recorded, the commitments stand for what it will carry over.
-        unpaid = money.still_carried if position.has_year_end else covered_commitments
+        # Each activity counts alone, because its overspending does not use another's carry-over.
+        parts = position.spending_positions_of(position.project_activities[project_id]) if project_id else {0: money}
+        unpaid = sum(part.still_carried for part in parts.values()) if position.has_year_end else covered_commitments
         yield LapsingAmount(LapseRisk.CARRIED, position.carry_until, project_id, unpaid, money)
         return
     # The excess is added back, because one activity's lack does not use another's free money.
