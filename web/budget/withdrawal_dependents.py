@@ -14,7 +14,10 @@ from saanphaen.web.core.text.years import format_year
 from saanphaen.web.core.withdrawals.kinds import RepeatQuestion
 from saanphaen.workflows.budget.ledger.balances import load_year_positions
 from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerRecord, YearProject
+from saanphaen.workflows.budget.ledger.reported_amounts import ReportedAmount
 from saanphaen.workflows.budget.monitoring.releases.queries import current_release
+from saanphaen.workflows.budget.project_changes.compensation import compensated_shares, compensations
+from saanphaen.workflows.budget.project_changes.values import ChangeState
 from saanphaen.workflows.budget.withdrawals.repeats import Repeat, find_repeats
 from saanphaen.workflows.budget.withdrawals.rule import whole_entry
 
@@ -46,6 +49,13 @@ def year_dependents(year_id: int, session: Session, *, itself: str = "") -> dict
                 "Release them again afterwards.",
                 year=format_year(year.fiscal_year),
             )
+    for change in compensations(session, unit, years[0].fiscal_year).values():
+        if change.state == ChangeState.APPLIED and (compensation := change.proposal.compensation):
+            committed = sum(move.amount for _contract, move in compensated_shares(session, change))
+            sentences["compensation", change.id, committed] = _(
+                "The compensation for “%(name)s” rests on this entry. What it commits follows the debt.",
+                name=compensation.name,
+            )
     return sentences
 
 
@@ -60,19 +70,17 @@ def _question(repeat: Repeat) -> RepeatQuestion:
         "A later report on “%(name)s” (%(dates)s) repeats this entry: %(figures)s. Does that figure stand?",
         name=repeat.name,
         dates=days,
-        figures=" · ".join(_figures(repeat)),
+        figures=_figure(repeat),
     )
-    hint = _("The report's other amount for this activity would be withdrawn too, so report it again.")
-    return RepeatQuestion(repeat.key, text, hint if repeat.has_other_amount else "")
+    return RepeatQuestion(repeat.key, text)
 
 
-def _figures(repeat: Repeat) -> list[str]:
+def _figure(repeat: Repeat) -> str:
+    if repeat.amount == ReportedAmount.PAID:
+        return _("%(baht)s baht paid", baht=amount(repeat.satang))
+    if repeat.amount == ReportedAmount.TOTAL:
+        return _("%(baht)s baht paid and committed together", baht=amount(repeat.satang))
     report = repeat.reports[0]
-    if repeat.activity_id is None and report.percent is None:
-        return [str(MILESTONES[report.milestone or ""])]
-    if repeat.activity_id is None:
-        return [_("%(share)s done", share=f"{report.percent}%")]
-    figures = [] if repeat.paid is None else [_("%(baht)s baht paid", baht=amount(repeat.paid))]
-    if repeat.total is not None:
-        figures.append(_("%(baht)s baht paid and committed together", baht=amount(repeat.total)))
-    return figures
+    if report.percent is None:
+        return str(MILESTONES[report.milestone or ""])
+    return _("%(share)s done", share=f"{report.percent}%")

@@ -8,20 +8,25 @@ import pytest
 from saanphaen.workflows.budget.contracts.commands import record_contract
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
-from saanphaen.workflows.budget.ledger.funds import Move, append_moves
-from saanphaen.workflows.budget.ledger.states import MovementKind
+from saanphaen.workflows.budget.ledger.models import LedgerStatement
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
 from saanphaen.workflows.budget.monitoring.year_end.commands import settle_year
 from saanphaen.workflows.budget.monitoring.year_end.settlement import SettlementDecision
 from saanphaen.workflows.budget.project_changes import errors
+from saanphaen.workflows.budget.project_changes.commands import lower_compensation, send_change
 from saanphaen.workflows.budget.project_changes.paper_resolution import RecordSignedOrder
-from saanphaen.workflows.budget.project_changes.proposals import ProjectEdit
+from saanphaen.workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
 from saanphaen.workflows.budget.project_changes.values import ProjectChangeStep
+from saanphaen.workflows.budget.withdrawals.errors import RequestRestsOnEntry
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.project_changes import CUT
+from tests.support.budget.project_rows import CLOSE, Road
 from tests.support.budget.year_end import SPENT, YearEndOffice
 from tests.support.pages.form_users import send_drawn_form
 from tests.support.plans.data_requests import texts_at_xpath
+from tests.support.processes.diagram_edits import DiagramEdit, propose
 
+REASON = "บันทึกผิดรายการ"
 STEPS = (ProjectChangeStep.OPINION, ProjectChangeStep.COMMITTEE, ProjectChangeStep.TRANSFER)
 
 
@@ -67,6 +72,42 @@ def test_a_signed_order_is_recorded_from_any_step_with_its_shortfall(office):
     office.spend({"paving": (0, 6 * MILLION)})
     record_signed_order(office, change)
     assert (office.state(change), office.money("shortfall")) == ("applied", {"paving": MILLION})
+
+
+def test_an_added_approval_checks_the_money_too_and_does_not_stop_a_signed_order(office):
+    assert propose(office.engine, DiagramEdit("project-change", "approve_after", ProjectChangeStep.OPINION.value)) == ""
+    change = office.send(CUT)
+    office.decide(change)
+    office.spend({"paving": (0, 6 * MILLION)})
+    added = office.task_of(change)
+    assert added.element_id not in STEPS
+
+    with pytest.raises(errors.MoneyGone):
+        office.engine.complete(added.id, {"outcome": "approve"}, office.actor("governor"))
+    page = office.browser("planner").get(f"/project-changes/{change.id}/from-paper?signed=1")
+    assert texts_at_xpath(page, "//input[@name='task']/@value") == [added.id]
+
+    record_signed_order(office, change)
+    assert (office.state(change), office.money("shortfall")) == ("applied", {"paving": MILLION})
+
+
+def recall(office, satang, meaning):
+    line = NewLine("paving", -satang, shares={office.year.activities["paving"]: -satang}, meaning=meaning)
+    letter = NewStatement("allotment", dt.date(2026, 2, 1), [line], is_partial=True)
+    return office.run(record_statement, letter).statement.id
+
+
+def test_a_recall_or_a_row_for_the_whole_project_can_take_the_money(office):
+    change = office.send(CUT)
+    letter = recall(office, 6 * MILLION, "activity")
+    with pytest.raises(errors.MoneyGone):
+        office.decide(change)
+    office.run(withdraw_statement, letter, REASON)
+
+    office.run(lambda uow, _year_id: Road(uow, office.year).row(100, 0, 5.5))
+    with pytest.raises(errors.MoneyGone) as refused:
+        office.decide(change)
+    assert refused.value.facts["baht"] == "500,000"
 
 
 def test_no_money_moves_after_the_year(office):
@@ -143,12 +184,73 @@ def test_the_review_task_offers_to_lower_a_compensation_after_a_late_payment(off
     assert not office.engine.tasks(process_id="budget-reentry")
 
 
+def lower(office, change):
+    return office.run(lambda uow, _year_id: lower_compensation(uow, change.id))
+
+
+def last_statement(office):
+    return max(row.id for row in office.rows(LedgerStatement))
+
+
+@pytest.mark.parametrize("is_signed_after_payment", [False, True])
+def test_a_compensation_rises_again_when_the_payment_is_withdrawn(office, compensation, is_signed_after_payment):
+    if not is_signed_after_payment:
+        office.approve(compensation)
+    office.clock.advance(minutes=1)
+    pay_one_million(office)
+    record_signed_order(office, compensation)
+    assert lower(office, compensation)
+    planner, url = office.browser("planner"), f"/take-back/statement/{last_statement(office)}"
+    assert any("ชดเชย" in text and "หนี้" in text for text in texts_at_xpath(planner.get(url), "//*[@data-dependent]"))
+
+    assert planner.post(url, {"reason": REASON}).status_code == 303
+
+    assert compensating_money(office) == (3 * MILLION, 3 * MILLION)
+    assert office.run(lambda uow, _year_id: load_year_position(uow.session, office.later.id)).leftover == 0
+
+
+def test_a_payment_stays_while_a_request_holds_the_money_that_it_freed(office, compensation):
+    office.approve(compensation)
+    office.clock.advance(minutes=1)
+    pay_one_million(office)
+    lower(office, compensation)
+    request = ChangeRequest(office.later.id, [ProjectEdit("market", budgets={"fair": MILLION})], "เพิ่มงาน")
+    office.run(lambda uow, _year_id: send_change(uow, request))
+
+    with pytest.raises(RequestRestsOnEntry):
+        office.run(withdraw_statement, last_statement(office), REASON)
+
+
+def test_a_project_with_a_row_is_compensated_for_each_share_of_its_contract(office):
+    shares = {ShareKey(2569, "paving"): 2 * MILLION, ShareKey(2569, "lights"): MILLION}
+    terms = Terms(3 * MILLION, dt.date(2026, 6, 1), number="1/2569", shares=shares)
+    office.run(lambda uow, _year_id: record_contract(uow, office.year.projects["road"], terms))
+    office.run(lambda uow, _year_id: Road(uow, office.year).row(CLOSE, 0, 3))
+    paving = office.year.activities["paving"]
+    office.run(settle_year, {paving: SettlementDecision(0, 0, "ไม่ได้กันเงิน")}, unknown_is_zero=True)
+    change = office.compensate(office.later, paving, 3 * MILLION)
+    office.approve(change)
+
+    def yearly_shares():
+        (contract,) = office.run(lambda uow, year_id: load_year_position(uow.session, year_id)).contracts.in_force(1)
+        return contract.yearly_shares
+
+    assert yearly_shares() == {2570: 3 * MILLION}
+    office.clock.advance(minutes=1)
+    payment = office.run(lambda uow, _year_id: Road(uow, office.year).row(CLOSE + 1, 2.5, 3))
+    assert lower(office, change)
+    assert compensating_money(office) == (MILLION // 2, MILLION // 2)
+    assert yearly_shares() == {2569: 2.5 * MILLION, 2570: MILLION // 2}
+    office.run(withdraw_statement, payment, REASON)
+    assert (compensating_money(office), yearly_shares()) == ((3 * MILLION, 3 * MILLION), {2570: 3 * MILLION})
+
+
 def test_two_requests_never_block_each_other(office):
-    """The free funds have 3 million, of which two requests reserve 1 and 2. Then a return takes 1 away."""
+    """The free funds have 3 million, of which two requests reserve 1 and 2. Then a recall takes 1 away."""
     office.approve(office.send(ProjectEdit("road", budgets={"paving": 3 * MILLION})))
     first = office.send(ProjectEdit("market", budgets={"fair": MILLION}))
     second = office.send(ProjectEdit("craft", budgets={"course": 2 * MILLION}))
-    office.run(append_moves, [Move(None, None, MILLION, MovementKind.RETURN)], basis="ส่งคืน")
+    recall(office, MILLION, "leftover")
     for change in (first, second):
         office.approve(change, until=ProjectChangeStep.TRANSFER)
 

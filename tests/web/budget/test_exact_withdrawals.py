@@ -38,6 +38,7 @@ from tests.support.budget.ledger import MILLION
 from tests.support.budget.progress import report
 from tests.support.budget.progress_files import fair, imported, sheet, weir
 from tests.support.budget.project_changes import ChangeOffice
+from tests.support.command import Command
 
 REASON = "บันทึกผิดรายการ"
 SIGNED = dt.date(2026, 12, 1)
@@ -125,6 +126,37 @@ def test_repeated_progress_is_withdrawn_without_the_later_payment(office, answer
     assert office.percents() == [30]
 
 
+@pytest.mark.both_databases
+@pytest.mark.parametrize(
+    ("later", "answers", "expected"),
+    [
+        ((2, 4), ["no"], (1, 4)),
+        ((2.5, 3), ["no"], (2.5, 2.5)),
+        ((2, 3), ["yes", "no"], (2, 2)),
+        ((2, 3), ["no", "yes"], (1, 3)),
+        ((2, 3), ["no", "no"], (1, 1)),
+    ],
+)
+def test_a_repeated_amount_is_withdrawn_without_the_other_one(office, later, answers, expected):
+    def paid_and_used():
+        money = office.ledger().projects[WATER]
+        return money.paid / MILLION, money.used / MILLION
+
+    office.report(paid=MILLION)
+    wrong = office.report(paid=2 * MILLION, total=3 * MILLION)
+    office.go_to("2027-02-11")
+    office.client = office.browser("planner")
+    repeating = office.report(percent=20, paid=int(later[0] * MILLION), total=later[1] * MILLION)
+
+    office.take_back(f"/take-back/report/{wrong}", *answers)
+
+    history = office.page(f"/budget/1/projects/{WATER}").xpath("string(//*[@id='history'])")
+    assert paid_and_used() == expected
+    assert [f"{millions},000,000" in history for millions in (2, 3)] == [key in expected for key in (2, 3)]
+    office.run(withdraw_report, repeating, REASON)
+    assert paid_and_used() == (1, 1)
+
+
 def test_a_total_that_only_repeats_a_wrong_contract_can_go_with_it(office):
     contract = office.run(record_contract, WATER, Terms(3 * MILLION, SIGNED))
     office.report(paid=0, total=3 * MILLION)
@@ -132,6 +164,18 @@ def test_a_total_that_only_repeats_a_wrong_contract_can_go_with_it(office):
     office.take_back(f"/take-back/contract/{contract}", "no")
 
     assert office.ledger().projects[WATER].committed is None
+
+
+def test_the_command_names_the_public_figures_that_go_with_a_sheet(office, database_url, tmp_path):
+    imported(office, sheet(1, weir(), fair()), year=2569)
+    office.clock.advance(minutes=1)
+    url = imported(office, sheet(2, weir(paid=1_900_000), fair()), year=2569)
+    office.run(publish_year_progress, 2)
+
+    result = Command(database_url, tmp_path)("imports", "undo", url.rpartition("/")[2], "--dry-run", "--language", "en")
+
+    assert "The public figures of fiscal year" in result.stdout
+    assert [release.ended_at for release in office.rows(DeliveryRelease)] == [None]
 
 
 @pytest.mark.parametrize("way", ["statement", "statement after 30 days", "import"])

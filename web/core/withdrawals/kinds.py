@@ -30,7 +30,6 @@ class RepeatQuestion(NamedTuple):
 
     key: str
     text: str
-    hint: str = ""
 
 
 class Repeats(NamedTuple):

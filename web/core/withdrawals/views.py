@@ -38,7 +38,7 @@ class TakeBackForm(Form):
         self._questions = entry.repeats.questions if entry.repeats else ()
         answers = {"yes": _("Yes, it stands"), "no": _("No, withdraw it there too")}
         for question in self._questions:
-            self.add(question.key, Choice(question.text, answers, radio=True, hint=question.hint))
+            self.add(question.key, Choice(question.text, answers, radio=True))
         self.fields["reason"] = self.fields.pop("reason")  # The reason comes last.
 
     @property

@@ -241,6 +241,7 @@ class ReportedSpending(Base):
     report_id: Mapped[Ref] = mapped_column(ForeignKey("progress_report.id"), primary_key=True)
     activity_id: Mapped[Ref] = mapped_column(ForeignKey(YearActivity.id), primary_key=True)
     is_withdrawal: Mapped[bool] = mapped_column(primary_key=True, default=False)
+    withdrawn_amount: Mapped[Txt] = mapped_column(primary_key=True, default="", server_default="")  # `ReportedAmount`
     year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id), index=True)
     as_of: Mapped[Day]
     total: Mapped[Amount | None]  # The paid plus the unpaid money, with all contracts. None if it was not stated.
@@ -250,11 +251,6 @@ class ReportedSpending(Base):
     # Version 1.0.0 stored a total without the contracts on record. Only the upgrade reads these two columns.
     contracted: Mapped[Amount] = mapped_column(default=0)
     uncovered_shares: Mapped[list[list[int]] | None] = mapped_column(JSON)
-
-    def withdrawal(self) -> ReportedSpending:
-        """Return the row that withdraws these figures."""
-        names = ("report_id", "activity_id", "year_id", "as_of", "total", "paid")
-        return ReportedSpending(**{name: getattr(self, name) for name in names}, is_withdrawal=True)
 
 
 class Movement(LedgerRecord):
@@ -342,7 +338,7 @@ class ContractShare(Base):
     activity_uid: Mapped[Txt]
     amount: Mapped[Amount]
     # A compensation adds a share to the first version. It names the share that lapsed, and the transfer's day.
-    # A second such row with a negative amount lowers it.
+    # Further such rows lower it or raise it again.
     lapsed_year: Mapped[int | None]
     lapsed_uid: Mapped[Txt | None]
     moved_on: Mapped[Day | None]

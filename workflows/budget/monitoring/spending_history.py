@@ -45,7 +45,7 @@ def spending_history(session: Session, position: YearPosition, project: YearProj
     rows = _row_events(whole) if whole else []
     updates = _imported_updates(session, position, activity_ids)
     for activity_id in activity_ids:
-        for figure in position.reported.get(activity_id, ()):
+        for figure in (figure for figure in position.spending_of(activity_id).figures if figure.report_id):
             of_day = updates[figure.as_of, None]
             of_day[activity_id] = _with_earlier_total(figure, of_day.get(activity_id))
     known = {key: replace(position.spending_of(key), figures=()) for key in activity_ids}

@@ -13,7 +13,13 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position, load_year_positions
+from saanphaen.workflows.budget.ledger.balances import (
+    BudgetPosition,
+    YearPosition,
+    load_year_position,
+    load_year_positions,
+)
+from saanphaen.workflows.budget.ledger.contracts.values import Contract, MovedShare
 from saanphaen.workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearEnd, YearProject
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
 from saanphaen.workflows.budget.ledger.states import MovementKind
@@ -91,7 +97,7 @@ def lapsed_contracts(
     amounts = {}
     for position, key in debtors:
         open_id = next((other for other in position.settled_with(key) if other not in compensated), None)
-        if open_id and (debt := debt_under(position, open_id, compensated)):
+        if open_id and (debt := debt_under(session, position, open_id, compensated)):
             amounts[open_id] = debt
     query = (
         select(BudgetYear.fiscal_year, YearProject, YearActivity)
@@ -114,7 +120,9 @@ def lapsed_contracts(
     }
 
 
-def debt_under(position: YearPosition, activity_id: int, compensated: Mapping[int, ProjectChange]) -> int:
+def debt_under(
+    session: Session, position: YearPosition, activity_id: int, compensated: Mapping[int, ProjectChange]
+) -> int:
     """Return the debt that a compensation under an activity's id can pay.
 
     The activities that a project's row covers have one debt, of which the compensations for the others pay a part.
@@ -122,8 +130,17 @@ def debt_under(position: YearPosition, activity_id: int, compensated: Mapping[in
     others = (
         compensated[key] for key in position.settled_with(activity_id) if key != activity_id and key in compensated
     )
-    paid_by_others = sum(change.proposal.compensation.amount for change in others if change.proposal.compensation)
+    paid_by_others = sum(_amount_after_lowering(session, change) for change in others)
     return max(0, position.spending_position(activity_id).lapsed_contract - paid_by_others)
+
+
+def _amount_after_lowering(session: Session, change: ProjectChange) -> int:
+    amount = change.proposal.compensation.amount if change.proposal.compensation else 0
+    return amount - _compensating_money(session, change).released if change.state == ChangeState.APPLIED else amount
+
+
+def _compensating_money(session: Session, change: ProjectChange) -> BudgetPosition:
+    return load_year_position(session, change.year_id).activities[compensating_activity(session, change).id]
 
 
 def checked_compensation(
@@ -141,7 +158,7 @@ def debt_of(session: Session, compensation: Compensation) -> int:
     """Return what the lapsed contracts of a compensation still owe today."""
     year = session.get_one(BudgetYear, compensation.year_id)
     compensated = compensations(session, year.unit, year.fiscal_year)
-    return debt_under(load_year_position(session, year.id), compensation.activity_id, compensated)
+    return debt_under(session, load_year_position(session, year.id), compensation.activity_id, compensated)
 
 
 def compensating_activity(session: Session, change: ProjectChange) -> YearActivity:
@@ -150,10 +167,24 @@ def compensating_activity(session: Session, change: ProjectChange) -> YearActivi
     return session.scalars(select(YearActivity).filter_by(year_id=change.year_id, uid=uid)).one()
 
 
+def compensated_shares(session: Session, change: ProjectChange) -> list[tuple[Contract, MovedShare]]:
+    """Return the parts of lapsed contracts that an applied compensation pays today."""
+    activity_ids = select(YearActivity.id).where(
+        YearActivity.year_id == change.year_id, YearActivity.uid.in_(change.proposal.projects[-1].amounts)
+    )
+    shares = load_year_position(session, change.year_id).contracts.shares_of(session.scalars(activity_ids).all())
+    return [
+        (share.contract, move._replace(amount=amount))
+        for share in shares
+        for move, amount in share.contract.moved()
+        if move.target == share.key
+    ]
+
+
 def excess_over(session: Session, change: ProjectChange, debt: int) -> int:
     """Return by how much a compensation exceeds a debt. Money that its project has since given up does not count."""
     amount = change.proposal.compensation.amount if change.proposal.compensation else 0
     if amount > debt and change.state == ChangeState.APPLIED:
-        money = load_year_position(session, change.year_id).activities[compensating_activity(session, change).id]
+        money = _compensating_money(session, change)
         amount = min(amount, (money.budget or 0) - money.returned - money.lapsed)
     return max(0, amount - debt)

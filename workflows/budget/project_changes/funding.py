@@ -5,7 +5,6 @@ An activity id of None means the year's free funds. Callers hold the year's lock
 
 from __future__ import annotations
 
-import datetime as dt
 import hashlib
 from collections import Counter
 from collections.abc import Iterator, Mapping
@@ -19,6 +18,7 @@ from saanphaen.workflows.budget.ledger.models import BudgetYear, ContractShare
 from saanphaen.workflows.budget.ledger.states import LedgerAction, MovementKind
 from saanphaen.workflows.budget.project_changes.compensation import (
     checked_compensation,
+    compensated_shares,
     compensating_activity,
     debt_of,
     excess_over,
@@ -74,7 +74,7 @@ def apply(uow: Context, year: BudgetYear, change: ProjectChange, transfer_order:
         uow, year.id, moves, reference=change.reference, basis=transfer_order.reference, on=transfer_order.dated
     )
     if change.proposal.compensation:
-        _move_contract_shares(uow, year, change, change.proposal.compensation, transfer_order.dated)
+        move_contract_shares(uow, year, change, change.proposal.compensation)
     notify_requester(uow, change)
 
 
@@ -89,10 +89,8 @@ def ensure_current(uow: Context, change: ProjectChange) -> None:
             raise ChangeOutdated
 
 
-def _move_contract_shares(
-    uow: Context, year: BudgetYear, change: ProjectChange, compensation: Compensation, on: dt.date
-) -> None:
-    """Let the compensating project continue the lapsed contracts, as far as they are still owed.
+def move_contract_shares(uow: Context, year: BudgetYear, change: ProjectChange, compensation: Compensation) -> None:
+    """Let an applied compensation continue the lapsed contracts, as far as they are owed and it does not do so yet.
 
     Payments are not recorded by contract, so the contracts that were signed last are taken to be the unpaid ones.
     """
@@ -100,10 +98,15 @@ def _move_contract_shares(
     shares = lapsed_year.contracts.shares_of(lapsed_year.settled_with(compensation.activity_id))
     gains = Counter(change.proposal.projects[-1].amounts)
     debt = debt_of(uow.session, compensation)
+    for _contract, move in compensated_shares(uow.session, change):
+        gains[move.target.activity_uid] -= move.amount
+        debt -= move.amount
+    on = change.effective_on
+    assert on is not None
     for share in sorted(shares, key=lambda share: share.contract.terms.signed_on, reverse=True):
-        remaining = share.amount()
+        remaining = share.contract.shares[share.key]
         for uid in gains:
-            if amount := min(remaining, gains[uid], debt):
+            if (amount := min(remaining, gains[uid], debt)) > 0:
                 target = ShareKey(year.fiscal_year, uid)
                 _append_moved_share(uow, share.contract.id, MovedShare(share.key, target, amount, on))
                 remaining -= amount
@@ -119,12 +122,11 @@ def lower_to_debt(uow: Context, change: ProjectChange, compensation: Compensatio
     session = uow.session
     debt = debt_of(session, compensation)
     activity = compensating_activity(session, change)
-    shares = load_year_position(session, change.year_id).contracts.shares_of([activity.id])
-    compensated = [(share, move) for share in shares for move in share.contract.moves if move.target == share.key]
-    cut_total = remaining = max(0, sum(share.amount() for share, _move in compensated) - debt)
-    for share, move in sorted(compensated, key=lambda pair: pair[0].contract.terms.signed_on):
-        if cut := min(remaining, share.amount()):
-            _append_moved_share(uow, share.contract.id, move._replace(amount=-cut))
+    compensated = compensated_shares(session, change)
+    cut_total = remaining = max(0, sum(move.amount for _contract, move in compensated) - debt)
+    for contract, move in sorted(compensated, key=lambda pair: pair[0].terms.signed_on):
+        if cut := min(remaining, move.amount):
+            _append_moved_share(uow, contract.id, move._replace(amount=-cut))
             remaining -= cut
     if cut_total:
         log_year_event(uow, change.year_id, LedgerAction.CONTRACT_AMENDED, activity.name, -cut_total)

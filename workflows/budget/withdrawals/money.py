@@ -27,6 +27,7 @@ from saanphaen.workflows.budget.project_changes.compensation import compensation
 from saanphaen.workflows.budget.project_changes.models import ProjectChange
 from saanphaen.workflows.budget.project_changes.queries import pending_changes
 from saanphaen.workflows.budget.project_changes.values import ChangeState
+from saanphaen.workflows.budget.withdrawals.compensations import CompensatedDebts
 from saanphaen.workflows.budget.withdrawals.errors import (
     EntryInUse,
     PlannerMustWithdraw,
@@ -49,14 +50,16 @@ class MoneyUses:
         self._since = since
         self._before = load_year_position(uow.session, year.id)
         self._excesses = excess_compensations(uow.session, year, self._before)
+        self._debts = CompensatedDebts(uow, year)
 
     def settle(self, reason: str) -> None:
         """Take back the releases that have lost their basis, or raise `EntryInUse`."""
         session = self._uow.session
+        owed_again = self._debts.settle()
         after = load_year_position(session, self._year.id)
         later = select(Movement).where(Movement.year_id == self._year.id, Movement.recorded_at >= self._since)
         movements = session.scalars(later.order_by(Movement.id)).all()
-        if releases := self._baseless_releases(after, movements):
+        if releases := self._baseless_releases(after, movements, owed_again):
             self._take_back(after, releases, movements, reason)
             after = load_year_position(session, self._year.id)
         for activity_id in after.activities:
@@ -75,13 +78,17 @@ class MoneyUses:
     def _has_become_short(self, after: YearPosition, activity_id: int) -> bool:
         return _lack(after.activities[activity_id]) > _lack(self._before.activities[activity_id])
 
-    def _baseless_releases(self, after: YearPosition, movements: Sequence[Movement]) -> dict[int, int]:
+    def _baseless_releases(
+        self, after: YearPosition, movements: Sequence[Movement], owed_again: Counter[int]
+    ) -> dict[int, int]:
         """Return the satang to take back by activity id."""
         released_since = _given_up(movements, MovementKind.RELEASE)
         amounts = {}
         for activity_id, money in after.activities.items():
             if has_started(self._before.activities[activity_id]) and not has_started(money):
                 amounts[activity_id] = money.released
+            elif owed_again[activity_id]:
+                amounts[activity_id] = min(money.released, owed_again[activity_id])
             elif self._has_become_short(after, activity_id):
                 amounts[activity_id] = min(money.released, released_since[activity_id])
         return {activity_id: amount for activity_id, amount in amounts.items() if amount > 0}

@@ -15,11 +15,11 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
 from saanphaen.workflows.budget.ledger.lines import assigned_lines
 from saanphaen.workflows.budget.ledger.models import ContractVersion, LedgerRecord, LedgerStatement, YearProject
-from saanphaen.workflows.budget.ledger.reconciliation import SpendingFigure
+from saanphaen.workflows.budget.ledger.reported_amounts import ReportedAmount
 from saanphaen.workflows.budget.ledger.spans import load_spans
 from saanphaen.workflows.budget.ledger.states import StatementKind
 from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
@@ -29,19 +29,18 @@ from saanphaen.workflows.budget.monitoring.reports.status import stated_progress
 
 @dataclass(frozen=True, slots=True)
 class Repeat:
-    """The reports that repeat the amounts of one activity, or a project's progress if `activity_id` is None."""
+    """The reports that repeat one amount of an activity, or a project's progress if `activity_id` is None."""
 
     name: str
     reports: Sequence[ProgressReport]
     activity_id: int | None = None
-    paid: int | None = None
-    total: int | None = None
-    has_other_amount: bool = False  # These reports also state an amount of their own for the activity.
+    amount: ReportedAmount = ReportedAmount.BOTH
+    satang: int = 0
 
     @property
     def key(self) -> str:
         """Identifies the question whether the figure stands."""
-        return f"repeat_{self.reports[0].id}_{self.activity_id or 0}"
+        return f"repeat_{self.reports[0].id}_{self.activity_id or 0}{self.amount}"
 
 
 class _Stated(NamedTuple):
@@ -102,33 +101,22 @@ def _repeated_amounts(session: Session, records: Sequence[LedgerRecord]) -> Iter
     sheet_days = _sheet_days(session, records)
     for activity_id in position.reported:
         spending = position.spending_of(activity_id)
-        figures = [
-            (figure, figure.report_id in report_ids if figure.report_id else figure.as_of in sheet_days[activity_id])
+        sources = [figure.report_id for figure in spending.figures]
+        are_withdrawn = [
+            figure.report_id in report_ids if figure.report_id else figure.as_of in sheet_days[activity_id]
             for figure in spending.figures
         ]
-        paid_ids = _repeating_ids((_Stated(figure.paid, figure.report_id, own) for figure, own in figures), 0)
-        total_ids = _repeating_ids((_Stated(_total(figure), figure.report_id, own) for figure, own in figures), 0)
-        total_ids += _repeating_contracts(spending, records)
-        if paid_ids or total_ids:
-            yield _amounts_repeat(session, position, activity_id, paid_ids, total_ids)
-
-
-def _amounts_repeat(
-    session: Session, position: YearPosition, activity_id: int, paid_ids: Collection[int], total_ids: Collection[int]
-) -> Repeat:
-    report_ids = [*paid_ids, *total_ids]
-    figures = [figure for figure in position.reported[activity_id] if figure.report_id in report_ids]
-    return Repeat(
-        position.activity_names[activity_id],
-        _reports(session, report_ids),
-        activity_id,
-        paid=next((figure.paid for figure in figures if figure.report_id in paid_ids), None),
-        total=next((figure.used for figure in figures if figure.report_id in total_ids), None),
-        has_other_amount=any(
-            (figure.paid and figure.report_id not in paid_ids) or (_total(figure) and figure.report_id not in total_ids)
-            for figure in figures
-        ),
-    )
+        for amount, values, contract_repeats in (
+            (ReportedAmount.PAID, [figure.paid for figure in spending.figures], []),
+            (ReportedAmount.TOTAL, spending.stated_totals, _repeating_contracts(spending, records)),
+        ):
+            repeating_ids = {*_repeating_ids(map(_Stated, values, sources, are_withdrawn), 0), *contract_repeats}
+            ids_by_value = defaultdict(list)
+            for value, report_id in zip(values, sources, strict=True):
+                if report_id and report_id in repeating_ids:
+                    ids_by_value[value or 0].append(report_id)
+            for satang, ids in ids_by_value.items():
+                yield Repeat(position.activity_names[activity_id], _reports(session, ids), activity_id, amount, satang)
 
 
 def _repeating_contracts(spending: ActivitySpending, records: Sequence[LedgerRecord]) -> list[int]:
@@ -139,11 +127,11 @@ def _repeating_contracts(spending: ActivitySpending, records: Sequence[LedgerRec
         if isinstance(version, ContractVersion)
         for share in spending.shares
         if share.contract.id == (version.first_id or version.id)
-        for figure in spending.figures
+        for figure, total in zip(spending.figures, spending.stated_totals, strict=True)
         if figure.report_id
         and figure.as_of >= (version.changed_on or version.signed_on)
         and share.amount(figure.as_of)
-        and _total(figure) == spending.contracted(figure.as_of)
+        and total == spending.contracted(figure.as_of)
     ]
 
 
@@ -157,10 +145,6 @@ def _sheet_days(session: Session, records: Sequence[LedgerRecord]) -> defaultdic
             for activity_id in assigned.portions:
                 days[activity_id].add(assigned.line.as_of or statement.as_of)
     return days
-
-
-def _total(figure: SpendingFigure) -> int | None:
-    return None if figure.committed is None else figure.used
 
 
 def _reports(session: Session, report_ids: Collection[int]) -> Sequence[ProgressReport]:

@@ -28,6 +28,7 @@ from saanphaen.workflows.budget.ledger.statements import withdraw_statement
 from saanphaen.workflows.budget.ledger.states import StatementKind
 from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
 from saanphaen.workflows.budget.monitoring.reports.recording import append_withdrawals, withdraw_figure
+from saanphaen.workflows.budget.project_changes.compensation import compensations
 from saanphaen.workflows.budget.withdrawals.errors import PlannerMustWithdraw
 from saanphaen.workflows.budget.withdrawals.money import MoneyUses
 from saanphaen.workflows.budget.withdrawals.repeats import Repeat, find_repeats
@@ -85,11 +86,13 @@ def projects_of(session: Session, records: Sequence[LedgerRecord]) -> set[int]:
 
 
 def concerned_years(session: Session, records: Sequence[LedgerRecord]) -> Sequence[BudgetYear]:
-    """Return the year of these rows, and the other years that can share their progress or contract, latest first."""
+    """Return the rows' year, and those that share their progress or contract or pay their debts, latest first."""
     year_ids = {records[0].year_id}
     if project_ids := {row.project_id for row in records if isinstance(row, ProgressReport | ContractVersion)}:
         linked = load_spans(session, year_ids, all_links=True).linked
         year_ids |= {year.year_id for project_id in project_ids for year in linked.get(project_id, ())}
+    own = session.get_one(BudgetYear, records[0].year_id)
+    year_ids |= {change.year_id for change in compensations(session, own.unit, own.fiscal_year).values()}
     query = select(BudgetYear).where(BudgetYear.id.in_(year_ids))
     return session.scalars(query.order_by(BudgetYear.fiscal_year.desc())).all()
 
@@ -106,4 +109,4 @@ def _withdraw_repeat(uow: UnitOfWork, unit: str, repeat: Repeat, reason: str) ->
     for report in repeat.reports:
         if not (access.may_write(unit) or split_capacity(report.capacity)[0] in access.groups):
             raise PlannerMustWithdraw
-        withdraw_figure(uow, report, repeat.activity_id, reason)
+        withdraw_figure(uow, report, repeat.activity_id, repeat.amount, reason)

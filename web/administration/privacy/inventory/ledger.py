@@ -43,7 +43,12 @@ TABLES: Final = (
     ),
     table("progress_request", Treatment.NONE, "plain:office,task_id", NO_PERSONAL_DATA),
     table("progress_schedule", Treatment.NONE, "", NO_PERSONAL_DATA),
-    table("budget_reported_spending", Treatment.NONE, "plain:uncovered_shares,omitted_contracts", NO_PERSONAL_DATA),
+    table(
+        "budget_reported_spending",
+        Treatment.NONE,
+        "plain:uncovered_shares,omitted_contracts,withdrawn_amount",
+        NO_PERSONAL_DATA,
+    ),
     table(
         "budget_contract",
         Treatment.BY_LAW,

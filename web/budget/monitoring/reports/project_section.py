@@ -111,7 +111,7 @@ def _figures_by_report(reports: Sequence[ProgressReport], events: Sequence[Spend
 def _stated_figures(report: ProgressReport) -> SpendingEvent:
     """Return the amounts that a report states for all its activities."""
     rows = [] if report.source == ReportSource.UNCHANGED else report.spending_in_force
-    totals = [None if row.omitted_contracts else row.total for row in rows]
+    totals = [None if row.omitted_contracts else total for row, _paid, total in rows]
     return SpendingEvent(report.as_of, _complete_sum(totals), _complete_sum([row.paid for row in rows]), None)
 
 

@@ -33,6 +33,7 @@ from saanphaen.workflows.budget.ledger.reconciliation import (
     counted_lines,
     imported_figures,
 )
+from saanphaen.workflows.budget.ledger.reported_amounts import standing_amounts
 from saanphaen.workflows.budget.ledger.states import ProjectState, ScreeningOutcome, StatementKind
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.fiscal_years import fiscal_year_end
@@ -188,17 +189,14 @@ def _add_contracts(session: Session, years: Mapping[int, YearPosition]) -> None:
 def _add_reports(session: Session, years: Mapping[int, YearPosition]) -> None:
     """Load the figures of the reports in force. A total from version 1.0.0 gets the contracts that it left out."""
     rows = session.execute(_reports_query(), {"year_ids": list(years)}).all()
-    withdrawn = {(row.report_id, row.activity_id) for row in rows if row.is_withdrawal}
-    for row in rows:
-        if (row.report_id, row.activity_id) in withdrawn:
-            continue
+    for row, paid, stated_total in standing_amounts(rows):
         year = years[row.year_id]
-        total = row.total
-        if row.omitted_contracts:
+        total = stated_total
+        if total is not None and row.omitted_contracts:
             shares = year.contracts.shares_of([row.activity_id])
             omitted = [share for share in shares if share.contract.id in row.omitted_contracts]
             total += ActivitySpending((), omitted, omitted).contracted(row.as_of)
-        figure = SpendingFigure(row.as_of, None if total is None else max(0, total - row.paid), row.paid, row.report_id)
+        figure = SpendingFigure(row.as_of, None if total is None else max(0, total - (paid or 0)), paid, row.report_id)
         year.reported.setdefault(row.activity_id, []).append(figure)
 
 

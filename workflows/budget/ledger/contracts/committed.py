@@ -145,6 +145,11 @@ class ActivitySpending:
         return max((*reported, *self.contract_days), default=None)
 
     @property
+    def stated_totals(self) -> list[int | None]:
+        """The total that each of `figures` states."""
+        return [entry.total for entry in self._stated(dt.date.max)]
+
+    @property
     def latest_total(self) -> StatedAmount | None:
         """The total that is taken to include every contract signed up to its day."""
         stated = next((stated for stated in reversed(self._stated(dt.date.max)) if stated.total is not None), None)
@@ -242,8 +247,18 @@ class ActivitySpending:
 
 
 def in_order(sheets: Sequence[SpendingFigure], reports: Sequence[SpendingFigure]) -> list[SpendingFigure]:
-    """Merge two lists that are each oldest first. A report follows a sheet of the same day, so the report counts."""
-    return sorted((*sheets, *reports), key=lambda figure: figure.as_of)
+    """Merge two lists that are each oldest first. A report follows a sheet of the same day, so the report counts.
+
+    A report whose payments are withdrawn has its whole total as `committed`. That total includes the earlier payments.
+    """
+    figures = sorted((*sheets, *reports), key=lambda figure: figure.as_of)
+    paid = 0
+    for index, figure in enumerate(figures):
+        if figure.paid is not None:
+            paid = figure.paid
+        elif figure.report_id and figure.committed:
+            figures[index] = figure._replace(committed=max(0, figure.committed - paid))
+    return figures
 
 
 def _repeated_numbers(shares: Sequence[PlacedShare], day: dt.date) -> Iterator[list[tuple[Contract, int]]]:

@@ -129,9 +129,9 @@ def _read_contracts(session: Session, year_ids: Collection[int]) -> dict[int, _Y
 
 
 def _add_move(contract: Contract, move: MovedShare) -> None:
-    """Add a compensation. A later row for the same target corrects its amount."""
+    """Add a compensation. A later row for the same source and target corrects its amount."""
     for index, earlier in enumerate(contract.moves):
-        if earlier.target == move.target:
+        if (earlier.source, earlier.target) == (move.source, move.target):
             contract.moves[index] = earlier._replace(amount=earlier.amount + move.amount)
             return
     contract.moves.append(move)

@@ -109,7 +109,7 @@ class Contract:
     def shares(self) -> Counter[ShareKey]:
         """The shares in force. Compensated money belongs only to the year that pays it."""
         shares = self.commitments(dt.date.max)
-        for move, amount in self._moved(dt.date.max):
+        for move, amount in self.moved():
             shares[move.source] -= amount
         return +shares
 
@@ -124,7 +124,7 @@ class Contract:
     def commitments(self, day: dt.date) -> Counter[ShareKey]:
         """Return what each year had taken on by a day. Compensated money also stays in the year where it lapsed."""
         shares = self._agreed(day)
-        for move, amount in self._moved(day) if self.moves else ():
+        for move, amount in self.moved(day) if self.moves else ():
             shares[move.target] += amount
         return shares
 
@@ -133,7 +133,7 @@ class Contract:
         past = [version for version in self.versions if (version.changed_on or signed_on) <= day]
         return Counter(past[-1].terms.shares if past else {})
 
-    def _moved(self, day: dt.date) -> list[tuple[MovedShare, int]]:
+    def moved(self, day: dt.date = dt.date.max) -> list[tuple[MovedShare, int]]:
         """Return the compensations up to a day, each reduced by later cuts of the share that it pays."""
         agreed = self._agreed(day)
         cuts: Counter[ShareKey] = Counter()
@@ -141,8 +141,9 @@ class Contract:
         for move in self.moves:
             if move.day <= day:
                 before = self._agreed(move.day - dt.timedelta(days=1))[move.source]
-                cuts[move.target] = min(move.amount, cuts[move.source] + max(0, before - agreed[move.source]))
-                moved.append((move, move.amount - cuts[move.target]))
+                cut = min(move.amount, cuts[move.source] + max(0, before - agreed[move.source]))
+                cuts[move.target] += cut
+                moved.append((move, move.amount - cut))
         return moved
 
 

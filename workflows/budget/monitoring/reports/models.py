@@ -9,6 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from saanphaen.engine import Base
 from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerRecord, ReportedSpending, YearProject
+from saanphaen.workflows.budget.ledger.reported_amounts import StandingAmounts, standing_amounts
 from saanphaen.workflows.budget.monitoring.reports.sheet_progress import combine_progress
 from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 from saanphaen.workflows.organization.models import Unit
@@ -41,10 +42,9 @@ class ProgressReport(LedgerRecord):
     spending: Mapped[list[ReportedSpending]] = relationship()
 
     @property
-    def spending_in_force(self) -> list[ReportedSpending]:
+    def spending_in_force(self) -> list[StandingAmounts]:
         """The report's amounts that have not been withdrawn."""
-        withdrawn = {figure.activity_id for figure in self.spending if figure.is_withdrawal}
-        return [figure for figure in self.spending if figure.activity_id not in withdrawn]
+        return list(standing_amounts(self.spending))
 
     @property
     def listed_percent(self) -> int | None:

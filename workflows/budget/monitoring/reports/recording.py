@@ -28,6 +28,7 @@ from saanphaen.workflows.budget.ledger.errors import BudgetChanged, BudgetNotFou
 from saanphaen.workflows.budget.ledger.models import BudgetYear, ReportedSpending, YearActivity, YearProject
 from saanphaen.workflows.budget.ledger.notifications import announcing_late_figures
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
+from saanphaen.workflows.budget.ledger.reported_amounts import ReportedAmount, withdrawal_of
 from saanphaen.workflows.budget.ledger.spans import load_spans
 from saanphaen.workflows.budget.ledger.withdrawing import withdrawing
 from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport, ReportSchedule
@@ -158,19 +159,25 @@ def append_withdrawals(uow: Context, year_id: int, report_ids: Collection[int], 
     """Withdraw reports of a locked year with their amounts. This checks no permission."""
     with announcing_late_figures(uow, year_id):
         for report in _reports_in_force(uow, year_id, report_ids):
-            report.spending += [figure.withdrawal() for figure in report.spending_in_force]
+            report.spending += map(withdrawal_of, report.spending_in_force)
             uow.session.add(_withdrawal_row(uow, report, ReportSource.WITHDRAWAL))
             note_withdrawal(uow, "report", report.id, reason)
     schedule_task_update(uow, year_id)
 
 
-def withdraw_figure(uow: Context, report: ProgressReport, activity_id: int | None, reason: str) -> None:
-    """Withdraw only one activity's amounts from a report, or its progress for None. This checks no permission."""
+def withdraw_figure(
+    uow: Context, report: ProgressReport, activity_id: int | None, amount: ReportedAmount, reason: str
+) -> None:
+    """Withdraw only one amount of an activity from a report, or its progress for None. This checks no permission."""
     lock_year(uow, report.year_id)
     with announcing_late_figures(uow, report.year_id):
         if activity_id is None:
             uow.session.add(_withdrawal_row(uow, report, ReportSource.PROGRESS_WITHDRAWAL))
-        report.spending += [row.withdrawal() for row in report.spending_in_force if row.activity_id == activity_id]
+        report.spending += [
+            withdrawal_of(amounts, amount)
+            for amounts in report.spending_in_force
+            if amounts.row.activity_id == activity_id
+        ]
     note_withdrawal(uow, "report", report.id, reason)
     schedule_task_update(uow, report.year_id)
 
@@ -202,7 +209,7 @@ def _content(row: ProgressReport) -> tuple[object, ...]:
 
     Only the amounts that still count are compared, so a report whose amounts were withdrawn can be entered again.
     """
-    amounts = {figure.activity_id: (figure.as_of, figure.total, figure.paid) for figure in row.spending_in_force}
+    amounts = {figure.activity_id: (figure.as_of, total, paid) for figure, paid, total in row.spending_in_force}
     return row.recorded_by, row.source, _values(row), row.parts, amounts
 
 

@@ -31,7 +31,7 @@ def excess_compensations(
     for activity_id, change in compensated.items():
         if activity_id not in position.activities or change.proposal.compensation is None:
             continue
-        owed = 0 if nothing_lapses else debt_under(position, activity_id, compensated)
+        owed = 0 if nothing_lapses else debt_under(session, position, activity_id, compensated)
         if excess := excess_over(session, change, owed):
             excesses[activity_id] = excess
     return excesses
