@@ -6,7 +6,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 import sqlalchemy as sa
-from alembic import op
+from alembic import context, op
+
+from saanphaen.engine import SYSTEM, DatabaseUnavailable
 
 revision = "20270105_1510"
 down_revision = "20270105_1440"
@@ -20,6 +22,22 @@ _ROWS_OF_LETTERS = {
     "budget_withdrawal": f"statement_id IN ({_LETTERS})",
     "budget_statement": f"id IN ({_LETTERS})",
 }
+# The years with a letter that somebody has entered, or with a converted one that somebody has changed.
+_YEARS_WITH_NEW_WORK = """
+SELECT DISTINCT budget_year.unit, budget_year.fiscal_year
+FROM budget_statement letter JOIN budget_year ON budget_year.id = letter.year_id
+WHERE letter.kind = 'allotment' AND letter.is_partial AND (
+    letter.is_inferred = (
+        letter.id IN (SELECT statement_id FROM budget_withdrawal)
+        OR EXISTS (SELECT 1 FROM budget_statement later WHERE later.supersedes_id = letter.id)
+    )
+    OR letter.is_inferred AND letter.id IN (
+        SELECT statement_id FROM budget_line JOIN budget_share ON budget_share.line_id = budget_line.id
+        WHERE budget_share.recorded_by <> :system
+    )
+)
+ORDER BY 1, 2
+"""
 
 
 def upgrade() -> None:
@@ -28,13 +46,26 @@ def upgrade() -> None:
 
 
 def downgrade() -> None:
-    """Delete the letters, which earlier versions would read as totals. The totals that they replaced count again."""
+    """Delete the converted letters, which earlier versions would read as totals. The old totals count again."""
+    removes_all_tables = context.get_revision_argument() is None
+    if not removes_all_tables:
+        _refuse_to_lose_letters()
     for table, condition in _ROWS_OF_LETTERS.items():
         with _deletion_allowed(table):
             op.execute(f"DELETE FROM {table} WHERE {condition}")  # noqa: S608
     op.drop_column("budget_line", "meaning")
     op.drop_column("budget_statement", "is_inferred")
     op.execute("DELETE FROM data_conversion WHERE number = 17")
+
+
+def _refuse_to_lose_letters() -> None:
+    if years := op.get_bind().execute(sa.text(_YEARS_WITH_NEW_WORK), {"system": SYSTEM.id}).all():
+        names = ", ".join(f"{unit} in {fiscal_year}" for unit, fiscal_year in years)
+        raise DatabaseUnavailable(
+            f"Earlier versions cannot hold the allotment letters that were entered or changed for {names}. Nothing was"
+            " changed. To return to such a version, restore the backup that you made before the upgrade.",
+            reason="newer",
+        )
 
 
 @contextmanager

@@ -14,6 +14,7 @@ from tests.support.budget.project_rows import BUDGETS, CLOSE, Road
 from tests.support.budget.year_end import YearEndOffice
 from tests.support.core.conversions import run_conversion
 from tests.support.pages.form_users import send_drawn_form
+from tests.upgrades.schema import downgrade_schema, upgrade_schema
 
 
 @pytest.fixture
@@ -67,6 +68,7 @@ def test_the_year_end_asks_which_activity_of_a_projects_line_returns_money(offic
     assert office.money("returned") == {"lights": MILLION}
 
 
+@pytest.mark.both_databases
 def test_the_upgrade_lists_the_changed_figures_and_the_reports_that_repeat_a_divided_payment(office):
     play(office, ("contract", 10, "paving", 6), ("row", 100, 2, 6))
     divide_as_before(office)
@@ -95,3 +97,14 @@ def test_a_recorded_year_end_keeps_its_division_until_the_row_is_imported_again(
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         road = Road(uow, office.year).play(("row", 400, 3, 6))
         assert road.money("paid", "carried", "still_carried", "lapsed") == (3, 4, 3, 2)
+
+
+@pytest.mark.both_databases
+def test_a_downgrade_divides_a_row_so_that_its_project_keeps_the_money(office, database_url):
+    play(office, ("row", 100, 2, 6))
+
+    downgrade_schema(database_url, "20270105_1510")
+    upgrade_schema(database_url)
+
+    assert office.money("paid") == {"paving": 1.5 * MILLION, "lights": 0.5 * MILLION}
+    assert play(office) == (2, 4)
