@@ -6,15 +6,24 @@ from contextlib import closing
 import pytest
 from lxml import html
 
+from saanphaen.engine import DatabaseUnavailable
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.command_support import audit_columns
 from saanphaen.workflows.budget.ledger.funds import Move, append_moves
 from saanphaen.workflows.budget.ledger.models import LedgerStatement
-from saanphaen.workflows.budget.ledger.statements import NewLine, append_lines, withdraw_statement
+from saanphaen.workflows.budget.ledger.shares import confirm_shares
+from saanphaen.workflows.budget.ledger.statements import (
+    NewLine,
+    NewStatement,
+    append_lines,
+    record_statement,
+    withdraw_statement,
+)
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.budget_pages import planner_with_year, send
 from tests.support.budget.ledger import MILLION
 from tests.support.core.conversions import run_conversion
+from tests.upgrades.schema import downgrade_schema, upgrade_database
 
 PAVING, WEIR = 1, 3  # The act gives them 6 and 4.
 
@@ -96,3 +105,55 @@ def test_the_task_leads_to_each_minus_line_and_old_totals_stay_replaced(office):
     with office.engine.unit_of_work() as uow:
         withdraw_statement(uow, 1, corrected, "บันทึกผิด")
     assert (position(office).total.allotted, position(office).total.returned) == (10 * MILLION, 0)
+
+
+def test_a_withdrawn_file_takes_its_inferred_recall_along(office):
+    planner_with_year(office)
+    store(office, (4, 6, FILE), (3, 6, FILE))
+    run_conversion(office.engine, "allotment_letters")
+
+    wrong_file = position(office).allotments[-1].statement
+    with office.engine.unit_of_work() as uow:
+        withdraw_statement(uow, 1, wrong_file.id, "นำเข้าผิด")
+
+    assert (position(office).total.allotted, position(office).total.returned) == (10 * MILLION, 0)
+
+
+BEFORE_LETTERS = "20270105_1440"
+NEW_LETTER = NewStatement("allotment", dt.date(2026, 10, 9), [NewLine("งาน", MILLION)], "ว 9", is_partial=True)
+LATER_WORK = {
+    "entered": lambda uow, _letter: record_statement(uow, 1, NEW_LETTER),
+    "withdrawn": lambda uow, letter: withdraw_statement(uow, 1, letter.statement.id, "บันทึกผิด"),
+    "assigned": lambda uow, letter: confirm_shares(uow, 1, {letter.lines[0].line.id: {PAVING: -MILLION}}),
+}
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize("work", LATER_WORK)
+def test_a_downgrade_refuses_to_lose_work_on_letters(office, database_url, work):
+    planner_with_year(office)
+    store(office, (4, 6), (3, 6))
+    run_conversion(office.engine, "allotment_letters")
+    letter = position(office).allotments[-1]
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        LATER_WORK[work](uow, letter)
+    before = position(office).activities
+
+    with pytest.raises(DatabaseUnavailable, match="allotment letters"):
+        downgrade_schema(database_url, BEFORE_LETTERS)
+
+    assert position(office).activities == before
+
+
+@pytest.mark.both_databases
+def test_converted_letters_go_down_and_up_again(office, database_url):
+    planner_with_year(office)
+    store(office, (4, 6), (3, 6))
+    run_conversion(office.engine, "allotment_letters")
+    before = position(office).activities
+
+    downgrade_schema(database_url, BEFORE_LETTERS)
+    upgrade_database(database_url, office.clock.now().isoformat())
+
+    assert position(office).activities == before
+    assert len(office.engine.tasks(element_id="review_amounts")) == 1

@@ -219,7 +219,10 @@ def why_not_withdraw_statement(
 def withdraw_statement(
     uow: UnitOfWork, year_id: int, statement_id: int, reason: str, wrong_repeats: Collection[str] = ()
 ) -> None:
-    """Mark a statement as recorded in error, so that it no longer counts. Repeating this changes nothing."""
+    """Mark a statement as recorded in error, so that it no longer counts. Repeating this changes nothing.
+
+    The letter that an upgrade inferred from the statement's totals goes with it, unless a planner has confirmed it.
+    """
     follow_up.lock_year_process(uow, year_id)
     year = writable_year(uow, year_id)
     statement = get_ledger_statement(uow.session, year_id, statement_id)
@@ -230,15 +233,26 @@ def withdraw_statement(
         return
     if refusal:
         raise refusal
+    withdrawn = [statement, *_letters_inferred_from(uow.session, statement)]
     with (
         follow_up.asking_again(uow, year),
-        withdrawing(uow, [statement], reason, wrong_repeats),
+        withdrawing(uow, withdrawn, reason, wrong_repeats),
         protect_funds_in_use(uow, year_id),
     ):
-        uow.session.add(Withdrawal(**audit_columns(uow, year_id), statement_id=statement_id, reason=reason))
+        for entry in withdrawn:
+            uow.session.add(Withdrawal(**audit_columns(uow, year_id), statement_id=entry.id, reason=reason))
     log_year_event(uow, year_id, LedgerAction.STATEMENT_WITHDRAWN, statement.kind, statement.total)
     note_withdrawal(uow, "statement", statement_id, reason)
     reschedule_checks(uow, year_id)
+
+
+def _letters_inferred_from(session: Session, totals: LedgerStatement) -> Sequence[LedgerStatement]:
+    """Return the valid letters that an upgrade stored beside a statement of totals, under its number and times."""
+    if totals.is_partial:
+        return []
+    same = {name: getattr(totals, name) for name in ("year_id", "kind", "as_of", "reference", "recorded_at")}
+    query = select(LedgerStatement).filter_by(**same, is_inferred=True, supersedes_id=None)
+    return session.scalars(query.where(statement_is_valid())).all()
 
 
 def _checked_total(new: NewStatement) -> int:
