@@ -18,5 +18,7 @@ def upgrade_schema(url, revision="head"):
 
 def downgrade_schema(url, revision):
     database = open_database(url)
-    downgrade(database, revision)
-    database.dispose()
+    try:
+        downgrade(database, revision)
+    finally:
+        database.dispose()
