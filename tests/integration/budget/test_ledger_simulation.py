@@ -39,13 +39,17 @@ from tests.support.speedups.sampling import rounds
 YEAR = 2571
 
 
-def test_random_histories_agree_with_the_books_in_any_order(tmp_path):
-    histories = rounds(6, 40)
-    with closing(RandomLedgers(tmp_path)) as ledgers:
-        for seed in range(histories):
-            ledgers.search(seed)
+def test_random_histories_agree_with_the_books_in_any_order(sqlite_url, tmp_path):
+    """The seeds are fixed. After the first two, each history tries what the product has not accepted yet."""
+    least = rounds(4, 40)
+    with closing(RandomLedgers(tmp_path, sqlite_url)) as ledgers:
+        for seed in range(least + 4):
+            if seed < least or ledgers.never_accepted:
+                ledgers.search(seed, wanted=ledgers.never_accepted if seed >= 2 else ())
 
-    assert ledgers.replayed >= histories // 3
+    assert not ledgers.never_accepted
+    assert ledgers.accepted["transfer_free_money"] >= least // 2
+    assert ledgers.replayed >= least // 2
 
 
 def test_a_failure_shrinks_to_the_actions_that_cause_it():

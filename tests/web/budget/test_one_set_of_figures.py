@@ -2,7 +2,8 @@
 
 import csv
 import datetime as dt
-from collections import Counter
+import random
+from collections import Counter, defaultdict
 from contextlib import closing
 from decimal import Decimal
 from io import BytesIO
@@ -11,6 +12,7 @@ from zipfile import ZipFile
 import pytest
 from lxml import etree, html
 from openpyxl import load_workbook
+from sqlalchemy import select
 
 from saanphaen.web.api.mounting import mount_api
 from saanphaen.web.core.composition import EXTENSION
@@ -24,9 +26,9 @@ from saanphaen.workflows.organization.approvals.undo import load_undo_record
 from tests.support.api.client import Api
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.ledger_simulation import checks
-from tests.support.budget.ledger_simulation.entries import Amendment
+from tests.support.budget.ledger_simulation.entries import LEFTOVER, Cancellation, Sheet
 from tests.support.budget.ledger_simulation.history import History
-from tests.support.budget.ledger_simulation.office import CONTRACTORS, LedgerOffice
+from tests.support.budget.ledger_simulation.office import CONTRACTORS, REASON, LedgerOffice
 from tests.support.budget.ledger_simulation.search import BUDGET, PROJECTS, STAGES, choices, opening_entries
 from tests.support.budget.progress_files import upload
 from tests.support.files.pdf_text import bare, bare_text_of
@@ -73,6 +75,20 @@ def exported(row):
 
 def answered(record):
     return Counter({name: record["breakdown"][name.replace("_from_lapse", "FromLapse")] or 0 for name in PARTS})
+
+
+def terms(number, cancelled_on, satang, shares):
+    return number, str(cancelled_on), satang, *sorted((year, share) for year, share in shares if share)
+
+
+def answered_terms(contract):
+    shares = ((share["fiscalYearBe"], share["satang"]) for share in contract["shares"])
+    return terms(contract["number"], contract["cancelledOn"], contract["satang"], shares)
+
+
+def published_terms(contract):
+    shares = ((share["fiscal_year"], round(share["amount_baht"] * 100)) for share in contract["shares"])
+    return terms(contract["number"], contract["cancelled_on"], round(contract["value_baht"] * 100), shares)
 
 
 class Outputs:
@@ -147,43 +163,34 @@ class Outputs:
 
     def check_contracts(self, project_id, contracts, entries):
         index = self.project_ids.index(project_id)
-        answers, public = self.answers[index]["contracts"], self.public["projects"][index]["contracts"]
-        assert len(answers) == len(public) == len(contracts)
+        agreed, contractors, values = Counter(), Counter(), defaultdict(list)
         for contract in contracts:
             signature = contract.signature
-            changes = [entry for entry in entries if getattr(entry, "contract", None) is signature]
-            shares = Counter({year: share for (year, _uid), share in [signature, *changes][-1].shares.items()})
-            terms = [signature, *(change for change in changes if isinstance(change, Amendment))][-1]
-            same = (signature.number, str(contract.cancelled_on), sum(terms.shares.values()))
-            (answer,) = (row for row in answers if (row["number"], str(row["cancelledOn"]), row["satang"]) == same)
-            (released,) = (
-                row
-                for row in public
-                if (row["number"], str(row["cancelled_on"]), round(row["value_baht"] * 100)) == same
-            )
-            assert Counter({row["fiscalYearBe"]: row["satang"] for row in answer["shares"]}) == shares
-            assert (
-                Counter({row["fiscal_year"]: round(row["amount_baht"] * 100) for row in released["shares"]}) == shares
-            )
-            assert released["contractor"] == (CONTRACTORS[True] if signature.is_company else None)
-            rows = (list(row.values()) for row in self.contracts if signature.number in row.values())
-            assert same[-1] in {Decimal(row[7]) * 100 for row in rows}
+            changes = (entry for entry in entries if getattr(entry, "contract", None) is signature)
+            versions = sorted([signature, *changes], key=lambda version: version.day)
+            value = sum([version for version in versions if not isinstance(version, Cancellation)][-1].shares.values())
+            shares = [(year, share) for (year, _uid), share in versions[-1].shares.items()]
+            agreed[terms(signature.number, contract.cancelled_on, value, shares)] += 1
+            contractors[signature.number, CONTRACTORS[True] if signature.is_company else None] += 1
+            values[signature.number].append(value)
+        public = self.public["projects"][index]["contracts"]
+        assert Counter(map(answered_terms, self.answers[index]["contracts"])) == agreed
+        assert Counter(map(published_terms, public)) == agreed
+        assert Counter((row["number"], row["contractor"]) for row in public) == contractors
+        for number, expected in values.items():
+            rows = (list(row.values()) for row in self.contracts if number in row.values())
+            assert sorted(Decimal(row[7]) * 100 for row in rows) == sorted(expected)
 
-    def check_progress(self, project_id, expected):
+    def check_progress(self, project_id, expected, planned_end):
         index = self.project_ids.index(project_id)
         progress = self.answers[index]["progress"] or {}
         assert progress.get("milestone") == expected["milestone"]
-        planned_end = self.answers[index]["plannedEnd"]
-        assert planned_end == self.public["projects"][index]["planned_end"]
+        end = planned_end and str(planned_end)
+        assert self.answers[index]["plannedEnd"] == self.public["projects"][index]["planned_end"] == end
         assert bool(self.export[index]["กำหนดแล้วเสร็จตามแผน"]) == bool(planned_end)
-
-    def check_continued(self, project_id, expected):
-        """Compare the progress that the years of one contract share."""
-        index = self.project_ids.index(project_id)
-        progress = self.answers[index]["progress"]
-        assert self.answers[index]["plannedEnd"] == str(PLANNED_END)
-        assert progress["percent"] == self.public["projects"][index]["percent"] == expected["percent"]
-        assert progress["daysLate"] == max(0, (expected["expected_end"] - PLANNED_END).days)
+        if planned_end:
+            assert progress["percent"] == self.public["projects"][index]["percent"] == expected["percent"]
+            assert progress["daysLate"] == max(0, (expected["expected_end"] - planned_end).days)
 
     def check_printed(self, expected):
         briefing = bare_text_of(self.browser.get(self.briefing_path).data)
@@ -205,7 +212,7 @@ class Outputs:
 
 
 class OfficeWithPages(LedgerOffice):
-    """Uploads each sheet as a workbook, and confirms its preview."""
+    """Uploads, confirms and withdraws each sheet through the pages."""
 
     def enter_sheet(self, entry):
         rows = [["โครงการ", "กิจกรรม", "งบประมาณ (บาท)", "วงเงินตามสัญญา", "เบิกจ่ายสะสม", "ความก้าวหน้า"]]
@@ -219,8 +226,18 @@ class OfficeWithPages(LedgerOffice):
         response = self._confirm(self.client.get(url), date)
         if response.status_code != 303:  # The preview now shows that day's effect and doubts.
             assert self._confirm(response, {}).status_code == 303
-        stored = self.rows(StoredImport)[-1]
-        return bool(statements := load_undo_record(stored, SheetRecord).statements) and (stored.id, statements[-1])
+        with self.engine.reading() as read:
+            stored = read.session.scalars(select(StoredImport).order_by(StoredImport.id.desc())).first()
+            return bool(load_undo_record(stored, SheetRecord).statements) and url
+
+    def withdraw(self, entry, *, is_other_way=False):
+        if not isinstance(entry, Sheet):
+            return super().withdraw(entry, is_other_way=is_other_way)
+        (form,) = html.fromstring(self.client.get(f"{self.ids[entry]}/undo").text).xpath("//form[.//*[@name='reason']]")
+        repeats_stand = dict.fromkeys(form.xpath(".//input[@value='yes']/@name"), "yes")
+        response = self.client.post(form.action, dict(form.form_values()) | repeats_stand | {"reason": REASON})
+        assert response.status_code == 303, " ".join(html.fromstring(response.text).xpath("string(//main)").split())
+        return []
 
     def _confirm(self, preview, values):
         page = html.fromstring(preview.text)
@@ -232,41 +249,57 @@ class OfficeWithPages(LedgerOffice):
 
 
 def live(history, seed, stage):
-    """Move to a stage, and do random actions on all projects except the fair and the bridge's contract."""
+    """Move to a stage, and do each kind of action once. The fair stays idle, and the bridge keeps its contract."""
     history.go_to(STAGES[stage])
     history.office.client = history.office.browser("planner")
     activities = ["north", "south", "weir", "highway", *["hall", "next highway"] * (stage > 1)]
-    by_family = choices(activities, stage, UNIT)
-    kept_out = {"amend", "cancel", "withdraw", "import_true_sheet", "import_true_project_rows", "request", "transfer"}
-    weighted = [choice for family in ("sheets", "reports", "contracts", "letters") for choice in by_family[family]]
-    mistakes = [("withdraw", 3, ("sheet", "report"), (0, 1), (False, True))]
-    weighted = [choice for choice in weighted if choice[0] not in kept_out]
-    for action in draw_actions([*weighted, *mistakes], f"{seed}/{stage}", 12):
-        history.perform(action)
+    by_name = {choice[0]: choice for family in choices(activities, stage, UNIT).values() for choice in family}
+    by_name["sign"] = (*by_name["sign"][:-1], (0,))  # Only the bridge has a share in the next year.
+    right = ("sign", "amend", "cancel", "import_sheet", "report", "report", "allot", "recall", "release_unused")
+    wrong = {"sign": "contract", "amend": "contract", "import_sheet": "sheet", "report": "report", "recall": "letter"}
+    draw = random.Random(f"{seed}/{stage}")
+    events = [*((name, None) for name in right), *draw.sample(list(wrong.items()), 3)]
+    draw.shuffle(events)
+    for name, withdrawn_kind in events:
+        (action,) = draw_actions([by_name[name]], draw.random(), 1)
+        if history.perform(action) and withdrawn_kind:
+            history.withdraw(withdrawn_kind, 0, False)
 
 
 def compare(history, fiscal_year):
-    """Compare every output with the figures that the simulation has checked against its books."""
+    """Compare every output with the simulation's books."""
     outputs = Outputs(history.office, fiscal_year)
     books = history.books(fiscal_year)
     figures = history.figures[fiscal_year]
     for name, activities in books.projects.items():
         project_id = history.office.projects[name].id
-        outputs.check_project(project_id, amounts(figures.projects[name]))
+        outputs.check_project(project_id, parts(books, activities, figures.projects[name]))
         contracts = [
             contract
             for contract in books.contracts.values()
             if any(shares.keys() & activities for shares in contract.versions.values())
         ]
         outputs.check_contracts(project_id, contracts, history.entries)
-        outputs.check_progress(project_id, figures.projects[name])
-    outputs.check_total(amounts(figures.total))
+        work = {bridge: [bridge] for bridge in BRIDGES} if name in BRIDGES else {name: activities}
+        progress = figures.projects[name] | checks.latest_progress(history.entries, work)
+        outputs.check_progress(project_id, progress, PLANNED_END if name in BRIDGES else None)
+    outputs.check_total(total(history, fiscal_year))
     outputs.check_workbook()
     return outputs
 
 
-def amounts(figures):
-    return +Counter({name: satang or 0 for name, satang in figures["shown"].items()})
+def parts(books, activities, checked):
+    """Return the parts of a budget, from the amounts that the simulation has checked against its books."""
+    overspent = sum(max(0, books.spending(name).money().paid - books.holds(name)) for name in activities)
+    amounts = {name: checked[name] for name in ("paid", "committed", "returned", "lapsed", "unreported")}
+    uncommitted = checked["rest"] - checked["unreported"]
+    return +Counter(amounts, uncommitted=uncommitted, overspent=overspent, shortfall=checked["excess"] - overspent)
+
+
+def total(history, fiscal_year):
+    books, figures = history.books(fiscal_year), history.figures[fiscal_year]
+    projects = (parts(books, activities, figures.projects[name]) for name, activities in books.projects.items())
+    return sum(projects, parts(books, [], figures.holders[LEFTOVER]))
 
 
 @pytest.mark.parametrize("seed", range(rounds(1, 6)))
@@ -281,7 +314,10 @@ def test_all_outputs_agree_throughout_two_random_years(sqlite_url, tmp_path, see
         history.amend(0, 3, 4 * UNIT)
         history.sign("canal", 2, 3, 6 * UNIT, 0)
         history.cancel(0, 1, 2 * UNIT)
+        history.release("bridge", 2 * UNIT)
+        history.withdraw("release", 0, False)
         history.release("bridge", UNIT)
+        history.report("bridge", 2, 0, 4 * UNIT, 10)
         history.report("fair", 0, 0, 0, "procuring")
         history.settle("fair", None, UNIT, True)
         live(history, seed, 0)
@@ -289,7 +325,9 @@ def test_all_outputs_agree_throughout_two_random_years(sqlite_url, tmp_path, see
 
         live(history, seed, 1)
         history.settle("fair", None, 0, True)
-        compare(history, 2570).check_printed(amounts(history.figures[2570].total))
+        history.reverse_year_end("fair")
+        history.settle("fair", None, 0, True)
+        compare(history, 2570).check_printed(total(history, 2570))
 
         history.go_to(STAGES[2])
         for entry in opening_entries(2571, UNIT):
@@ -297,11 +335,8 @@ def test_all_outputs_agree_throughout_two_random_years(sqlite_url, tmp_path, see
         live(history, seed, 2)
         history.report("bridge", 1, UNIT, 3 * UNIT, 20)
         history.report("next bridge", 0, 2 * UNIT, 2 * UNIT, 80)
-        shared = checks.latest_progress(history.entries, {name: [name] for name in BRIDGES})
-        for year, name in zip(PROJECTS, BRIDGES, strict=True):
-            outputs = compare(history, year)
-            outputs.check_continued(office.projects[name].id, shared)
-        page = outputs.page(f"/budget/2/projects/{office.projects[BRIDGES[1]].id}")
+        compare(history, 2570)
+        page = compare(history, 2571).page(f"/budget/2/projects/{office.projects[BRIDGES[1]].id}")
         assert f"เบิกจ่ายแล้ว {format_baht(3 * UNIT)} บาท" in page.get_element_by_id("years").text_content()
 
         live(history, seed, 3)

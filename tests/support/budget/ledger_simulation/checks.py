@@ -47,10 +47,11 @@ def _check_act(books, figures):
     granted = sum(map(books.granted, (*books.activities, UNASSIGNED)))
     parts = ("paid", "committed", "rest", "returned", "lapsed")
     holders = (*figures.projects.values(), figures.holders[LEFTOVER])
+    # A recall of more leftover money than was released must come from activities, so it lowers their unreported sum.
+    offset = min(max(0, -books.holds(LEFTOVER)), sum(holder["unreported"] for holder in holders))
     for name in (*parts, "budget", "excess"):
-        assert figures.total[name] == sum(holder[name] for holder in holders), (
-            f"The projects add up to the year: {name}"
-        )
+        expected = sum(holder[name] for holder in holders) - offset * (name in ("rest", "excess"))
+        assert figures.total[name] == expected, f"The projects add up to the year: {name}"
     for holder in holders:
         assert min(holder[name] for name in parts) >= 0, f"No part is negative: {holder['shown']}"
     assert figures.total["unassigned"] == books.granted(UNASSIGNED), "Unassigned money stays unassigned"

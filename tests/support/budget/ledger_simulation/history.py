@@ -66,14 +66,15 @@ class History:
         self.figures = office.figures()
 
     def perform(self, action):
-        """Do an action, and return whether it changed the entries in force."""
+        """Do an action, and return whether all of it was accepted and changed the entries in force."""
         before = list(self.entries)
         try:
             getattr(self, action.name)(*action.arguments)
         except Skipped:
-            pass
+            return False
         except Refusal:
             assert self.office.figures() == self.figures, "A refusal stores nothing"
+            return False
         return self.entries != before
 
     def enter(self, entry):
@@ -255,6 +256,19 @@ class History:
     def release(self, activity, total):
         self.enter(Release(self.books_of(activity).year, activity, total))
 
+    def release_unused(self, index, amount):
+        """Release more of an activity that has begun and has money left."""
+        activities = [name for entry in self.entries for name in _activities_of(entry)]
+        by_year = [self.books(year) for year in self.figures if not self.books(year).year_ends]
+        free = [
+            (name, books.released[name] + min(amount, left))
+            for name in dict.fromkeys(activities)
+            for books in by_year
+            if name in books.activities and books.spending(name).money().used
+            if (left := books.free(name) - books.reserved(name)) > 0
+        ]
+        self.release(*_counted_back(free, index))
+
     def request(self, source, target, taken, kept):
         """Request money for an activity, a new project or the free funds, to which `kept` of it goes in any case."""
         books = self.books_of(target if source == LEFTOVER else source)
@@ -268,7 +282,28 @@ class History:
         self.request(source, target, taken, 0)
         self.approve(0, True)
 
+    def request_free_money(self, index, other, taken, kept):
+        """Request what the books allow, from the free funds if they hold money, or else from an activity in use."""
+        books = self.books(_counted_back([year for year in self.figures if self.office.today <= last_day(year)], -1))
+        changing = {name for request in books.pending for name in (request.source, request.target)}
+        busy = {books.project_of(name) for name in books.activities if name in changing}
+        named = [name for entry in self.entries for name in _activities_of(entry)]
+        holders = [name for name in dict.fromkeys([*reversed(named), *books.activities]) if name in books.activities]
+        holders = [name for name in holders if books.project_of(name) not in busy]
+        free = {name: books.free(name) - books.reserved(name) for name in (LEFTOVER, *holders)}
+        source = _counted_back([name for name in reversed(free) if free[name] > 0], index)
+        target = _counted_back([name for name in reversed((*holders, "new")) if name != source], other)
+        self.request(source, target, min(taken, free[source]), kept)
+
+    def transfer_free_money(self, index, other, taken, kept):
+        self.request_free_money(index, other, taken, kept)
+        self.approve(0, True)
+
     def compensate(self, index, source, change):
+        self.request_compensation(index, source, change)
+        self.approve(0, True)
+
+    def request_compensation(self, index, source, change):
         """Request the debt of a lapsed contract, or a little more or less, from an activity of the next year."""
         year = self.books_of(source).year
         holders = self.figures[year - 1].holders if year - 1 in self.figures else {}
@@ -387,6 +422,13 @@ class History:
         has_task = self.office.run_worker()
         self.check(None)
         assert has_task or not any(figures.undecided for figures in self.figures.values()), "Indecision is a task"
+
+
+def _activities_of(entry):
+    """Return the activities that a contract, a release, a sheet or a report names."""
+    if isinstance(entry, Signature | Release):
+        return [entry.activity]
+    return [row.subject for row in entry.rows] if isinstance(entry, Sheet | Report) else []
 
 
 def _counted_back(choices, index):

@@ -35,6 +35,27 @@ PROJECTS = {
 }
 # The first year runs, it has ended, its carry-over runs, that has expired, and the second year has ended.
 STAGES = tuple(map(dt.date.fromisoformat, ("2027-03-31", "2027-10-05", "2028-01-31", "2028-04-05", "2028-10-02")))
+COMPENSATING = 3  # The stage in which the second year can pay the first year's lapsed contracts.
+# What an action needs before it. Arguments that are not given here are drawn.
+NEEDS = {
+    "restore": Action("recall", ()),
+    "amend": Action("sign", ()),
+    "cancel": Action("sign", ()),
+    "correct_report": Action("report", ()),
+    "report_untouched": Action("report", ()),
+    "release": Action("sign", ()),
+    "release_unused": Action("sign", ()),
+    "recall_leftover": Action("release_unused", ()),
+    "follow_transfer": Action("transfer_free_money", ()),
+    "approve": Action("request_free_money", ()),
+    "record_signed_order": Action("approve", (0, False)),
+    "drop_request": Action("request_free_money", ()),
+    "withdraw file": Action("import_allotments", ()),
+    "withdraw contract": Action("sign", ()),
+    "withdraw sheet": Action("import_sheet", ()),
+    "withdraw report": Action("report", ()),
+    "withdraw release": Action("release_unused", ()),
+}
 
 
 def opening_entries(year, unit=1):
@@ -59,21 +80,22 @@ def choices(activities, stage, unit=1):
     index, age, either = (0, 0, 1, 2), (0, 0, 1, 2, 3), (False, True)
     amount, paid, unpaid = units(2, 4, 6), units(0, 2, 2, 4), units(None, 0, 2, 4, 6)
     targets = (*activities, *activities, "fair", "stalls", "new", LEFTOVER)
-    is_ended, is_expired = stage >= 1, stage >= 3
+    free_money = (index, (0, 0, 1, 2, -1), units(2, 4, 8, BUDGET + 2), units(0, 0, 1))
+    is_ended, is_expired = stage >= 1, stage == COMPENSATING
     return {
         "letters": (
             ("allot", 1, activities, age, amount),
             ("recall", 2.5, activities, age, units(1, 2, 3)),
-            ("recall_leftover", 1.5, index, age, units(1, 2)),
             ("restore", 0.7, index, age),
             ("correct_letter", 0.7, index, units(1, 3)),
-            ("follow_transfer", 1, index, everybody, units(0, 1)),
             ("import_allotments", 0.7, activities, age, units(0, 0, 2, -2)),
             ("correct_act", 0.4, activities, units(-8, -2, 2)),
-            ("withdraw", 2, ("letter",) * 6 + ("file", "file", "act"), index, (False,)),
+            ("withdraw", 1.5, ("letter",), index, (False,)),
+            ("withdraw", 0.7, ("file",), index, (False,)),
+            ("withdraw", 0.6, ("act",), index, (False,)),
         ),
         "contracts": (
-            ("sign", 5, activities, (1, 2), (*age, -1), amount, units(0, 4)),
+            ("sign", 5, activities, (1, 2, 3, 4), (*age, -1), amount, units(0, 4)),
             ("amend", 1.5, index, (None, *age), amount),
             ("cancel", 2, index, age, units(0, 2)),
             ("withdraw", 2.5, ("contract",), index, (False,)),
@@ -92,13 +114,17 @@ def choices(activities, stage, unit=1):
             ("withdraw", 2, ("report",), index, either),
         ),
         "movements": (
-            ("release", 3, activities, units(0, 2, 4, 8)),
-            ("withdraw", 0.5, ("release",), index, (False,)),
-            ("request", 2, (*activities, LEFTOVER), targets, units(2, 4, 8), units(0, 0, 1)),
-            ("transfer", 1.5, (*activities, LEFTOVER), targets, units(2, 4)),
+            ("release", 1, activities, units(0, 2, 2, 4, 8)),
+            ("release_unused", 2, index, units(1, 2, 8)),
+            ("recall_leftover", 1, index, age, units(1, 2)),
+            ("withdraw", 1, ("release",), index, (False,)),
+            ("request", 1.5 - is_ended, (*activities, LEFTOVER), targets, units(2, 4, 8), units(0, 0, 1)),
+            ("request_free_money", 1.5, *free_money),
+            ("transfer_free_money", 2, *free_money),
+            ("follow_transfer", 1, index, everybody, units(0, 1)),
             ("approve", 2, index, (False, True, True)),
-            ("record_signed_order", 0.5, index),
-            ("drop_request", 0.5, index, either),
+            ("record_signed_order", 1, index),
+            ("drop_request", 0.7, index, either),
         ),
         "always": (
             (
@@ -109,9 +135,10 @@ def choices(activities, stage, unit=1):
                 units(0, 0, 0, 2),
                 (*either, True),
             ),
-            ("reverse_year_end", 0.3 * is_ended, activities),
-            ("extend", 0.1 * is_ended, activities),
-            ("compensate", 2 * is_expired, index, payers, units(0, 0, 1, -1)),
+            ("reverse_year_end", 0.6 * is_ended, activities),
+            ("extend", 0.5 * is_ended, activities),
+            ("compensate", 5 * is_expired, index, payers, units(0, 0, -1)),
+            ("request_compensation", 4 * is_expired, index, payers, units(0, 0, 1, -1)),
             ("approve", 2 * is_expired, index, either),
             ("withdraw_again", 0.3, index, either),
             ("run_worker", 0.3),
@@ -119,31 +146,66 @@ def choices(activities, stage, unit=1):
     }
 
 
-def draw_history(seed):
-    """Draw actions of some families on a few activities. A narrow history reaches states that a wide one misses."""
+def draw_history(seed, wanted=()):
+    """Draw actions of some families on a few activities. A narrow history reaches states that a wide one misses.
+
+    Each stage begins with the `wanted` kinds of action that it allows.
+    """
     draw = random.Random(seed)
     families = [*draw.sample(["letters", "contracts", "sheets", "reports", "movements"], draw.randint(2, 5)), "always"]
     projects = draw.sample(["roads", "water", "highway", "bridge"], draw.randint(1, 2))
     first = [activity for project in projects for activity in PROJECTS[2570][project]]
     second = [f"next {project}" for project in projects if f"next {project}" in PROJECTS[2571]] or ["hall"]
-    stages = draw.choice((1, 1, 2, 3, 4, 4, 5))
+    stages = (4, 1, 2, 4, 1, 3, 5)[seed % 7]
     actions = []
+    if stages > COMPENSATING:
+        actions += [Action("sign", (activity, 1, 2, draw.choice((4, 6)), 0)) for activity in draw.sample(first * 2, 2)]
     for stage in range(stages):
         by_family = choices(first * 2 + second if stage else first, stage)
         weighted = [choice for family in families for choice in by_family[family]]
         actions += [Action("go_to", (STAGES[stage],))] * bool(stage)
-        if stage and draw.random() < 0.7:
+        if stage and draw.random() < (0.9 if stage == COMPENSATING else 0.6):
             actions.append(Action("settle", ("fair", None, 0, True)))
-        count = HISTORY_LENGTH * (stage + 1) // stages - len(actions)
-        actions += draw_actions(weighted, f"{seed}/{stage}", count)
-    return actions
+        end = HISTORY_LENGTH * (stage + 1) // stages
+        allowed = [choice for family in by_family.values() for choice in family if choice[1]]
+        samples = [action for choice in allowed for action in draw_actions([choice], draw.random(), 1)]
+        first_actions = [action for action in samples if kind_of(action) in {*wanted} - {*map(kind_of, actions)}]
+        for action in (*reversed(first_actions), *draw_actions(weighted, f"{seed}/{stage}", HISTORY_LENGTH)):
+            if len(actions) < end:
+                actions += _prepared(action, actions, by_family, draw)
+    return actions[:HISTORY_LENGTH]
+
+
+def _prepared(action, earlier, by_family, draw):
+    """Return an action, after what it needs unless one of the latest actions has provided that."""
+    needed = NEEDS.get(kind_of(action))
+    activity = action.arguments[:1] if action.name in ("report_untouched", "release") else ()
+    latest = [(other.name, other.arguments[: len(activity)]) for other in earlier[-6:]]
+    if needed is None or (needed.name, activity) in latest:
+        return [action]
+    if not needed.arguments:
+        same = [choice for family in by_family.values() for choice in family if choice[0] == needed.name]
+        (needed,) = draw_actions(same, draw.random(), 1)
+        needed = Action(needed.name, (*activity, *needed.arguments[len(activity) :]))
+    return [*_prepared(needed, earlier, by_family, draw), action]
+
+
+def kind_of(action):
+    return f"withdraw {action.arguments[0]}" if action.name == "withdraw" else action.name
+
+
+def changing_kinds():
+    """Return each kind of action that changes the entries if the product accepts it."""
+    every = [choice for family in choices(["north"], COMPENSATING).values() for choice in family]
+    kinds = {kind_of(Action(name, tuple(values[0] for values in arguments))) for name, _weight, *arguments in every}
+    return kinds - {"withdraw_again", "run_worker"}
 
 
 class RandomLedgers:
     """Plays each history from the same prepared state. One engine serves all, because it keeps its compiled SQL."""
 
-    def __init__(self, folder):
-        path = folder / "ledger.db"
+    def __init__(self, folder, url=None):
+        path = url.removeprefix("sqlite:///") if url else folder / "ledger.db"
         self.accepted = Counter()
         self.replayed = 0  # The histories that could be entered again. In the others, a decision needed a mistake.
         self.office = LedgerOffice(f"sqlite:///{path}", folder)
@@ -161,15 +223,19 @@ class RandomLedgers:
         self.prepared.close()
         self.office.close()
 
-    def search(self, seed):
+    @property
+    def never_accepted(self):
+        return changing_kinds() - set(+self.accepted)
+
+    def search(self, seed, wanted=()):
         """Play a random history. If it fails, raise the error with the few actions that cause it."""
-        play_or_shrink(self.play, draw_history(seed))
+        play_or_shrink(self.play, draw_history(seed, wanted))
 
     def play(self, actions):
         self._reset()
         history = History(self.office, self.opening)
         for action in actions:
-            self.accepted[action.name] += history.perform(action)
+            self.accepted[kind_of(action)] += history.perform(action)
         self._compare_with_replay(history)
 
     def _reset(self):
