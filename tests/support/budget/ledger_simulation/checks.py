@@ -86,7 +86,7 @@ def _check_contracts(books, project, found, *, is_undecided):
     most = kept = 0
     for activity in activities:
         spending = books.spending(activity)
-        others = (max(figure.paid, figure.total or 0) - spending.contracted(figure.day) for figure in spending.figures)
+        others = (max(figure.paid, figure.total or 0) - spending.contracted(figure.day) for figure in spending.stated())
         most += max(spending.money().paid, spending.contracted() + max([0, *others]))
         kept += min(spending.contracted(books.last_day), spending.contracted(), books.holds(activity))
     assert found["used"] <= most, "A contract counts once"

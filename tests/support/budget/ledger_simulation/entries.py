@@ -72,7 +72,7 @@ class Row(NamedTuple):
     """What a sheet or a report states of an activity or a whole project. `total` is paid plus unpaid, or None."""
 
     subject: str
-    paid: int
+    paid: int | None  # None once it is withdrawn as a repeat.
     total: int | None
     percent: int | None = None
 
@@ -89,6 +89,10 @@ class Report(Document):
     percent: int | None = None
     milestone: str | None = None
     expected_end: dt.date | None = None
+
+    @property
+    def can_be_typed(self):
+        return all(row.paid is not None for row in self.rows)
 
     @property
     def series(self):

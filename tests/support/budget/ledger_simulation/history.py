@@ -233,7 +233,7 @@ class History:
 
     def correct_report(self, index, percent, are_repeats_wrong):
         """Send a report's amounts again with another percentage, and withdraw the first report."""
-        wrong = self._newest(Report, index)
+        wrong = self._newest(Report, index, lambda entry: entry.can_be_typed)
         self.enter(replace(wrong, day=self._day(wrong.year, 0), percent=percent, milestone=None))
         self._withdraw(wrong, are_repeats_wrong)
 
@@ -375,8 +375,8 @@ class History:
         self._withdraw(self._newest(_KINDS[kind], index), is_other_way)
 
     def _withdraw(self, entry, is_other_way):
-        for report_id, activity in self.office.withdraw(entry, is_other_way=is_other_way):
-            self._strike_out(report_id, activity)
+        for repeat in self.office.withdraw(entry, is_other_way=is_other_way):
+            self._strike_out(*repeat)
         if isinstance(entry, Release):
             books = self.books(entry.year)
             activities = books.projects[books.project_of(entry.activity)]
@@ -384,10 +384,11 @@ class History:
         else:
             self.forget(entry, lambda other: getattr(other, "contract", None) is entry)
 
-    def _strike_out(self, report_id, activity):
-        """Remove an activity's amounts, or else the progress, from a report that repeated a mistake."""
+    def _strike_out(self, report_id, activity, amount):
+        """Remove an activity's `paid` or `total` amount, or else the progress, from a report that repeated a mistake."""
         report = self._newest(Report, 0, lambda entry: self.office.ids[entry] == report_id)
-        rows = [row for row in report.rows if row.subject != activity]
+        rows = [row._replace(**{amount: None}) if row.subject == activity else row for row in report.rows]
+        rows = [row for row in rows if (row.paid, row.total) != (None, None)]
         rest = replace(report, rows=rows) if activity else replace(report, percent=None, milestone=None)
         self.office.ids[rest] = report_id
         self.entries[self.entries.index(report)] = rest

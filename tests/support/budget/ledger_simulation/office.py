@@ -281,7 +281,7 @@ class LedgerOffice(ActionOffice):
         self.run(year_end.extend_carry_over, self.years[entry.year], entry.until, REASON)
 
     def withdraw(self, entry, *, is_other_way=False):
-        """Withdraw an entry, and return each repeat that goes with it as a report's id and an activity or None.
+        """Withdraw an entry, and return each repeat that goes with it as a report's id, an activity and an amount.
 
         The other way leads through a sheet's statement, says that a report's repeats are wrong, or rejects a request.
         """
@@ -312,7 +312,11 @@ class LedgerOffice(ActionOffice):
         repeats = find_repeats(uow.session, [uow.session.get_one(ProgressReport, report_id)]) * are_repeats_wrong
         withdraw_report(uow, report_id, REASON, {repeat.key for repeat in repeats})
         names = {row.id: name for name, row in self.activities.items()}
-        return [(report.id, names.get(repeat.activity_id)) for repeat in repeats for report in repeat.reports]
+        return [
+            (report.id, names.get(repeat.activity_id), repeat.amount.value)
+            for repeat in repeats
+            for report in repeat.reports
+        ]
 
     def withdraw_withdrawal(self, *, of_report):
         """Try to withdraw the row that records the latest withdrawal of a report or a contract."""

@@ -14,6 +14,7 @@ from tests.support.budget.ledger_simulation.entries import (
     Line,
     NewDay,
     Projects,
+    Report,
     Transfer,
     YearEnd,
 )
@@ -248,7 +249,8 @@ class RandomLedgers:
         # An exception keeps the payments that its planner saw, even if their report is withdrawn.
         if history.withdrawn and any(history.books(year).exceptions for year in PROJECTS):
             return
-        if not self._replay(history, is_shuffled=True):
+        can_be_typed = all(entry.can_be_typed for entry in history.entries if isinstance(entry, Report))
+        if not (can_be_typed and self._replay(history, is_shuffled=True)):
             return
         self.replayed += 1
         if difference := _difference(history, self.office.figures()):

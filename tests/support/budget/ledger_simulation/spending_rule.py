@@ -14,8 +14,9 @@ class Figure(NamedTuple):
 
     day: dt.date
     is_report: bool
-    paid: int
+    paid: int | None
     total: int | None
+    states_paid: bool = True
 
 
 class Money(NamedTuple):
@@ -63,7 +64,13 @@ class Spending:
     contracts: list
 
     def stated(self, until=dt.date.max):
-        return sorted((figure for figure in self.figures if figure.day <= until), key=lambda figure: figure[:2])
+        """Return the figures by date. One without payments keeps the earlier payments, and its total includes them."""
+        stated = []
+        for figure in sorted((figure for figure in self.figures if figure.day <= until), key=lambda figure: figure[:2]):
+            paid = stated[-1].paid if stated else 0
+            is_whole = figure.paid is not None
+            stated.append(figure if is_whole else Figure(*figure[:2], paid, max(paid, figure.total), states_paid=False))
+        return stated
 
     def live_shares(self, day):
         """Return the shares that are in force on a day by contract number. A cancelled contract stands alone."""
@@ -89,9 +96,8 @@ class Spending:
         figures = self.stated(figures_until or day)
         totals = [figure for figure in figures if figure.total is not None]
         paid = figures[-1].paid if figures else 0
-        disagrees = any(shares[1:] for shares in self.live_shares(day)) or _has_fallen(
-            figures, lambda figure: figure.paid
-        )
+        disagrees = any(shares[1:] for shares in self.live_shares(day))
+        disagrees |= _has_fallen([figure for figure in figures if figure.states_paid], lambda figure: figure.paid)
         other = 0
         if totals:
             latest = totals[-1]
