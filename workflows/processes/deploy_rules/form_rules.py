@@ -5,10 +5,9 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Iterator, Mapping
 from decimal import Decimal, InvalidOperation
-from pathlib import PurePosixPath
 from typing import Final
 
-from saanphaen.engine import Rule
+from saanphaen.engine import Rule, form_ids
 from saanphaen.workflows.core.form_values import mapping
 from saanphaen.workflows.processes.deploy_rules.form_patterns import SafePattern, UnsafePattern
 
@@ -155,13 +154,11 @@ def _unsupported_settings(field: Mapping[str, object]) -> Iterator[tuple[str, ob
 def read_forms(resources: Mapping[str, bytes]) -> dict[str, Mapping[str, object]]:
     """Return the forms that can be read; the engine reports the others."""
     forms: dict[str, Mapping[str, object]] = {}
-    for name, content in resources.items():
-        if not name.lower().endswith(".form"):
-            continue
+    for form_id, name in form_ids(resources).items():
         try:
-            form = json.loads(content)
+            form = json.loads(resources[name])
         except (ValueError, RecursionError):
             continue
         if isinstance(form, dict):
-            forms[str(form.get("id") or PurePosixPath(name).stem)] = form
+            forms[form_id] = form
     return forms

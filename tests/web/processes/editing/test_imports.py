@@ -86,4 +86,5 @@ def test_files_as_windows_saves_them_give_the_same_forms_and_findings(admin, off
     from_windows = opened({"a.BPMN": DIAGRAM.encode(), "Check (2).FORM": codecs.BOM_UTF8 + form})
 
     assert from_windows == opened({"a.bpmn": DIAGRAM.encode(), "check.form": form})
+    assert from_windows == opened({"a.bpmn": DIAGRAM.encode(), "check.json": form})
     assert from_windows[0] == ["check"]
