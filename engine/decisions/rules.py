@@ -78,7 +78,7 @@ DECISION_ENTRIES = Rule(
 DECISION_CELL = Rule(
     "decision_cell",
     "In {place}, `{text}` does not suit a column that holds {type}.",
-    "Write a value of this type, such as 30, > 30, 5–10 or 1/10/2570, or choose another type for the column.",
+    "Write numbers as 30, > 30, 5–10 or 5 million baht, and dates as 1/10/2570, or change the column's type.",
     _WARNING,
 )
 DECISION_CELL_MISREAD = Rule(

@@ -159,6 +159,23 @@ def test_a_mistake_in_an_imported_table_blocks_it(shared_product, files, rule):
     assert rule in {problem.rule for problem in refusal.value.problems if problem.severity == "error"}
 
 
+def test_a_word_in_a_column_of_numbers_is_reported_once(shared_product):
+    files = trip(large='"a lot"', reads="cost", field={"type": "number", "key": "cost", "label": "Cost"})
+    files["who.dmn"] = files["who.dmn"].replace(b"<inputExpression", b'<inputExpression typeRef="number"')
+
+    with pytest.raises(DeploymentRejected) as refusal:
+        shared_product.engine.deploy(files)
+
+    assert [problem.rule for problem in refusal.value.problems if "cell" in problem.rule] == ["decision_cell"]
+
+
+def test_the_hint_for_satang_gives_an_example_that_is_accepted(shared_product, admin):
+    form = start_form(admin, shipped_draft(shared_product, "project-change"))
+
+    assert "เช่น 5 ล้านบาท" in form.send({"v:input_amount": "5 ล้าน"}).text
+    assert form.send({"v:input_amount": "5 ล้านบาท"}).status_code == 303
+
+
 @pytest.mark.parametrize(
     ("cells", "cost", "is_tables_fault"),
     [

@@ -117,7 +117,7 @@ class RequestView:
             yield _("Nobody can complete a task until the request is resumed.")
             return
         for task, entry in chain.from_iterable(self._record.returns_to_correct.values()):
-            who = self._record.names.at(entry.actor, entry.at)
+            who = translated(self._record.names.at(entry.actor, entry.at))
             returned = _("%(who)s returned this for correction at “%(step)s”", who=who, step=translated(task.name))
             reason = shown_reason(entry.details.get("comment"))
             yield f"{returned}: “{reason}”" if reason else returned

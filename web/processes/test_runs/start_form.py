@@ -16,7 +16,7 @@ from saanphaen.web.core.composition import Reading, evaluate_typed_feel
 from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.permissions.installation_scope import served_area_choices
 from saanphaen.web.core.record_forms import Choice, FormField, PlannedDay, Text
-from saanphaen.web.core.task_forms.numbers import quantity_unit
+from saanphaen.web.core.task_forms.numbers import SATANG, quantity_unit
 from saanphaen.web.core.task_forms.process_variables import UnreadableValue, ValueKind, describe_variables
 from saanphaen.web.core.text.formatting import bangkok_date
 from saanphaen.web.core.text.translated_names import translated
@@ -41,6 +41,7 @@ _EXPECTED: Final = {
     DATE: ((dt.date,), _l("Enter a date with its day, month and year.")),
     "list": ((list,), _l('Enter a list after an equals sign, such as =["a", "b"].')),
 }
+_EXPECTED_SATANG: Final = _l("Enter a number of satang, or an amount with the word “baht”, such as 5 million baht.")
 
 
 class TrialStartForm(VariablesForm):
@@ -160,7 +161,8 @@ def _read_input(start_input: StartInput, typed: str) -> object:
     if choices := _choices_of(start_input):
         return next(value for value in choices if _code_of(value) == typed)
     kind = NUMBER if start_input.kind in OTHER_NUMBER_TYPES else start_input.kind
-    value = parse_trial_value(typed, kind, evaluate_typed_feel, unit=quantity_unit(start_input.label))
+    unit = quantity_unit(start_input.label)
+    value = parse_trial_value(typed, kind, evaluate_typed_feel, unit=unit)
     if kind in _EXPECTED and not isinstance(value, _EXPECTED[kind][0]):
-        raise UnreadableValue(str(_EXPECTED[kind][1]))
+        raise UnreadableValue(str(_EXPECTED_SATANG if kind == NUMBER and unit == SATANG else _EXPECTED[kind][1]))
     return value

@@ -7,6 +7,7 @@ import io
 import json
 import re
 
+import lxml.html
 import pytest
 
 from saanphaen.engine import DecisionGrids, DiagramSteps, Grid
@@ -185,6 +186,20 @@ def test_a_word_among_numbers_is_kept_and_told_at_its_cell_while_somebody_types(
 
     assert f'data-at="{cell}">ในกฎที่ 1 “มาก” ใช้กับคอลัมน์ชนิดตัวเลขไม่ได้' in answer.text
     assert _sent(admin, table)[cell] == "มาก"
+
+
+def test_an_overlap_comes_and_goes_at_its_rule_while_somebody_types(admin: Browser, office: Office, table: str) -> None:
+    _fill(admin, office, table)
+
+    def beside_second_rule(typed: str) -> str:
+        sent = _sent(admin, table) | {"policy": "UNIQUE", _cell(office, 0, 0): typed}
+        answer = admin.post(table, sent, headers={"HX-Request": "true"})
+        (place,) = lxml.html.fromstring(answer.text).xpath("//*[@id='rule-problems-2'][@hx-swap-oob]")
+        return str(place.text_content()).strip()
+
+    assert "ต้องแก้ไข" in beside_second_rule("≤ 1,000,000")
+    assert beside_second_rule("< 1,000,000") == ""
+    assert 'id="rule-problems-2"' in admin.get(table).text
 
 
 def test_who_comes_late_overwrites_nothing_and_sees_both_at_the_cell(

@@ -61,6 +61,20 @@ def rename_fare(trip):
     return changes["ask.form"]
 
 
+def test_the_list_of_changes_names_a_field_that_becomes_read_only(shared_product):
+    open_form, locked_form = (
+        json.dumps({"components": [{"type": "number", "key": "fare", "label": "Fare", "readonly": is_locked}]}).encode()
+        for is_locked in (False, True)
+    )
+
+    with shared_product.app.test_request_context():
+        (locking,) = describe_form_changes("ask", open_form, locked_form)
+        (opening,) = describe_form_changes("ask", locked_form, open_form)
+
+    assert locking.endswith("“Fare”: เปลี่ยนเป็นอ่านได้อย่างเดียว")
+    assert opening.endswith("“Fare”: เปลี่ยนเป็นกรอกได้")
+
+
 def test_a_renamed_field_keeps_its_answer(product):
     trip = TripRequest(product, FARE)
     trip.send({"v:fare": "90000"})

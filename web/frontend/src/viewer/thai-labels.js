@@ -74,7 +74,8 @@ function ThaiTextRenderer(config) {
     if (extraWidth) for (const line of textElement.children) line.setAttribute("x", line.getAttribute("x") - extraWidth / 2);
     return textElement;
   };
-  this.getDimensions = (text, options) => {
+  this.getDimensions = (source, options) => {
+    const text = translated(source);
     const layout = needsFitting(text, options) ? fitLabel(text, options, this.getDefaultStyle()) : { text, options };
     return getDimensions(layout.text, layout.options);
   };

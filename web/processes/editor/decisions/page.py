@@ -183,11 +183,12 @@ class TablePage:
         return legend_of(self.grid)
 
     @property
-    def all_problems(self) -> list[tuple[str, DescribedProblem]]:
-        """All validation problems of the table, each with the name of its cell or an empty string."""
+    def cell_problems(self) -> list[tuple[str, DescribedProblem]]:
+        """The validation problems of single cells, each with the name of its cell."""
         return [
-            (cell_name(rule, column) if rule and column else "", problem)
+            (cell_name(rule, column), problem)
             for (rule, column), problems in self.problems.items()
+            if rule and column
             for problem in problems
         ]
 

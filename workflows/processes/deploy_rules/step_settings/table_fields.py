@@ -19,6 +19,7 @@ CELL_MISFITS_FIELD: Final = Rule(
     "Write a value that the question can have, and check the kind of the column.",
     Severity.WARNING,
 )
+_TYPES_WITHOUT_TEXT: Final = frozenset({"number", "date", "boolean"})
 
 
 def misfit_cells(process: Process, resources: Mapping[str, bytes], file: str, grid: Grid) -> Iterator[Problem]:
@@ -28,6 +29,8 @@ def misfit_cells(process: Process, resources: Mapping[str, bytes], file: str, gr
     mapped = {mapping.target.partition(".")[0] for step in steps for mapping in step.inputs}
     for number, rule in enumerate(grid.rules, start=1):
         for column, cell in zip(grid.inputs, rule.inputs, strict=False):
+            if column.type in _TYPES_WITHOUT_TEXT and cell.startswith('"'):
+                continue  # The engine already reports this at the cell.
             tests = cell.removeprefix("not") if cell.startswith("not(") else f"({cell})"
             for misfit in answers.misfits("", f"{column.text} in {tests}", is_guard=False):
                 if misfit.field and misfit.variable == column.text and column.text.partition(".")[0] not in mapped:
