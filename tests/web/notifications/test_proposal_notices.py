@@ -109,6 +109,17 @@ def test_the_author_is_told_what_became_of_it_with_the_note(
     assert told(product, other) == [(MessageKind.PROPOSAL_WAITS, True)]  # nobody is asked any more
 
 
+def test_a_generated_title_is_told_in_the_readers_language(product, administrators):
+    author, other = administrators
+    renamed = process("small", "Trip (ร่างแก้ไขจากรุ่น 2)").start().user_task("work", groups=PLANNER, form="decide").end()
+    with product.engine.unit_of_work(Actor(author, ADMIN, frozenset({ADMIN}))) as uow:
+        uow.proposals.submit(files_of(renamed), note="Shorter")
+    browser = product.browser(other, ADMIN)
+    browser.post("/preferences/language", {"language": "en"})
+
+    assert "“Trip (draft from version 2)” is waiting" in browser.get("/notifications").text
+
+
 def test_the_requester_is_notified_only_of_a_migration_that_leaves_a_case_behind(product, administrators):
     requester, other = administrators
     source = product.engine.deploy(FILES).definitions[0]

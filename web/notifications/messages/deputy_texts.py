@@ -30,7 +30,7 @@ from saanphaen.web.core.text.template_texts import language
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.workflows.core.form_values import number, text
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.notifications.kinds import PROCESS_MESSAGE_KINDS, AccountChangeKind, MessageKind
+from saanphaen.workflows.notifications.kinds import AccountChangeKind, MessageKind
 from saanphaen.workflows.notifications.messages import NotificationMessage
 from saanphaen.workflows.organization.models import ActingOrder
 from saanphaen.workflows.organization.positions.acting_orders import ActingKind, displayed_acting_kind
@@ -63,8 +63,6 @@ _NAME_FACTS: Final = ("step", "end_name", "word", "check", "signed", "basis", "t
 _TYPED_NAMES: Final = frozenset(
     {
         *DELEGATION_KINDS,
-        *PROCESS_MESSAGE_KINDS,
-        MessageKind.DRAFT_COMMENT,
         MessageKind.PLAN_PART,
         MessageKind.PLAN_OFFER,
         MessageKind.PLAN_CUT,
@@ -73,7 +71,7 @@ _TYPED_NAMES: Final = frozenset(
         MessageKind.DATA_SUBSCRIPTION,
     }
 )
-"""Kinds of message whose `name` a user typed, such as the name of a project or a draft."""
+"""Kinds of message whose `name` a user typed, such as the name of a project."""
 
 
 def with_display_names(read: Reading, messages: Sequence[NotificationMessage]) -> list[NotificationMessage]:

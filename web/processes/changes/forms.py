@@ -50,8 +50,6 @@ def _describe_field_changes(old: Field, new: Field) -> Iterator[str]:
         yield _("was called “%(before)s”", before=old.label)
     if old.required != new.required:
         yield _("is now required") if new.required else _("is now optional")
-    if old.is_read_only != new.is_read_only:
-        yield _("is now read-only") if new.is_read_only else _("can now be filled in")
     if (old.type, old.subtype, old.reference) != (new.type, new.subtype, new.reference):
         yield _("has a different field type")
     old_options = [option.label for option in old.options]
@@ -78,6 +76,8 @@ def _format_limit(number: object) -> str:
 
 
 def _behaviour_differences(old: Field, new: Field) -> Iterator[str]:
+    if old.is_read_only != new.is_read_only:
+        yield _("is now read-only") if new.is_read_only else _("can now be filled in")
     if old.hide != new.hide:
         yield _("has a different display condition")
     if old.checks != new.checks:

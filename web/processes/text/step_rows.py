@@ -26,6 +26,7 @@ from saanphaen.web.processes.text.versions import (
     describe_notice,
     describe_setting_value,
 )
+from saanphaen.workflows.processes.tasks.return_paths import NOTED_RETURN, RETURN_GATEWAY_PREFIX
 
 _SETTING_LABELS: Final = {
     "role": "Assigned to",
@@ -199,4 +200,6 @@ def _describe_setting(name: str, value: str, choices: Choices, known_values: Kno
 def _describe_path_condition(path: Way, step: Step, known_values: KnownValues) -> str:
     if path.otherwise:
         return str(_("When no other condition is met"))
+    if step.id.startswith(RETURN_GATEWAY_PREFIX) and NOTED_RETURN.fullmatch(path.condition):
+        return ""  # The names of the gateway and the path say it.
     return describe_condition(path.condition, known_values.at(step.id)) if path.condition else ""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Final
 
 from saanphaen.engine import Process, SequenceFlow, walk_from
@@ -9,6 +10,8 @@ from saanphaen.workflows.processes.rounds import is_return
 
 RETURN_GATEWAY_PREFIX: Final = "after_join"
 """The start of the ID of a gateway behind a join, which returns the work that one of the branches has objected to."""
+NOTED_RETURN: Final = re.compile(r'=? ?returned_[0-9a-f]{6} = "return"')
+"""The condition with which such a gateway returns the work, as in `=returned_76385e = "return"`."""
 
 
 def returns_to(process: Process, approval_id: str, step_id: str) -> bool:

@@ -5,13 +5,23 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from saanphaen.engine import DiagramSteps
+from saanphaen.engine import DiagramSteps, with_layout
 from saanphaen.workflows.organization.translations.catalogue import has_thai
 from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step
 from tests.support.pages.browser import violations
 from tests.support.pages.diagram_editor import new_draft_in_english
+from tests.support.processes.dialog_drafts import FILE, TRIP
 
 pytestmark = pytest.mark.browser
+# How much wider each label is drawn than the place that its file stores.
+LABEL_EXCESS = """() => {
+  const shapes = window.saanphaenEditor.modeler.get("elementRegistry");
+  return shapes.filter((shape) => shape.labelTarget && shape.di.label?.bounds).map((label) => {
+    const text = shapes.getGraphics(label).querySelector("text");
+    return [text.textContent, text.getBBox().width - label.di.label.bounds.width];
+  });
+}"""
 
 
 def names(files):
@@ -45,3 +55,16 @@ def test_saving_in_english_changes_only_the_edited_name(desk, address, office):
     desk.get_by_role("button", name="Save translations").click()
     expect(desk.get_by_role("region", name="Changes")).to_contain_text("Not saved yet")
     assert asked == ["beforeunload"]
+
+
+def test_english_labels_stay_within_the_places_that_an_edit_gave_them(desk, address, office):
+    files = {**TRIP, FILE: with_layout(TRIP[FILE])}
+    files = insert_step(files, FILE, NewStep("Review", "governor", approval=True, return_to="ask"), after="ask").files
+    draft = new_draft_in_english(desk, address, office, files)
+    desk.goto(f"{address}/processes/drafts/{draft}/edit?view=diagram")
+    desk.wait_for_selector("[data-editor][data-state=ready]")
+
+    excess_by_label = dict(desk.evaluate(LABEL_EXCESS))
+
+    assert excess_by_label
+    assert max(excess_by_label.values()) <= 0, excess_by_label
