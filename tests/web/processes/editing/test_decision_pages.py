@@ -197,7 +197,7 @@ def test_an_overlap_comes_and_goes_at_its_rule_while_somebody_types(admin: Brows
         (place,) = lxml.html.fromstring(answer.text).xpath("//*[@id='rule-problems-2'][@hx-swap-oob]")
         return str(place.text_content()).strip()
 
-    assert "ต้องแก้ไข" in beside_second_rule("≤ 1,000,000")
+    assert "กฎที่ 1 และกฎที่ 2 ตรงเงื่อนไขพร้อมกัน" in beside_second_rule("≤ 1,000,000")
     assert beside_second_rule("< 1,000,000") == ""
     assert 'id="rule-problems-2"' in admin.get(table).text
 
