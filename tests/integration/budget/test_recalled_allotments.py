@@ -16,12 +16,14 @@ from saanphaen.workflows.budget.ledger.errors import (
     StatementReplaced,
 )
 from saanphaen.workflows.budget.ledger.funds import Move, append_moves, move_funds, reserve_funds
+from saanphaen.workflows.budget.ledger.matching.commands import confirm_matches
+from saanphaen.workflows.budget.ledger.models import BudgetYear
 from saanphaen.workflows.budget.ledger.shares import confirm_shares
 from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
 from saanphaen.workflows.budget.ledger.states import MovementKind
 from saanphaen.workflows.budget.monitoring.year_end.commands import settle_year
 from saanphaen.workflows.budget.monitoring.year_end.errors import BelowRecall
-from saanphaen.workflows.budget.monitoring.year_end.settlement import SettlementDecision
+from saanphaen.workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.progress import ReportOffice
 
@@ -234,3 +236,25 @@ def test_the_year_end_adds_its_return_to_the_recalls(office):
     run(office, settle_year, 1, {WEIR: SettlementDecision(0, 3 * MILLION, "ส่งคืน")}, unknown_is_zero=True)
 
     assert figures(office, WEIR, "returned", "recalled", "recorded_return") == (3, 1, 2)
+
+
+def test_a_shared_line_of_a_registered_year_is_divided_like_the_registered_budgets(office):
+    record(office, 1, [line(PAVING, 7), line(LIGHTS, 1)], kind="registered")
+    record(office, 2, [NewLine("ถนน", 8 * MILLION)], is_partial=True)
+    (shared,) = position(office).lines["allotment"]
+
+    run(office, confirm_matches, 1, {(shared.line.id,): [PAVING, LIGHTS]}, {})
+
+    assert figures(office, LIGHTS, "allotted", "budget", "moved_in") == (1, 1, 0)
+
+
+def test_recalled_money_covers_no_commitment_at_the_year_end(office):
+    letter(office, 4, (WEIR, 4))
+    letter(office, 20, (WEIR, -1, "activity"))
+    terms = Terms(4 * MILLION, dt.date(2027, 2, 1), shares={ShareKey(2570, "weir"): 4 * MILLION})
+    run(office, record_contract, 2, terms)
+
+    with office.engine.reading() as read:
+        rows = Settlement(read.session, read.session.get_one(BudgetYear, 1), dt.date(2027, 10, 5)).rows
+
+    assert [(row.owed, row.regular_carry) for row in rows if row.key == WEIR] == [(3 * MILLION, 3 * MILLION)]

@@ -102,3 +102,8 @@ def test_each_line_is_compared_with_few_of_many_similar_activities(monkeypatch):
     found = clear([target(*one, 5) for one in names.items()], [line(*one, 5) for one in names.items()])
     assert found == {key: key for key in names}
     assert len(calls) <= 50 * len(names)
+
+
+def test_a_recall_is_not_prefilled_with_the_shares_of_its_whole_line():
+    recall = replace(line(1, SERVICES, -30, meaning="activity"), previous={1: 100, 2: 200})
+    assert proposed_shares(recall, [recall], [target(1, "อบรม", 100), target(2, "ตลาด", 200)]) == {}

@@ -117,3 +117,12 @@ def test_a_plus_line_after_a_recall_says_whether_it_restores_the_money(office):
     assert send(planner, ("-6,000,000", "activity"), reference="3").status_code == 422
     assert send(planner, ("700", "activity"), reference="3").status_code == 303
     assert (total(office).allotted, total(office).returned) == (12_000_000_00, 0)
+
+
+def test_an_answer_stays_chosen_when_the_minus_sign_is_missing(office):
+    planner = planner_with_year(office)
+    send(planner, reference="1", in_full="1")
+
+    refused = html.fromstring(send(planner, ("700", "leftover"), reference="2").text)
+
+    assert refused.xpath("//select[@aria-invalid]//option[@selected]/@value") == ["leftover"]

@@ -113,3 +113,9 @@ def test_an_older_extension_form_shows_a_colleagues_last_day(office):
     refused = older.send({"v:reason": "กค 0402/2"})
     assert (refused.status_code, "“30 มิถุนายน 2570”" in refused.text) == (409, True)
     assert OpenForm(planner, refused, "v:reason").send().status_code == 303
+
+
+def test_a_release_above_the_free_money_is_refused_at_its_field(office):
+    agency, url = office.browser("agency"), f"/budget/{office.year_id}/projects/1/leftover"
+    refused = agency.post(url, form_of(agency.get(url)) | {LEFTOVER: "9,000,000", "v:reason": "ประหยัด"})
+    assert html.fromstring(refused.text).xpath("//input[@aria-invalid]/@name") == [LEFTOVER]

@@ -18,7 +18,7 @@ from saanphaen.web.core.record_forms import Choice, Form, Group, PastDay, Text
 from saanphaen.web.core.text.formatting import bangkok_date, long_date
 from saanphaen.workflows.budget.ledger import imports
 from saanphaen.workflows.budget.ledger.balances import load_year_position
-from saanphaen.workflows.budget.ledger.errors import AlreadyRecorded, LetterNumberMissing
+from saanphaen.workflows.budget.ledger.errors import AlreadyRecorded, LetterNumberMissing, MeaningMissing
 from saanphaen.workflows.budget.ledger.models import BudgetYear
 from saanphaen.workflows.budget.ledger.statements import NewStatement, earliest_statement_day, usual_statement_day
 from saanphaen.workflows.budget.ledger.states import LineMeaning, StatementKind
@@ -83,9 +83,13 @@ class DetailsForm(_DayForm):
     @override
     def check(self, read: Reading, /) -> None:
         answers = {key: self.values[key] for key in self._changes}
-        if any(change.line.amount < 0 and answers[key] == LineMeaning.FOLLOWS for key, change in self._changes.items()):
-            for key in (key for key, answer in answers.items() if not answer):
-                self.add_error(key, _("Choose whether this is new money."))
+        falls = {key for key, change in self._changes.items() if change.line.amount < 0}
+        follows_transfer = any(answers[key] == LineMeaning.FOLLOWS for key in falls)
+        for key, change in self._changes.items():
+            if not answers[key] and (change.needs_answer or follows_transfer):
+                self.add_error(
+                    key, _(MeaningMissing.user_message) if key in falls else _("Choose whether this is new money.")
+                )
         lines = [
             replace(self._changes[key].line, meaning=LineMeaning(answer))
             for key, answer in answers.items()
@@ -128,7 +132,7 @@ class DetailsForm(_DayForm):
             key = f"meaning_{_digest(line.key)}"
             self._changes[key] = change
             options = {str(value): text for value, text in choices.items()}
-            self.add(key, Choice(label, options, required=change.needs_answer, radio=True, group=_LETTER))
+            self.add(key, Choice(label, options, required=False, one_of=change.needs_answer, radio=True, group=_LETTER))
 
 
 def _digest(text: str) -> str:

@@ -126,7 +126,7 @@ class SplitForm:
 
         The filled and suggested activities come first, followed by others that match the search.
         """
-        leading_ids = dict.fromkeys([*self.share_texts, *self.assigned.shares, *self.reasons])
+        leading_ids = dict.fromkeys([*self.share_texts, *self.assigned.shares, *self.assigned.previous, *self.reasons])
         search_terms = [folded(word) for word in self.query.split()]
         others = [
             target
@@ -134,7 +134,7 @@ class SplitForm:
             if key not in leading_ids and _matches_search(target, search_terms)
         ]
         others.sort(key=lambda target: (not target.open, not target.is_planned))
-        listed = [*(self._targets[key] for key in leading_ids), *others[:_MAX_OTHER_ACTIVITIES]]
+        listed = [*(self._targets[key] for key in leading_ids if key in self._targets), *others[:_MAX_OTHER_ACTIVITIES]]
         return listed, len(others[_MAX_OTHER_ACTIVITIES:])
 
 

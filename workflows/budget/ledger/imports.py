@@ -222,6 +222,8 @@ def apply_statement(
     ensure_recorded_date(as_of, today, earliest_statement_day(stage, year.fiscal_year, today), field="as_of")
     related = related_statements(session, year_id, stage)
     lines = paired_lines(session, stored, related)
+    if stage is StatementKind.ALLOTMENT:
+        lines = _divided_like_letters(session, year_id, lines)
     new_statement = NewStatement(stage, as_of, lines, reference, stored.name, stored.sha256 or "")
     letter_id = record_typed_statement(uow, year_id, letter).statement.id if letter else None
     replaced = _replaced_statement(related, new_statement)
@@ -233,6 +235,18 @@ def apply_statement(
     outcome = {"created": created or letter is not None, "lines": len(lines), "total": statement.total}
     mark_applied(stored, outcome=outcome, rejected=dump(replace(load_budget_file(stored), lines=())), now=uow.now)
     stored.undo = dump(StatementRecord(statement.id if created else None, letter_id))
+
+
+def _divided_like_letters(session: Session, year_id: int, lines: Sequence[NewLine]) -> list[NewLine]:
+    """Give a shared line the shares that its letters add up to, if the file states the same total."""
+    allotted = allotted_lines(load_year_position(session, year_id).allotments)
+    divided_keys = {assigned.line.key for assigned in allotted if assigned.line.meaning and assigned.version}
+    shares = {
+        (total.line.key, total.line.amount): total.shares
+        for total in line_totals(allotted)
+        if total.line.key in divided_keys and len(total.shares) > 1 and not total.remainder
+    }
+    return [replace(line, shares=shares.get((line.key, line.amount), line.shares)) for line in lines]
 
 
 def _new_line(line: BudgetLine) -> NewLine:

@@ -22,6 +22,7 @@ from saanphaen.workflows.budget.ledger.follow_up import carry_over_limits
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity
 from saanphaen.workflows.budget.monitoring.year_end.settlement import Settlement
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.core.money import format_baht
 
@@ -90,6 +91,13 @@ class LeftoverForm(EditForm[YearPosition]):
     def lock(self, uow: UnitOfWork) -> YearPosition:
         lock_year(uow, self._year_id)
         return load_year_position(uow.session, self._year_id)
+
+    @override
+    def show_refusal(self, error: DomainError) -> None:
+        key = f"released_{error.facts.get('activity_id')}"
+        if key in self._activity_ids:
+            error.facts["field"] = key
+        super().show_refusal(error)
 
     def totals(self) -> dict[int, int]:
         """Return the totals that are filled in, by the ids of their activities."""

@@ -106,7 +106,12 @@ def group_lines(
 def proposed_shares(
     member: AssignedLine, lines: Sequence[AssignedLine], targets: Sequence[MatchTarget]
 ) -> dict[int, int]:
-    """Return a starting point for typing a line's shares: its earlier ones, or its part of the group's proposal."""
+    """Return a starting point for typing a line's shares: its earlier ones, or its part of the group's proposal.
+
+    A letter holds only a part of its budget line, so the earlier shares say nothing about its own.
+    """
+    if member.line.meaning and member.previous:
+        return member.shares
     if member.shares or member.previous or member.version:
         return dict(member.shares or member.previous)
     group = next(group for group in group_lines(lines, targets) if member in group.members)

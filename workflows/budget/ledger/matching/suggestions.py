@@ -17,10 +17,12 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.budget.ledger.balances.letters import amounts_by_activity
+from saanphaen.workflows.budget.ledger.balances.loading import load_budgets
 from saanphaen.workflows.budget.ledger.lines import AssignedLine
 from saanphaen.workflows.budget.ledger.matching.similarity import ComparableName, TermIndex
 from saanphaen.workflows.budget.ledger.models import StatementLine, YearActivity, YearProject
-from saanphaen.workflows.budget.ledger.states import Expense, ProjectState, ScreeningOutcome
+from saanphaen.workflows.budget.ledger.states import Expense, ProjectState, ScreeningOutcome, StatementKind
 from saanphaen.workflows.core.money import MILLION_BAHT
 from saanphaen.workflows.imports.readers.budget_names import folded
 from saanphaen.workflows.imports.readers.values.areas import thai_area_name
@@ -68,11 +70,12 @@ class MatchTarget:
     project: YearProject
     assigned_satang: int = 0
     is_only_activity: bool = False  # Whether this is the project's only activity.
+    registered_satang: int = 0  # Its amount in the list from which a running year was registered.
 
     @property
     def expected(self) -> int | None:
-        """The supported amount, or else the requested one."""
-        return self.activity.supported or self.activity.requested
+        """The registered amount, or else the supported or the requested one."""
+        return self.registered_satang or self.activity.supported or self.activity.requested
 
     @property
     def open(self) -> int:
@@ -114,8 +117,9 @@ def load_match_targets(session: Session, year_id: int, lines: Sequence[AssignedL
         if activity.state == ProjectState.ACTIVE or activity.id in assigned
     ]
     sizes = Counter(project.id for _activity, project in activities)
+    registered = amounts_by_activity(load_budgets(session, [year_id])[year_id].lines.get(StatementKind.REGISTERED, ()))
     return [
-        MatchTarget(activity, project, assigned[activity.id], sizes[project.id] == 1)
+        MatchTarget(activity, project, assigned[activity.id], sizes[project.id] == 1, registered[activity.id])
         for activity, project in activities
     ]
 

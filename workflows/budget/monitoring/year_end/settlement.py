@@ -68,8 +68,8 @@ class SettlementRow:
 
     @property
     def owed(self) -> int:
-        """The open commitments that the budget covers."""
-        return min(self.unpaid, max(0, self.money.stated_committed or 0))
+        """The open commitments that the budget covers. Recalled money covers none."""
+        return max(0, min(self.unpaid - self.money.recalled, self.money.stated_committed or 0))
 
     @property
     def is_recorded(self) -> bool:
