@@ -7,9 +7,10 @@ import pytest
 from lxml import html
 
 from saanphaen.web.cli.doctor.allotments import allotment_letters
+from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from tests.support.budget.action_plans import ActionOffice
-from tests.support.budget.budget_files import BILL
+from tests.support.budget.budget_files import BILL, FARMING, SERVICES
 from tests.support.budget.budget_pages import ENTRY, planner_with_year, send, submit, total, upload
 
 ARABIC = "นร 0716/4821"
@@ -126,3 +127,19 @@ def test_an_answer_stays_chosen_when_the_minus_sign_is_missing(office):
     refused = html.fromstring(send(planner, ("700", "leftover"), reference="2").text)
 
     assert refused.xpath("//select[@aria-invalid]//option[@selected]/@value") == ["leftover"]
+
+
+def test_a_file_keeps_the_division_that_the_letters_gave_a_shared_line(office):
+    planner = planner_with_year(office, act=False)
+    for day, shares, meaning in ((5, {1: 600_000_00, 2: 200_000_00}, "new"), (6, {2: -100_000_00}, "activity")):
+        line = NewLine(SERVICES, sum(shares.values()), FARMING, key="services", shares=shares, meaning=meaning)
+        with office.engine.unit_of_work() as uow:
+            record_statement(uow, 1, NewStatement("allotment", dt.date(2026, 10, day), [line], is_partial=True))
+    url = upload(planner, "allotment", [BILL[0], (FARMING, "งบดำเนินงาน", SERVICES, 700_000)]).location
+
+    date = {"v:as_of:day": 7, "v:as_of:month": 10, "v:as_of:year": 2569}
+    assert submit(planner, url, url.replace("imports", "import"), **date).status_code == 303
+
+    with office.engine.reading() as read:
+        activities = load_year_position(read.session, 1).activities
+    assert (activities[1].allotted, activities[2].allotted) == (600_000_00, 100_000_00)
