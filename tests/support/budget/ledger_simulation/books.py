@@ -276,13 +276,14 @@ class Books:
         return max(0, room - self.undivided(project, day))
 
     def _unreported(self, activities, each):
-        """Return the part of the rest that nobody has reported on, provided that every figure has a total."""
+        """Return the part of the rest without a figure for payments, provided that every figure has a total."""
         figures = [figure for activity in activities for figure in self.figures[activity]]
         if any(figure.total is None for figure in figures) or not all("rest" in own for own in each):
             return {}
         signed = {name for signature in self.contracts for name in self._placed(signature, signature.shares)}
         signed |= {moved.activity for contract in self.contracts.values() for moved in contract.compensations}
-        silent = (own for name, own in zip(activities, each, strict=True) if not (self.figures[name] or name in signed))
+        paying = {name for name in activities if any(figure.paid is not None for figure in self.figures[name])}
+        silent = (own for name, own in zip(activities, each, strict=True) if name not in paying | signed)
         return {"unreported": sum(own["rest"] for own in silent)}
 
 
