@@ -31,12 +31,14 @@ FORM = {
         },
     ],
 }
+# Both rules match 100. The formula hides that overlap from validation, so that an evaluation can fail.
 _DECISION = b"""<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="sizes" name="Sizes" namespace="s">
 <decision id="size" name="Size"><decisionTable id="table">
 <input label="Amount"><inputExpression typeRef="number"><text>amount</text></inputExpression></input>
 <output name="size" typeRef="string"/>
 <rule id="small"><inputEntry><text>&lt;= 100</text></inputEntry><outputEntry><text>"small"</text></outputEntry></rule>
-<rule id="large"><inputEntry><text>&gt;= 100</text></inputEntry><outputEntry><text>"large"</text></outputEntry></rule>
+<rule id="large"><inputEntry><text>&gt;= max(amount, 100)</text></inputEntry>
+<outputEntry><text>"large"</text></outputEntry></rule>
 </decisionTable></decision></definitions>"""
 
 

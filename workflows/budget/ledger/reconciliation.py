@@ -10,11 +10,16 @@ import datetime as dt
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import NamedTuple
+from operator import attrgetter
+from types import SimpleNamespace
+from typing import Final, NamedTuple, cast
 
 from saanphaen.workflows.budget.ledger.lines import AssignedLine, Portion
 from saanphaen.workflows.budget.ledger.models import LedgerStatement, StatementLine
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key
+
+_LINE_COLUMNS: Final = tuple(StatementLine.__table__.columns.keys())
+_read_line_columns: Final = attrgetter(*_LINE_COLUMNS)
 
 
 class SpendingSheet(NamedTuple):
@@ -190,9 +195,9 @@ def _with_known_payments(assigned: AssignedLine, earlier: AssignedLine | None) -
 
 
 def _copy_line(assigned: AssignedLine, portions: Mapping[int, Portion], **changes: object) -> AssignedLine:
-    """Return a changed copy of a line, which is never stored."""
-    values = {column.key: getattr(assigned.line, column.key) for column in StatementLine.__table__.columns}
-    return replace(assigned, line=StatementLine(**values | changes), portions=portions)
+    """Return a changed copy of a line. It is never stored, so it is a plain object, which is much faster to make."""
+    values = dict(zip(_LINE_COLUMNS, _read_line_columns(assigned.line), strict=True))
+    return replace(assigned, line=cast("StatementLine", SimpleNamespace(**values | changes)), portions=portions)
 
 
 def imported_figures(
