@@ -13,8 +13,8 @@ from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.years import format_year
 from saanphaen.web.core.withdrawals.kinds import RepeatQuestion
 from saanphaen.workflows.budget.ledger.balances import load_year_positions
+from saanphaen.workflows.budget.ledger.balances.reported_amounts import ReportedAmount
 from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerRecord, YearProject
-from saanphaen.workflows.budget.ledger.reported_amounts import ReportedAmount
 from saanphaen.workflows.budget.monitoring.releases.queries import current_release
 from saanphaen.workflows.budget.project_changes.compensation import compensated_shares, compensations
 from saanphaen.workflows.budget.project_changes.values import ChangeState
@@ -77,10 +77,10 @@ def _question(repeat: Repeat) -> RepeatQuestion:
 
 def _figure(repeat: Repeat) -> str:
     if repeat.amount == ReportedAmount.PAID:
-        return _("%(baht)s baht paid", baht=amount(repeat.satang))
+        return str(_("%(baht)s baht paid", baht=amount(repeat.satang)))
     if repeat.amount == ReportedAmount.TOTAL:
-        return _("%(baht)s baht paid and committed together", baht=amount(repeat.satang))
+        return str(_("%(baht)s baht paid and committed together", baht=amount(repeat.satang)))
     report = repeat.reports[0]
     if report.percent is None:
         return str(MILESTONES[report.milestone or ""])
-    return _("%(share)s done", share=f"{report.percent}%")
+    return str(_("%(share)s done", share=f"{report.percent}%"))

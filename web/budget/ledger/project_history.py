@@ -105,14 +105,14 @@ def _allotment_entries(frame: YearFrame, ledger: YearPosition, project_id: int) 
 
 def _change_title(satang: int, meaning: LineMeaning | None) -> str:
     if satang > 0:
-        return _("Recalled money allotted again")
+        return str(_("Recalled money allotted again"))
     titles = {
         LineMeaning.ACTIVITY: _("Allotment recalled"),
         LineMeaning.LEFTOVER: _("Leftover money recalled"),
         LineMeaning.FOLLOWS: _("Allotment lowered for a transfer or return"),
         None: _("Allotment lowered without a letter"),
     }
-    return titles[meaning]
+    return str(titles[meaning])
 
 
 def _year_end_entries(read: Reading, ledger: YearPosition, project: YearProject) -> Iterator[HistoryEntry]:

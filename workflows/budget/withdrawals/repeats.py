@@ -16,10 +16,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.balances.reported_amounts import ReportedAmount
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
 from saanphaen.workflows.budget.ledger.lines import assigned_lines
 from saanphaen.workflows.budget.ledger.models import ContractVersion, LedgerRecord, LedgerStatement, YearProject
-from saanphaen.workflows.budget.ledger.reported_amounts import ReportedAmount
 from saanphaen.workflows.budget.ledger.spans import load_spans
 from saanphaen.workflows.budget.ledger.states import StatementKind
 from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport

@@ -13,6 +13,7 @@ from saanphaen.workflows.budget.ledger.balances.budgets import TRANSFERS, apply_
 from saanphaen.workflows.budget.ledger.balances.lapses import CarryException, YearEndDecision
 from saanphaen.workflows.budget.ledger.balances.letters import allotted_lines, apply_letters, in_counting_order
 from saanphaen.workflows.budget.ledger.balances.positions import BudgetPosition, YearPosition
+from saanphaen.workflows.budget.ledger.balances.reported_amounts import standing_amounts
 from saanphaen.workflows.budget.ledger.balances.spending import derive_spending
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
 from saanphaen.workflows.budget.ledger.contracts.loading import HAS_CONTRACTS, load_contracts
@@ -33,7 +34,6 @@ from saanphaen.workflows.budget.ledger.reconciliation import (
     counted_lines,
     imported_figures,
 )
-from saanphaen.workflows.budget.ledger.reported_amounts import standing_amounts
 from saanphaen.workflows.budget.ledger.states import ProjectState, ScreeningOutcome, StatementKind
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.fiscal_years import fiscal_year_end

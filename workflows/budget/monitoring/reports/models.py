@@ -8,8 +8,8 @@ from sqlalchemy import ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from saanphaen.engine import Base
+from saanphaen.workflows.budget.ledger.balances.reported_amounts import StandingAmounts, standing_amounts
 from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerRecord, ReportedSpending, YearProject
-from saanphaen.workflows.budget.ledger.reported_amounts import StandingAmounts, standing_amounts
 from saanphaen.workflows.budget.monitoring.reports.sheet_progress import combine_progress
 from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 from saanphaen.workflows.organization.models import Unit

@@ -16,6 +16,7 @@ from sqlalchemy.orm import selectinload
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.balances.reported_amounts import ReportedAmount, withdrawal_of
 from saanphaen.workflows.budget.ledger.command_support import (
     audit_columns,
     check_amount,
@@ -28,7 +29,6 @@ from saanphaen.workflows.budget.ledger.errors import BudgetChanged, BudgetNotFou
 from saanphaen.workflows.budget.ledger.models import BudgetYear, ReportedSpending, YearActivity, YearProject
 from saanphaen.workflows.budget.ledger.notifications import announcing_late_figures
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
-from saanphaen.workflows.budget.ledger.reported_amounts import ReportedAmount, withdrawal_of
 from saanphaen.workflows.budget.ledger.spans import load_spans
 from saanphaen.workflows.budget.ledger.withdrawing import withdrawing
 from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport, ReportSchedule
@@ -159,7 +159,7 @@ def append_withdrawals(uow: Context, year_id: int, report_ids: Collection[int], 
     """Withdraw reports of a locked year with their amounts. This checks no permission."""
     with announcing_late_figures(uow, year_id):
         for report in _reports_in_force(uow, year_id, report_ids):
-            report.spending += map(withdrawal_of, report.spending_in_force)
+            report.spending += [withdrawal_of(amounts) for amounts in report.spending_in_force]
             uow.session.add(_withdrawal_row(uow, report, ReportSource.WITHDRAWAL))
             note_withdrawal(uow, "report", report.id, reason)
     schedule_task_update(uow, year_id)

@@ -190,7 +190,7 @@ def _check_unit_spending(facts: YearFacts, measure: str) -> WarningFinding | Unf
     in_last_tenth = lower * 10 < peer_rank.count
     if on_target or not in_last_tenth or amount < MIN_SATANG or peer_rank.median - peer_rank.percent < UNIT_GAP:
         return UnflaggedReason.PASSED
-    evidence = {
+    evidence: dict[str, object] = {
         "percent": f"{peer_rank.percent:.1f}",
         "benchmark": f"{peer_rank.median:.1f}",
         "benchmark_kind": "peers",
