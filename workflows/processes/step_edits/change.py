@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 
 from saanphaen.engine import ChangeRefused
@@ -43,7 +43,8 @@ def change_step(
     if current is None:
         raise ChangeRefused(why="unknown")
     new = replace(new, return_to=new.return_to or current.step.return_to)
-    changed = _changed_settings(current, new) | _outdated_settings(selected, current)
+    changed = _changed_settings(current, new)
+    changed |= _outdated_settings(selected, current, current.editable - changed)
     if not changed:
         return Edit(files, {file: files[file]}, step)
     writer = StepWriter(files, file, names)
@@ -86,12 +87,12 @@ def _changed_settings(current: StepSettings, new: NewStep) -> set[str]:
     return {name for name in current.editable if differs[name]}
 
 
-def _outdated_settings(selected: SelectedStep, current: StepSettings) -> set[str]:
-    """Return the settings that the diagram holds in another way than the dialog writes them."""
+def _outdated_settings(selected: SelectedStep, current: StepSettings, kept: Collection[str]) -> set[str]:
+    """Return which of the kept settings the diagram holds in another way than the dialog writes them."""
     outdated = set()
-    if "only_if" in current.editable and _has_older_conditions(selected, current.step):
+    if "only_if" in kept and _has_older_conditions(selected, current.step):
         outdated.add("only_if")
-    if "return_to" in current.editable and _returns_before_join(selected, current.step.return_to):
+    if "return_to" in kept and _returns_before_join(selected, current.step.return_to):
         outdated.add("return_to")
     return outdated
 
