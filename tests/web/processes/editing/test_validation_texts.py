@@ -90,9 +90,11 @@ def test_what_cannot_be_read_is_told_with_its_place_and_the_parsers_reason(offic
     problems = validate(files).problems
     with office.app.test_request_context():
         with force_locale("th"):
-            thai = {one.file: one.message_with_place for one in describe_problems(problems) if one.refuses}
+            thai = {
+                finding.file: finding.message_with_place for finding in describe_problems(problems) if finding.refuses
+            }
         with force_locale("en"):
-            english = {one.file: one.message_with_place for one in describe_problems(problems)}
+            english = {finding.file: finding.message_with_place for finding in describe_problems(problems)}
 
     assert thai["a.bpmn"].endswith("ที่บรรทัด 3 คอลัมน์ 5: แท็ก “b” เปิดไว้ที่บรรทัด 2 แต่ปิดด้วย “a”")
     assert english["a.bpmn"].endswith("at line 3, column 5: Opening and ending tag mismatch: b line 2 and a.")
