@@ -201,8 +201,10 @@ def _run_forms(kind: str, engine: ProcessEngine, count: int) -> list[Form]:
 def _incident_forms(kind: str, engine: ProcessEngine, count: int) -> list[Form]:
     broken = process("soak_broken", "ติดขัด").start().script("divide", '= assert(n, n > 0, "n")', "m")
     engine.deploy(plain(broken.user_task("work", groups=PLANNER, form="note").end()))
-    # `n` is 0 where the step fails again, so that the case stays closed or a new one is told.
-    runs = [engine.start("soak_broken", {"n": 0}, f"{kind}:{number}").id for number in range(count)]
+    engine.deploy(plain(process("soak_failed", "ล้มเหลว").start().end(error="UNCAUGHT")))
+    # Only an incident that stops no case can be closed. `n` is 0, so a retried step fails again.
+    process_id = "soak_failed" if kind == "resolve" else "soak_broken"
+    runs = [engine.start(process_id, {"n": 0}, f"{kind}:{number}").id for number in range(count)]
     if kind == "repair":
         fields = {"name": "n", "kind": "number", "value": "1", "reason": "แก้ไข", "then": "retry"}
     else:

@@ -46,7 +46,8 @@ def _draw_a_step(page: Page) -> None:
 
 
 def _look_at_the_trial(page: Page) -> None:
-    assert set(page.locator("main").evaluate(LATIN)) - NOT_OURS == set()
+    diagram_variables = {"due"}  # The start form asks for it, and the diagram gives it no label.
+    assert set(page.locator("main").evaluate(LATIN)) - NOT_OURS - diagram_variables == set()
     assert_accessible(page, "trial")
 
 

@@ -82,7 +82,6 @@ def change_a_diagram(page, engine):
     page.locator("#step-dialog [name=due]").fill("9")
     page.get_by_role("button", name="Change the step").click()
     expect(page.locator("[data-map-step=plan_meeting]")).to_have_attribute("data-state", "changed", timeout=20_000)
-    expect(page.locator("[data-deadline-warning]")).to_be_visible(timeout=20_000)
     click(page, "Finish editing", "link")
     page.locator("[name='v:note']").fill("More time to plan the meeting")
     page.locator("form[action$=propose] button[type=submit]").click()

@@ -205,6 +205,8 @@ def _processes(world: PermissionSite) -> None:
     engine.deploy({"undecided.bpmn": undecided.xml(), "note.form": A_FORM})
     world.run = engine.start("undecided", {"budget": None}, "walls").id
     world.case = engine.incidents(instance_id=world.run)[0].id
+    engine.deploy({"failed.bpmn": process("failed").start().end(error="UNCAUGHT").xml()})
+    world.closable_incident = engine.incidents(instance_id=engine.start("failed", {}, "walls").id)[0].id
     with engine.unit_of_work(SYSTEM) as uow:
         world.request = ask_for_repair(uow, RepairPlan(world.run, (RepairStep(RepairAct.END),)), reason="walls").id
         save_rule(uow.session, ["enclosures"], reason="walls", actor=SYSTEM, now=uow.now)

@@ -226,6 +226,7 @@ def _url_replacements(
     yield "<int:subscription_id>", world.subscription if known else UNKNOWN_ID
     yield "<int:service_id>", world.service_account if known else UNKNOWN_ID
     yield "<int:account_id>", world.account if known else UNKNOWN_ID
+    yield "<int:incident_id>/resolve", f"{world.closable_incident if known else UNKNOWN_ID}/resolve"
     yield "<int:incident_id>", world.case if known else UNKNOWN_ID
     yield "<int:definition_id>", world.definition if known else UNKNOWN_ID
     yield "<form>", "xlsx"

@@ -65,6 +65,7 @@ class PermissionSite:
     receipt: str = ""  # the code for one of these opinions
     mark: str = ""  # on the papers of the finished plan
     case: int = 0
+    closable_incident: int = 0
     absence: int = 0  # somebody's
     staff_list: int = 0  # of Lampang
     service_account: int = 0
