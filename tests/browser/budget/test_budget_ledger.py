@@ -46,5 +46,5 @@ def test_a_planner_types_an_allotment_letter(sqlite_url, tmp_path, phone):
         phone.get_by_role("link", name="คำของบประมาณ").click()
         assert flaws(phone) == []
         phone.get_by_role("link", name=PROJECTS["road"][0]).click()
-        expect(phone.locator("#history")).to_contain_text("4,000,000")
+        expect(phone.locator("#history").get_by_text("จัดสรรแล้ว · 2,000,000 บาท")).to_have_count(2)
         assert flaws(phone) == []

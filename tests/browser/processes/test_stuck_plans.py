@@ -27,7 +27,7 @@ def test_a_stuck_plan_is_rescued_from_its_page(phone, sqlite_url, tmp_path):
         expect(phone.locator("[data-outlook=will]")).to_contain_text("ตรวจสอบข้อกฎหมาย")
         assert_accessible(phone, "stuck-plan-preview")
         phone.locator("#reason").fill("แก้แผนภาพแล้ว")
-        phone.locator("form:has(#reason) [type=submit]").click()
+        phone.locator("form:has(#reason) .btn-primary").click()
         phone.wait_for_url("**/moved")
         product.engine.run_due()
 

@@ -100,6 +100,7 @@ DOMAIN_CASES: list[tuple[str, str | None, bytes]] = [
             (f'<bpmn:userTask id="x">{ext(WHOLE)}</bpmn:userTask>' + line("a", "x", "t")).encode(),
         ),
     ),
+    ("result_unknown", "e", bpmn_file(S + '<bpmn:endEvent id="e" saanphaen:result="accepted"/>' + line("s", "e"))),
     ("unknown_role", "x", settings("userTask", _assignment("king@TH") + FORM)),
     ("unknown_office", "x", settings("userTask", _assignment("governor@TH-XX") + FORM)),
     ("role_without_tasks", "x", settings("userTask", _assignment("auditor@TH") + FORM)),
