@@ -192,7 +192,7 @@ def lower_compensation(change_id: int) -> ResponseReturnValue:
     confirm_outcome(
         transact(lambda uow: commands.lower_compensation(uow, change_id)),
         _("The compensation is lowered. The money that this frees is leftover money."),
-        otherwise=_("Nothing was lowered, because the rest of the compensation is owed or already used."),
+        otherwise=_("Nothing was lowered. Only transferred money that is neither owed nor used can be taken back."),
     )
     return redirect(url_for(".show", change_id=change_id), code=303)
 

@@ -110,7 +110,7 @@ def lower_compensation(uow: UnitOfWork, change_id: int) -> bool:
     change = _lock_change(uow, change_id, lambda access, year, _change: access.why_not_write(year.unit))
     compensation = change.proposal.compensation
     if compensation is None or change.state != ChangeState.APPLIED:
-        raise ChangeClosed
+        return False
     lock_year(uow, compensation.year_id)
     return funding.lower_to_debt(uow, change, compensation)
 
