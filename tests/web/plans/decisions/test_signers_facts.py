@@ -9,7 +9,7 @@ from saanphaen.workflows.plans.content.models import Offer
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project, Section
 from saanphaen.workflows.plans.content.objects.values import Money
 from saanphaen.workflows.plans.content.offers.events import Act, Requested, Side, new_event
-from saanphaen.workflows.plans.content.offers.follow_up import add_partner_events
+from saanphaen.workflows.plans.content.offers.partner_events import add_partner_events
 from saanphaen.workflows.plans.content.offers.sending import offer_projects
 from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
 from saanphaen.workflows.plans.editions.lifecycle import get_document

@@ -8,7 +8,7 @@ A task ends by itself when nothing is left. Completing it records why the rest s
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from enum import StrEnum
 from functools import partial
@@ -28,16 +28,15 @@ from saanphaen.workflows.organization.assignees import PROPOSAL_FOLLOW_UP
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
 from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
 from saanphaen.workflows.plans.content.errors import SealBroken
-from saanphaen.workflows.plans.content.models import Offer, ProposalEvent, ProposalTask
+from saanphaen.workflows.plans.content.models import Offer, ProposalTask
 from saanphaen.workflows.plans.content.offers.errors import OfferChanged
-from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTS, Act, Report, Requested, Scope, Side
+from saanphaen.workflows.plans.content.offers.events import Act, Report, Requested, Side
 from saanphaen.workflows.plans.content.offers.funding import AcceptedAmounts, PlanRequests, accepted_amounts
 from saanphaen.workflows.plans.content.offers.later_plans import find_later_plan, is_carried_into
 from saanphaen.workflows.plans.content.offers.permissions import acting_side
 from saanphaen.workflows.plans.content.offers.queries import OfferState, find_offer_holder
 from saanphaen.workflows.plans.content.offers.record import (
     OpenDisagreement,
-    Position,
     Proposal,
     basis_of,
     get_proposal,
@@ -51,7 +50,6 @@ from saanphaen.workflows.plans.content.offers.relays import missing_relays
 from saanphaen.workflows.plans.content.offers.texts import required_reason
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
 from saanphaen.workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
-from saanphaen.workflows.plans.content.storage.removed_offers import OfferFate
 from saanphaen.workflows.plans.data_requests.inputs import is_signed
 from saanphaen.workflows.plans.editions.lifecycle import find_document, get_document, planner_group_of
 from saanphaen.workflows.plans.models import Cycle, Document, Edition
@@ -102,7 +100,7 @@ _ROLE_REASON: Final = Reason(
 
 def reconcile(uow: UnitOfWork, holder: Document) -> None:
     """Record what the plans of this installation now request, update the revisions, and start or end tasks."""
-    _lock(uow.session, holder)
+    lock_holder(uow.session, holder)
     proposals = load_proposals(uow.session, holder)
     keys = {proposal.plan_key_of(side) for proposal in proposals for side in Side} - {holder.plan_key}
     plans = {key: plan for key in sorted(keys) if (plan := find_document(uow.session, key))} | {holder.plan_key: holder}
@@ -159,35 +157,6 @@ def is_settled_in_draft(session: Session, proposal: Proposal) -> bool:
     return not proposal.with_report(Side.SENDER, report).disagreements
 
 
-def add_partner_events(uow: UnitOfWork, holder: Document, events: Iterable[ProposalEvent]) -> list[ProposalEvent]:
-    """Store the unknown ones among another installation's events, in their order, and return them."""
-    _lock(uow.session, holder)
-    before = load_proposals(uow.session, holder)
-    known = {(event.offer_id, event.side, event.reference) for proposal in before for event in proposal.events}
-    states = {proposal.key: proposal.state for proposal in before}
-    added = []
-    for event in events:
-        key = event.offer_id, event.side, event.reference
-        if event.reference and key in known:
-            continue
-        known.add(key)
-        added.append(event)
-        uow.session.add(event)
-    uow.session.flush()
-    restated = {event for proposal in load_proposals(uow.session, holder) for event in proposal.restated}
-    news = [event for event in added if event not in restated]
-    for event in news:
-        row = uow.session.get_one(Offer, event.offer_id)
-        if event.act in (*ANSWER_ACTS, Act.WITHDRAW, Act.KEEP):
-            row.turn += 1
-        if event.act in ANSWER_ACTS:
-            row.answered_at = uow.now
-            row.answered_by = uow.actor.id
-    reconcile(uow, holder)
-    _notify_of_import(uow, holder, set(news), states)
-    return added
-
-
 def acknowledge(uow: UnitOfWork, plan_key: str, offer_id: int, reason: str, *, basis: str = "") -> None:
     """Record why the actor's side leaves a proposal's disagreements as they are. The plan may have ended.
 
@@ -209,7 +178,7 @@ def acknowledge(uow: UnitOfWork, plan_key: str, offer_id: int, reason: str, *, b
 def get_locked_proposal(session: Session, plan: Document, offer_id: int) -> Proposal:
     """Return a proposal as `get_proposal` does, after making the other side wait."""
     proposal = get_proposal(session, plan, offer_id)
-    _lock(session, proposal.holder)
+    lock_holder(session, proposal.holder)
     for revision in proposal.revisions:
         session.expire(revision.row)
     return get_proposal(session, plan, offer_id)
@@ -231,7 +200,8 @@ def watch_editions(session: Session, province: Document) -> None:
         session.add(ProposalTask(**key, plan_key=province.plan_key, plan_state=province.state, run=""))
 
 
-def _lock(session: Session, holder: Document) -> None:
+def lock_holder(session: Session, holder: Document) -> None:
+    """Make other changes to a plan's proposals wait."""
     session.flush()
     session.refresh(holder, with_for_update=True)
 
@@ -287,27 +257,6 @@ def _relay_to_province(uow: UnitOfWork, cluster: Document, province: Document, o
         reconcile(uow, province)
     else:
         uow.session.get_one(ProposalTask, (cluster.id, province.unit, TaskKind.DISAGREEMENT)).plan_state = ""
-
-
-def _notify_of_import(
-    uow: UnitOfWork, holder: Document, added: set[ProposalEvent], states: Mapping[tuple[str, str], OfferState]
-) -> None:
-    """Notify the planners of where each changed proposal now stands. `states` are those before the import."""
-    notify = partial(notify_of_offers, uow.session, holder, now=uow.now)
-    proposed = []
-    for proposal in load_proposals(uow.session, holder):
-        acts = {event.act for event in added.intersection(proposal.events)}
-        if Act.WITHDRAW in acts and proposal.position is Position.WITHDRAWN:
-            notify([proposal.current.row], event=proposal.last(Side.SENDER, Act.WITHDRAW))
-        elif acts & {Act.PROPOSE, Act.REVISE, Act.KEEP} and proposal.awaits_answer:
-            proposed.append(proposal.current.row)
-        elif acts and proposal.state is OfferState.GONE and states[proposal.key] is not OfferState.GONE:
-            notify([proposal.current.row], fate=OfferFate.REMOVED)
-        elif (answer := proposal.answer) and answer in added and answer.act != Act.DEFER:
-            is_bare = answer.scope == Scope.WITHOUT_PARTS
-            notify([proposal.revision_of(answer).row], event=answer, merged_without_parts=is_bare)
-    if proposed:
-        notify(proposed)
 
 
 def _open_work(
@@ -441,7 +390,7 @@ def _leave_unchanged(context: ActorContext, task: ProposalTask, event: engine.ev
     """Record a completed task's reason for everything that it still lists."""
     session = context.session
     holder = session.get_one(Document, task.document_id)
-    _lock(session, holder)
+    lock_holder(session, holder)
     reason = required_reason(str(event.variables.get("reason") or ""))
     if task.kind in _UNSENT_KINDS:  # The completed task holds the explanation, until the unit's next change.
         return

@@ -15,8 +15,8 @@ from saanphaen.workflows.plans.content.objects.rows import content_from_file, re
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.offers.errors import TooManyOffers
 from saanphaen.workflows.plans.content.offers.events import POSITION_ACTS, Act, Side, new_event
-from saanphaen.workflows.plans.content.offers.follow_up import add_partner_events
 from saanphaen.workflows.plans.content.offers.funding import PlanRequests, accepted_amounts
+from saanphaen.workflows.plans.content.offers.partner_events import add_partner_events
 from saanphaen.workflows.plans.content.offers.queries import OfferState, OfferWithState, offered_content
 from saanphaen.workflows.plans.content.offers.record import Position, Proposal
 from saanphaen.workflows.plans.content.offers.sending import MAX_OFFERS, create_offer, offer_hash

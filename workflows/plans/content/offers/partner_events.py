@@ -1,0 +1,66 @@
+"""Stores the events that another installation's file has brought, and notifies the planners of them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from functools import partial
+
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
+from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTS, Act, Scope, Side
+from saanphaen.workflows.plans.content.offers.follow_up import lock_holder, reconcile
+from saanphaen.workflows.plans.content.offers.queries import OfferState
+from saanphaen.workflows.plans.content.offers.record import Position, load_proposals
+from saanphaen.workflows.plans.content.storage.offer_notifications import notify_of_offers
+from saanphaen.workflows.plans.content.storage.removed_offers import OfferFate
+from saanphaen.workflows.plans.models import Document
+
+
+def add_partner_events(uow: UnitOfWork, holder: Document, events: Iterable[ProposalEvent]) -> list[ProposalEvent]:
+    """Store the unknown ones among another installation's events, in their order, and return them."""
+    lock_holder(uow.session, holder)
+    before = load_proposals(uow.session, holder)
+    known = {(event.offer_id, event.side, event.reference) for proposal in before for event in proposal.events}
+    states = {proposal.key: proposal.state for proposal in before}
+    added = []
+    for event in events:
+        key = event.offer_id, event.side, event.reference
+        if event.reference and key in known:
+            continue
+        known.add(key)
+        added.append(event)
+        uow.session.add(event)
+    uow.session.flush()
+    restated = {event for proposal in load_proposals(uow.session, holder) for event in proposal.restated}
+    news = [event for event in added if event not in restated]
+    for event in news:
+        row = uow.session.get_one(Offer, event.offer_id)
+        if event.act in (*ANSWER_ACTS, Act.WITHDRAW, Act.KEEP):
+            row.turn += 1
+        if event.act in ANSWER_ACTS:
+            row.answered_at = uow.now
+            row.answered_by = uow.actor.id
+    reconcile(uow, holder)
+    _notify_of_import(uow, holder, set(news), states)
+    return added
+
+
+def _notify_of_import(
+    uow: UnitOfWork, holder: Document, added: set[ProposalEvent], states: Mapping[tuple[str, str], OfferState]
+) -> None:
+    """Notify the planners of where each changed proposal now stands. `states` are those before the import."""
+    notify = partial(notify_of_offers, uow.session, holder, now=uow.now)
+    proposed = []
+    for proposal in load_proposals(uow.session, holder):
+        acts = {event.act for event in added.intersection(proposal.events)}
+        if Act.WITHDRAW in acts and proposal.position is Position.WITHDRAWN:
+            notify([proposal.current.row], event=proposal.last(Side.SENDER, Act.WITHDRAW))
+        elif acts & {Act.PROPOSE, Act.REVISE, Act.KEEP} and proposal.awaits_answer:
+            proposed.append(proposal.current.row)
+        elif acts and proposal.state is OfferState.GONE and states[proposal.key] is not OfferState.GONE:
+            notify([proposal.current.row], fate=OfferFate.REMOVED)
+        elif (answer := proposal.answer) and answer in added and answer.act != Act.DEFER:
+            is_bare = answer.scope == Scope.WITHOUT_PARTS
+            notify([proposal.revision_of(answer).row], event=answer, merged_without_parts=is_bare)
+    if proposed:
+        notify(proposed)
