@@ -73,3 +73,16 @@ def describe_scope(unit: str) -> str:
     from saanphaen.web.core.text.areas import area_name
 
     return f"{_('Unit that this installation serves')}: {area_name(unit)} ({unit})"
+
+
+def describe_separate_server() -> str:
+    """Return what a province or cluster gives up if it has an installation of its own."""
+    from flask_babel import gettext as _
+
+    return str(
+        _(
+            "National review needs one shared installation. A national server cannot receive plans from the separate "
+            "server of a province or cluster, so they are missing from its review, board and totals. Staff record the "
+            "national decisions from paper, and a province and its cluster exchange sealed files by email."
+        )
+    )

@@ -30,7 +30,8 @@ from saanphaen.web.cli.output import print_line
 @click.option(
     "--serves",
     metavar="UNIT",
-    help="The area to serve: a province (TH-55), a cluster of provinces (NU2) or the nation (TH, the default).",
+    help="The area to serve: a province (TH-55), a cluster of provinces (NU2) or the nation (TH, the default)."
+    " National review needs one shared installation that serves the nation.",
 )
 @click.option("--admin-name", metavar="NAME", help="The first administrator's full name, including the title.")
 @click.option("--admin-email", metavar="ADDRESS", help="The administrator's email address, for password resets.")

@@ -14,7 +14,7 @@ from flask_babel import gettext as _
 from sqlalchemy import make_url
 from sqlalchemy.exc import ArgumentError
 
-from saanphaen.web.cli.administration.scope import read_scope
+from saanphaen.web.cli.administration.scope import describe_separate_server, read_scope
 from saanphaen.web.cli.init.administrator import FirstAdministrator
 from saanphaen.web.cli.init.choices import InstallationChoices, default_site_url, is_free, listen_address
 from saanphaen.web.cli.init.interview import Interview
@@ -114,11 +114,12 @@ def ask_administrator(interview: Interview) -> FirstAdministrator:
 
 def ask_scope(interview: Interview) -> str:
     """Ask which area the installation serves."""
+    choices = _("A province (TH-55), a cluster (NU2) or the nation (TH), by code or name. It can be changed later.")
     try:
         return interview.answer(
             "serves",
             _("Unit that this installation serves"),
-            _("A province (TH-55), a cluster (NU2) or the nation (TH), by code or name. It can be changed later."),
+            f"{describe_separate_server()} {choices}",
             default=NATION,
             read=read_scope,
         )

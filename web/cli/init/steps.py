@@ -16,7 +16,7 @@ from sqlalchemy.exc import OperationalError
 
 from saanphaen.web.administration.backups.data_folder import DatabaseIdentity, DataFolder, identity_at
 from saanphaen.web.administration.operations.restart_advice import NO_ADMINISTRATOR_EMAIL
-from saanphaen.web.cli.administration.scope import apply_scope, describe_scope
+from saanphaen.web.cli.administration.scope import apply_scope, describe_scope, describe_separate_server
 from saanphaen.web.cli.doctor.data_folder import describe_mismatch
 from saanphaen.web.cli.doctor.report_email import addresses_of_administrators
 from saanphaen.web.cli.init import folders
@@ -200,6 +200,8 @@ def _ensure_own_data_folder(settings: Settings, *, is_new_database: bool) -> Non
 
 def _report_scope(unit: str, settings: Settings) -> None:
     click.echo(describe_scope(unit))
+    if unit != NATION:
+        click.echo(describe_separate_server())
     if unit == NATION and sqlite_file(settings.database_url) is not None:
         click.echo(
             _(
