@@ -1,11 +1,13 @@
 """An amount's funding source says who pays."""
 
+import orjson
 import pytest
 
 from saanphaen.workflows.budget.action_plans.proposals.copy_projects import _build_proposal, list_candidate_projects
 from saanphaen.workflows.plans.content.annual.requests import requested_amount
 from saanphaen.workflows.plans.content.objects.funders import Funder, funder_of, paid_by, totals_by_funder
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.rows import file_of_items, read_file
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame
 from saanphaen.workflows.plans.content.objects.values import Money
 from saanphaen.workflows.plans.content.projects.budget_totals import money_by_source
@@ -44,6 +46,16 @@ def test_totals_are_split_by_funder_and_a_total_without_years_stands_apart():
     totals = totals_by_funder(plan("province", {"กรมทางหลวง": 200, "งบกลุ่มจังหวัด": 40, "": 20}, total=7))
     assert list(totals.by_funder.items()) == [("province", 20), ("cluster", 40), ("ministry", 200)]
     assert (totals.total, totals.without_year) == (260, 7)
+
+
+def test_a_stored_funder_overrides_the_text_and_alone_needs_schema_3():
+    frame = plan("province", {}).frame
+    for funder, schema, totals in ((None, 1, {"province": 9}), (Funder.OTHER, 3, {"province": 0, "other": 9})):
+        work = Activity(money=(Money(year=2028, satang=9, source="สสส.", funder=funder),))
+        file = file_of_items(frame, [Item(uid="road", body=Project()), Item(uid="work", parent="road", body=work)])
+        content = read_file(file)
+        assert (orjson.loads(file)["schema"], totals_by_funder(content).by_funder) == (schema, totals)
+    assert paid_by(content.subtree("road"), Funder.CLUSTER) == content.subtree("road")
 
 
 def test_marking_leaves_the_money_of_third_parties_alone():

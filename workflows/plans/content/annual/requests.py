@@ -34,7 +34,9 @@ def requested_funder(frame: PlanFrame, project: Project) -> Funder:
 
 def is_requested(frame: PlanFrame, project: Project, amount: Money) -> bool:
     """Return whether an amount is for the plan's fiscal year, and comes from the budget that the project asks for."""
-    funder = funder_of(amount.source, frame.level, asks_ministry=bool(request_of(project).ministry))
+    funder = funder_of(
+        amount.source, frame.level, stored=amount.funder, asks_ministry=bool(request_of(project).ministry)
+    )
     is_due = amount.stage is Stage.ASKED and amount.year == frame.fiscal_year
     return is_due and funder is requested_funder(frame, project)
 

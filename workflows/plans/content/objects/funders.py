@@ -1,8 +1,10 @@
 """Decides who pays each amount of a plan, and sums the amounts by funder.
 
-An amount's funding source says who pays, and a blank source means the plan's own budget. A plan requests only its own
-money, and lists the rest under its funder. Writers type the source as free text, so patterns classify it. Amounts are
-in satang (1/100 baht).
+A plan requests only its own money, and lists the rest under its funder. Amounts are in satang (1/100 baht).
+
+The writer chooses the funder, but an amount stores it only where the patterns of this module read its source as another
+one. These patterns are therefore part of the file format: changing one would change what sealed editions mean. The rule
+that proposes a funder to the writer is in `funder_proposals`.
 """
 
 from __future__ import annotations
@@ -11,12 +13,12 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from enum import StrEnum
 from functools import lru_cache
 from typing import Final, NamedTuple
 
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Funder as Funder  # noqa: PLC0414 - re-exported
 from saanphaen.workflows.plans.content.objects.values import Money, Stage
 
 ASKED_OF: Final = "ขอประสาน"
@@ -30,15 +32,6 @@ _OUTSIDE_FUNDER: Final = re.compile(
 _MINISTRY: Final = re.compile("กระทรวง|กรม|ส่วนราชการ|งบปกติ|ฟังก์ชั|function|ministry")
 _CLUSTER: Final = re.compile("กลุ่มจังหวัด|กลุ่มจว|cluster")
 _PROVINCE: Final = re.compile("(?<!กลุ่ม)(?<!ส่วน)(?:จังหวัด|จว)|provinc")
-
-
-class Funder(StrEnum):
-    """Whose budget an amount is to come from. A plan's own funder is `Funder(level)`."""
-
-    PROVINCE = "province"
-    CLUSTER = "cluster"
-    MINISTRY = "ministry"
-    OTHER = "other"
 
 
 _FUNDER_BY_PATTERN: Final = (
@@ -75,16 +68,19 @@ class FunderTotals:
 
 
 @lru_cache(maxsize=1024)
-def funder_of(source: str, level: str, *, asks_ministry: bool = False, is_copied: bool = False) -> Funder:
+def funder_of(
+    source: str, level: str, *, stored: Funder | None = None, asks_ministry: bool = False, is_copied: bool = False
+) -> Funder:
     """Return who pays an amount with this source in a plan of this level.
 
-    A source that names the plan's own budget beside others means its own budget. Two conventions of stored plans
-    override the text. If an action plan's request `asks_ministry`, its own amounts are the ministry's. If a cluster's
-    amount `is_copied` from a province, the province's budget means the cluster's.
+    The amount's `stored` funder decides. Without one, a source that names the plan's own budget, or no known funder,
+    means its own budget, and so does the province's budget if a cluster's amount `is_copied` from a province. If an
+    action plan's request `asks_ministry`, its own amounts are the ministry's.
     """
     own = Funder(level)
     text = re.sub(r"[\s.\u200b]", "", source).lower()
-    funder = own if is_copied and _named_funder(text, Funder.PROVINCE) is Funder.PROVINCE else _named_funder(text, own)
+    named = own if is_copied and _named_funder(text, Funder.PROVINCE) is Funder.PROVINCE else _named_funder(text, own)
+    funder = stored or named
     return Funder.MINISTRY if asks_ministry and funder is own else funder
 
 
@@ -92,24 +88,26 @@ def funded_amounts(content: Content, project: Item[Project]) -> list[FundedAmoun
     """Return what a project lists, without zeros. `content.map_projects(funded_amounts)` caches it for all projects."""
     level = content.frame.level
     asks_ministry = bool(project.body.request and project.body.request.ministry)
-    listed: list[tuple[Item[Body], int | None, int, str]] = [
-        (activity, amount.year, amount.satang, amount.source)
+    listed: list[tuple[Item[Body], int | None, int, str, Funder | None]] = [
+        (activity, amount.year, amount.satang, amount.source, amount.funder)
         for activity in content.parts(project.uid, Activity)
         for amount in activity.body.money
         if amount.satang and amount.stage is Stage.ASKED
     ]
     if not listed and project.body.stated_total:
-        listed = [(project, None, project.body.stated_total, source_of_total(project.body))]
+        listed = [(project, None, project.body.stated_total, source_of_total(project.body), project.body.funder)]
     return [
         FundedAmount(
             item.uid,
             year,
             satang,
             source,
-            funder_of(source, level, asks_ministry=asks_ministry, is_copied=item.derived_from is not None),
+            funder_of(
+                source, level, stored=stored, asks_ministry=asks_ministry, is_copied=item.derived_from is not None
+            ),
             item.derived_from,
         )
-        for item, year, satang, source in listed
+        for item, year, satang, source, stored in listed
     ]
 
 
@@ -147,14 +145,19 @@ def paid_by(items: Sequence[Item[Body]], funder: Funder) -> list[Item[Body]]:
         body = item.body
         if isinstance(body, Activity):
             money = (
-                replace(amount, source=wording)
-                if amount.stage is Stage.ASKED and is_area_money(amount.source)
+                replace(amount, source=wording, funder=None)
+                if amount.stage is Stage.ASKED and is_area_money(amount.source, amount.funder)
                 else amount
                 for amount in body.money
             )
             body = replace(body, money=tuple(money))
-        elif isinstance(body, Project) and body.stated_total and not has_years and is_area_money(source_of_total(body)):
-            body = body.with_typed_text("source", wording)
+        elif (
+            isinstance(body, Project)
+            and body.stated_total
+            and not has_years
+            and is_area_money(source_of_total(body), body.funder)
+        ):
+            body = replace(body.with_typed_text("source", wording), funder=None)
         marked.append(replace(item, body=body))
     return marked
 
@@ -165,12 +168,12 @@ def stated_source(frame: PlanFrame, activity: Item[Body], amount: Money) -> str:
     They differ from the typed source only for a cluster's copy that still names the province's budget.
     """
     funder = funder_of(amount.source, frame.level, is_copied=activity.derived_from is not None)
-    return amount.source if funder is funder_of(amount.source, frame.level) else CLUSTER_SOURCE
+    return amount.source if amount.funder or funder is funder_of(amount.source, frame.level) else CLUSTER_SOURCE
 
 
-def is_area_money(source: str) -> bool:
-    """Return whether a source names the budget of a province or a cluster, and no third party."""
-    return funder_of(source, Funder.PROVINCE) in {Funder.PROVINCE, Funder.CLUSTER}
+def is_area_money(source: str, stored: Funder | None = None) -> bool:
+    """Return whether an amount with this source and stored funder is a province's or a cluster's."""
+    return funder_of(source, Funder.PROVINCE, stored=stored) in {Funder.PROVINCE, Funder.CLUSTER}
 
 
 def _named_funder(text: str, own: Funder) -> Funder:

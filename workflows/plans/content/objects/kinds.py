@@ -19,6 +19,7 @@ from saanphaen.workflows.plans.content.objects.values import (
     Citation,
     Code,
     Direction,
+    Funder,
     Horizon,
     Kind,
     Link,
@@ -187,6 +188,7 @@ class Project(Body):
     # the responsible offices
     parties: tuple[Party, ...] = ()
     stated_total: Satang | None = None  # the total in an imported list, if it differs from the sum of the years
+    funder: Funder | None = None  # of `stated_total` while there are no yearly amounts, as in `Money`
     # the provinces that a cluster's project serves, besides those of its places
     provinces: tuple[str, ...] = ()
     request: Request | None = None  # only in an annual action plan

@@ -35,7 +35,7 @@ from saanphaen.workflows.plans.content.objects.tree import (
 from saanphaen.workflows.plans.content.objects.values import Block, Kind, Run
 from saanphaen.workflows.plans.models import Cycle, Document
 
-SCHEMA: Final = 2
+SCHEMA: Final = 3
 """The schema version of the canonical file.
 
 Sealed files are never migrated. A field may be added, but any other change needs a new version.
@@ -49,6 +49,8 @@ _SCHEMA_2_FIELDS: Final = {field.name for field in (*fields(Block), *fields(Run)
     "italic",
 }
 _NEEDS_SCHEMA_2: Final = re.compile(f'"(?:(?:{"|".join(sorted(_SCHEMA_2_FIELDS))})":|kind":"section_break")')
+_STORED_FUNDER: Final = '"funder":"'  # needs schema 3
+FUNDED_KINDS: Final = frozenset({Kind.PROJECT, Kind.ACTIVITY})
 MAX_OBJECTS: Final = 20_000
 _MAX_CACHED_BYTES: Final = 3_000_000
 _ENTRY_START: Final = b'{"body":'
@@ -164,15 +166,22 @@ def entry_from_row(row: ContentObject) -> dict[str, object]:
     }
 
 
-def schema_of(chapters: Iterable[str]) -> int:
-    """Return the lowest schema that holds these chapters' JSON, so that unchanged content keeps its hash."""
-    return SCHEMA if any(map(_NEEDS_SCHEMA_2.search, chapters)) else 1
+def schema_of(chapters: Iterable[str], funded: Iterable[str] = ()) -> int:
+    """Return the lowest schema that holds some JSON, so that unchanged content keeps its hash.
+
+    `funded` is the JSON of the projects and activities.
+    """
+    if any(_STORED_FUNDER in body for body in funded):
+        return SCHEMA
+    return 2 if any(map(_NEEDS_SCHEMA_2.search, chapters)) else 1
 
 
 def file_from_rows(frame: PlanFrame, rows: Iterable[ContentObject], checks: object = None) -> bytes:
     """Return ordered rows as the canonical file. The same content gives the same bytes in every edition."""
     rows = list(rows)
-    schema = schema_of(row.body for row in rows if row.kind == Kind.SECTION)
+    schema = schema_of(
+        (row.body for row in rows if row.kind == Kind.SECTION), (row.body for row in rows if row.kind in FUNDED_KINDS)
+    )
     file = {"schema": schema, "frame": to_plain(frame), "objects": [entry_from_row(row) for row in rows]}
     return dump_bytes({**file, "checks": checks} if checks else file)
 
@@ -184,7 +193,10 @@ def file_of_items(frame: PlanFrame, items: Iterable[Item[Body]]) -> bytes:
         | {"derived_from": to_plain(item.derived_from), "body": to_plain(item.body)}
         for item in items
     ]
-    schema = schema_of(dumps(entry["body"]) for entry in entries if entry["kind"] == Kind.SECTION)
+    schema = schema_of(
+        (dumps(entry["body"]) for entry in entries if entry["kind"] == Kind.SECTION),
+        (dumps(entry["body"]) for entry in entries if entry["kind"] in FUNDED_KINDS),
+    )
     return dump_bytes({"schema": schema, "frame": to_plain(frame), "objects": entries})
 
 

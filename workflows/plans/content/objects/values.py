@@ -76,6 +76,15 @@ class Stage(StrEnum):
     SPENT = "spent"
 
 
+class Funder(StrEnum):
+    """Whose budget an amount is to come from. A plan's own funder is `Funder(level)`."""
+
+    PROVINCE = "province"
+    CLUSTER = "cluster"
+    MINISTRY = "ministry"
+    OTHER = "other"
+
+
 class Part(StrEnum):
     """The role of an office in a project or activity."""
 
@@ -148,6 +157,7 @@ class Money:
     stage: Stage = Stage.ASKED
     source: str = ""
     expense: str = ""  # the kind of expense
+    funder: Funder | None = None  # stored only if `source` alone reads as another one; read it with `funder_of`
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -114,7 +114,7 @@ def _funded_by(item: Item[Body], funder: str) -> Item[Body]:
     """Name a funder as the source of an activity's money."""
     if not funder or not isinstance(item.body, Activity):
         return item
-    money = tuple(replace(amount, source=_source_for(funder)) for amount in item.body.money)
+    money = tuple(replace(amount, source=_source_for(funder), funder=None) for amount in item.body.money)
     return replace(item, body=replace(item.body, money=money))
 
 

@@ -49,12 +49,13 @@ class OfferRemovalTracker:
         if row.kind in (Kind.PROJECT, Kind.ACTIVITY):
             self.has_changed_funding |= not field or (field == "money" and self._funding(old) != self._funding(new))
         if row.kind == Kind.PROJECT:  # A total without years keeps its source as typed text.
-            self.has_changed_funding |= field in {"typed", "stated_total"}
+            self.has_changed_funding |= field in {"typed", "stated_total", "funder"}
 
     def _funding(self, money: object) -> Counter[tuple[str, Funder]]:
         funding: Counter[tuple[str, Funder]] = Counter()
         for amount in money if isinstance(money, list) else ():
-            key = amount["stage"], funder_of(amount.get("source", ""), self._level)
+            stored = Funder(amount["funder"]) if "funder" in amount else None
+            key = amount["stage"], funder_of(amount.get("source", ""), self._level, stored=stored)
             if Funder.CLUSTER in (key[1], self._level):
                 funding[key] += amount["satang"]
             elif amount["satang"]:
