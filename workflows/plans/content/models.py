@@ -235,6 +235,20 @@ class ProposalEvent(Base):
     file: Mapped[Txt]  # the number of the file that brought it
 
 
+class ProposalStatement(Base):
+    """What one side of a proposal now states about its money. A newer statement replaces it."""
+
+    __tablename__ = "proposal_statement"
+
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), primary_key=True)  # as in `Offer`
+    province: Mapped[Txt] = mapped_column(primary_key=True)
+    uid: Mapped[Txt] = mapped_column(primary_key=True)
+    side: Mapped[Txt] = mapped_column(primary_key=True)
+    data: Mapped[Txt]  # the JSON of a `Statement`
+    is_confirmed: Mapped[bool]
+    changed_at: Mapped[Moment | None]
+
+
 class ProposalTask(Base):
     """A unit's task for the returned proposals, or the disagreements, that one plan holds."""
 

@@ -138,6 +138,7 @@ TABLES: Final = (
         "plain:side,act,reference,target,scope,basis,file text:reason,target_name person:author",
         ("who proposed or answered a project, and why", PUBLIC_TASK, "the sender; the receiver", ARCHIVED),
     ),
+    table("proposal_statement", Treatment.NONE, "plain:province,uid,side,data", NO_PERSONAL_DATA),
     table("proposal_task", Treatment.NONE, "plain:unit,kind,plan_key,plan_state,run", NO_PERSONAL_DATA),
     table("content_image", Treatment.NONE, "plain:sha256,holder", NO_PERSONAL_DATA),
     table("content_assignment", Treatment.NONE, "plain:uid,position,run", NO_PERSONAL_DATA),

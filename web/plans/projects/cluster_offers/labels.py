@@ -46,10 +46,12 @@ FUNDING_LABELS: Final[Mapping[Funding, LazyString]] = {
 DISAGREEMENT_LABELS: Final[Mapping[Disagreement, LazyString]] = {
     Disagreement.REQUESTED_TWICE: _l("Requested twice"),
     Disagreement.NOT_FUNDED: _l("Not funded"),
+    Disagreement.ABOVE_AGREED: _l("More than agreed"),
 }
 EXPLANATIONS: Final[Mapping[Disagreement, LazyString]] = {
     Disagreement.REQUESTED_TWICE: _l("The province and the cluster both request this money from their own budgets."),
     Disagreement.NOT_FUNDED: _l("The province relies on the cluster for money that the cluster does not request."),
+    Disagreement.ABOVE_AGREED: _l("The plans request more than the two sides agreed."),
 }
 MARK_LABELS: Final[Mapping[Funder, LazyString]] = {
     Funder.CLUSTER: _l("Mark as the cluster's money"),

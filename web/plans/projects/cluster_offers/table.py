@@ -20,7 +20,7 @@ from saanphaen.workflows.plans.content.objects.kinds import Issue
 from saanphaen.workflows.plans.content.objects.rows import read_file
 from saanphaen.workflows.plans.content.offers.answering import joint_outcomes
 from saanphaen.workflows.plans.content.offers.events import Act, Side
-from saanphaen.workflows.plans.content.offers.funding import PlanRequests, accepted_amounts
+from saanphaen.workflows.plans.content.offers.funding import PlanRequests
 from saanphaen.workflows.plans.content.offers.issues import issues_by_proposal
 from saanphaen.workflows.plans.content.offers.queries import OfferWithState, indexed_projects
 from saanphaen.workflows.plans.content.offers.record import Funding, Position, Proposal
@@ -85,7 +85,6 @@ def table_context(
     budgets |= _read_budgets(read, [*unindexed, *(revision for proposal in shown for revision in proposal.revisions)])
     names = _unit_names(read, proposals)
     requests = _own_requests(read, workspace)
-    accepted = accepted_amounts(read.session, matching)
     standing = [proposal for proposal in matching if proposal.position is not Position.WITHDRAWN]
     rows_by_group: dict[str, list[Proposal]] = {}
     for proposal in shown:
@@ -112,7 +111,7 @@ def table_context(
             {(proposal.sender, names[proposal.sender]) for proposal in proposals}, key=lambda pair: pair[1]
         ),
         "total": sum(budgets[proposal.current.row.sha256].satang for proposal in standing),
-        "total_in_plan": sum(requests.satang(proposal, side, accepted) for proposal in matching),
+        "total_in_plan": sum(requests.satang(proposal, side) for proposal in matching),
     }
 
 
@@ -146,7 +145,7 @@ def _record(read: Reading, proposal: Proposal, side: Side, requests: PlanRequest
     return {
         "proposal": proposal,
         "sides": list(Side),
-        "satang": requests.satang(proposal, side, accepted_amounts(read.session, [proposal])),
+        "satang": requests.satang(proposal, side),
         "edition": requests.edition,
         "history": _history(proposal),
         "authors": directory().names_of(read.session, authors),

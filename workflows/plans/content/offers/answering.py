@@ -40,7 +40,6 @@ from saanphaen.workflows.plans.content.offers.events import (
     Requested,
     Scope,
     Side,
-    new_event,
 )
 from saanphaen.workflows.plans.content.offers.follow_up import reconcile
 from saanphaen.workflows.plans.content.offers.funding import PlanRequests
@@ -65,7 +64,7 @@ from saanphaen.workflows.plans.content.offers.queries import (
 )
 from saanphaen.workflows.plans.content.offers.received_editions import received_edition
 from saanphaen.workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal, load_proposals
-from saanphaen.workflows.plans.content.offers.recording import add_event
+from saanphaen.workflows.plans.content.offers.recording import add_event, record_statement
 from saanphaen.workflows.plans.content.offers.sending import create_offer, offer_projects, withdraw
 from saanphaen.workflows.plans.content.offers.texts import clean_offer_text, required_reason
 from saanphaen.workflows.plans.content.queries import edition_content
@@ -374,8 +373,8 @@ def take_from_edition(uow: UnitOfWork, plan_key: str, origin: ObjectOrigin) -> t
         basis = position.reference if position else NO_POSITION
         event = add_event(uow, row, Side.RECEIVER, Act.ACCEPT, target=into, target_name=row.name, basis=basis)
         if proposal.requested_by(Side.SENDER) is None and find_source_plan(uow.session, copy.document, row) is None:
-            report = PlanRequests(source).report(proposal, Side.SENDER, {})
-            uow.session.add(new_event(row, Side.SENDER, Act.REPORT, at=uow.now, **proposal.columns_of(report)))
+            statement = PlanRequests(source, origin.edition).statement(proposal, Side.SENDER)
+            record_statement(uow, proposal, Side.SENDER, statement, is_confirmed=False)
         row.turn += 1
         row.answered_at = uow.now
         row.answered_by = uow.actor.id

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from enum import StrEnum
-from typing import Final, NamedTuple
+from typing import Final
 
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
 
@@ -29,7 +29,7 @@ class Act(StrEnum):
     REFER = "refer"
     DECLINE = "decline"
     DEFER = "defer"
-    REPORT = "report"  # the side's plan has changed; the target is a `Requested`
+    REPORT = "report"  # earlier releases wrote it instead of a statement; the target is a `Requested`
     RELAY = "relay"  # a province's record of the cluster's answer to an office's project
     ACKNOWLEDGE = "acknowledge"  # the side explains why a disagreement stands; the target is a `Disagreement`
 
@@ -44,7 +44,7 @@ class Scope(StrEnum):
 
 
 class Requested(StrEnum):
-    """What one side's plan requests for a project. It names no amount, because drafts are private."""
+    """Whose money one side's plan has for a project."""
 
     OWN = "own"  # money from the side's own budget
     OTHER = "other"  # only money from a third party
@@ -53,18 +53,11 @@ class Requested(StrEnum):
 
 
 class Share(StrEnum):
-    """How the money that a plan lists as the cluster's compares with what the cluster accepted, from least to most."""
+    """How a `REPORT` event compares the money that a plan lists as the cluster's with the accepted offer."""
 
     LESS = "less"
     SAME = "same"  # or there is no accepted amount to compare with
     MORE = "more"
-
-
-class Report(NamedTuple):
-    """What one side's plan says about a project's money, as a `REPORT` event stores it."""
-
-    requested: Requested
-    share: Share | None = None  # None if a province lists no money as the cluster's, or a cluster has changed nothing
 
 
 class Disagreement(StrEnum):
@@ -72,6 +65,7 @@ class Disagreement(StrEnum):
 
     REQUESTED_TWICE = "funded_twice"
     NOT_FUNDED = "funded_by_nobody"
+    ABOVE_AGREED = "above_agreed"
 
 
 RETIRED_DISAGREEMENTS: Final = ("withdrawn_but_accepted", "not_funded_by_cluster", "revised_after_acceptance")

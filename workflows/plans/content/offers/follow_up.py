@@ -1,4 +1,4 @@
-"""Keeps the funding reports and the tasks of proposals in step with the facts.
+"""Keeps the statements and the tasks of proposals in step with the facts.
 
 Each unit has at most one task for the proposals that were returned to it, and one for changes that await a file. A
 province has another for its disagreements, and one when the edition that it sent to its cluster is outdated.
@@ -30,8 +30,8 @@ from saanphaen.workflows.organization.structure.calendar_areas import proposed_d
 from saanphaen.workflows.plans.content.errors import SealBroken
 from saanphaen.workflows.plans.content.models import Offer, ProposalTask
 from saanphaen.workflows.plans.content.offers.errors import OfferChanged
-from saanphaen.workflows.plans.content.offers.events import Act, Report, Requested, Side
-from saanphaen.workflows.plans.content.offers.funding import AcceptedAmounts, PlanRequests, accepted_amounts
+from saanphaen.workflows.plans.content.offers.events import Act, Requested, Side
+from saanphaen.workflows.plans.content.offers.funding import PlanRequests
 from saanphaen.workflows.plans.content.offers.later_plans import find_later_plan, is_carried_into
 from saanphaen.workflows.plans.content.offers.permissions import acting_side
 from saanphaen.workflows.plans.content.offers.queries import OfferState, find_offer_holder
@@ -45,8 +45,14 @@ from saanphaen.workflows.plans.content.offers.record import (
     open_disagreements,
     proposals_in_period,
 )
-from saanphaen.workflows.plans.content.offers.recording import add_event, update_revisions
+from saanphaen.workflows.plans.content.offers.recording import (
+    add_event,
+    notify_of_changed_share,
+    record_statement,
+    update_revisions,
+)
 from saanphaen.workflows.plans.content.offers.relays import missing_relays
+from saanphaen.workflows.plans.content.offers.statements import Statement
 from saanphaen.workflows.plans.content.offers.texts import required_reason
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
 from saanphaen.workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
@@ -101,24 +107,42 @@ _ROLE_REASON: Final = Reason(
 def reconcile(uow: UnitOfWork, holder: Document) -> None:
     """Record what the plans of this installation now request, update the revisions, and start or end tasks."""
     lock_holder(uow.session, holder)
-    proposals = load_proposals(uow.session, holder)
-    keys = {proposal.plan_key_of(side) for proposal in proposals for side in Side} - {holder.plan_key}
-    plans = {key: plan for key in sorted(keys) if (plan := find_document(uow.session, key))} | {holder.plan_key: holder}
-    accepted = accepted_amounts(uow.session, proposals)
-    for plan in list(plans.values()) if proposals else ():
-        later = find_later_plan(uow.session, plan) or plan
-        plans[later.plan_key] = later
-        requests = {source: PlanRequests.of(uow.session, source) for source in dict.fromkeys((plan, later))}
-        for index, proposal in enumerate(proposals):
-            source = later if later is plan or is_carried_into(proposal, later) else plan
-            proposals[index] = _with_new_reports(uow, proposal, source, requests[source], accepted)
+    before = load_proposals(uow.session, holder)
+    proposals, plans = restate(uow, holder, before)
+    for earlier, proposal in zip(before, proposals, strict=True):
+        if Side.RECEIVER in earlier.statements and (province := plans.get(proposal.plan_key_of(Side.SENDER))):
+            notify_of_changed_share(uow, earlier, proposal, province)
     for proposal in proposals:
         update_revisions(proposal)
     proposals = _with_new_relays(uow, holder, proposals)
     _update_tasks(uow, holder, proposals, plans)
-    for key in sorted(keys & plans.keys()):
+    for key in sorted(_partner_keys(holder, proposals) & plans.keys()):
         _relay_to_province(uow, holder, plans[key], proposals)
     uow.session.flush()
+
+
+def restate(
+    uow: UnitOfWork, holder: Document, proposals: Sequence[Proposal]
+) -> tuple[list[Proposal], dict[str, Document]]:
+    """Store the statements of the plans in this installation. Return the records with them, and those plans by key."""
+    keys = sorted(_partner_keys(holder, proposals))
+    plans = {key: plan for key in keys if (plan := find_document(uow.session, key))} | {holder.plan_key: holder}
+    stated = list(proposals)
+    for plan in list(plans.values()) if proposals else ():
+        later = find_later_plan(uow.session, plan) or plan
+        plans[later.plan_key] = later
+        requests = {source: PlanRequests.of(uow.session, source) for source in dict.fromkeys((plan, later))}
+        for index, proposal in enumerate(stated):
+            source = later if later is plan or is_carried_into(proposals[index], later) else plan
+            stated[index] = _with_own_statement(uow, proposal, source, requests[source])
+    return [
+        _with_agreed_amount(uow, proposal) if proposal.plan_key_of(Side.SENDER) in plans else proposal
+        for proposal in stated
+    ], plans
+
+
+def _partner_keys(holder: Document, proposals: Sequence[Proposal]) -> set[str]:
+    return {proposal.plan_key_of(side) for proposal in proposals for side in Side} - {holder.plan_key}
 
 
 def follow_changed_money(uow: UnitOfWork, plan: Document) -> None:
@@ -137,12 +161,11 @@ def disagreements_once_signed(session: Session, plan: Document) -> list[OpenDisa
         requests = PlanRequests.of_sealed(session, plan)
     except SealBroken:
         return open_disagreements(session, plan)
-    accepted = accepted_amounts(session, [proposal for proposal, _side in proposals])
     found = []
     for proposal, side in proposals:
         signed = proposal
         if proposal.holder.cycle_id == plan.cycle_id:
-            signed = proposal.with_report(side, _report_of(proposal, side, plan, requests, accepted))
+            signed = proposal.with_statement(side, _statement_of(proposal, side, plan, requests))
         found += [OpenDisagreement(signed, kind, side) for kind in signed.open_disagreements(side)]
     return found
 
@@ -153,8 +176,7 @@ def is_settled_in_draft(session: Session, proposal: Proposal) -> bool:
     if plan is None or not is_signed(plan) or plan.state in FINAL_STATES:
         return False
     draft = PlanRequests(get_working_content(session, plan))
-    report = draft.report(proposal, Side.SENDER, accepted_amounts(session, [proposal]))
-    return not proposal.with_report(Side.SENDER, report).disagreements
+    return not proposal.with_statement(Side.SENDER, draft.statement(proposal, Side.SENDER)).disagreements
 
 
 def acknowledge(uow: UnitOfWork, plan_key: str, offer_id: int, reason: str, *, basis: str = "") -> None:
@@ -206,32 +228,37 @@ def lock_holder(session: Session, holder: Document) -> None:
     session.refresh(holder, with_for_update=True)
 
 
-def _report_of(
-    proposal: Proposal, side: Side, plan: Document, requests: PlanRequests, accepted: AcceptedAmounts
-) -> Report:
-    report = requests.report(proposal, side, accepted)
-    if report.requested is not Requested.ABSENT:
-        return Report(Requested.NOTHING) if plan.state in _ABANDONED_STATES else report
+def _statement_of(proposal: Proposal, side: Side, plan: Document, requests: PlanRequests) -> Statement:
+    statement = requests.statement(proposal, side)
+    without_money = replace(statement, requested=Requested.NOTHING, own={}, listed={})
+    if statement.requested is not Requested.ABSENT:
+        return without_money if plan.state in _ABANDONED_STATES else statement
     revision = proposal.revision_of(proposal.acceptance) if side is Side.RECEIVER and proposal.acceptance else None
     if requests.edition and plan is proposal.holder and revision and revision.state is not OfferState.GONE:
-        return Report(Requested.NOTHING)  # It was accepted for the edition after the signed one.
-    return report
+        return without_money  # It was accepted for the edition after the signed one.
+    return statement
 
 
-def _with_new_reports(
-    uow: UnitOfWork, proposal: Proposal, plan: Document, requests: PlanRequests, accepted: AcceptedAmounts
-) -> Proposal:
+def _with_own_statement(uow: UnitOfWork, proposal: Proposal, plan: Document, requests: PlanRequests) -> Proposal:
     if plan.unit not in (proposal.sender, proposal.receiver):
         return proposal
     side = Side.SENDER if proposal.sender == plan.unit else Side.RECEIVER
-    current = proposal.current
-    report = _report_of(proposal, side, plan, requests, accepted)
-    events = []
-    if proposal.with_report(side, report) is not proposal:
-        events.append(add_event(uow, current.row, side, Act.REPORT, **proposal.columns_of(report)))
+    proposal = record_statement(uow, proposal, side, _statement_of(proposal, side, plan, requests))
     if side is Side.RECEIVER and proposal.state is OfferState.KEPT and proposal.current_answer is None:
-        events.append(add_event(uow, current.row, side, Act.DEFER, reason=current.reason))
-    return replace(proposal, events=[*proposal.events, *events]) if events else proposal
+        deferral = add_event(uow, proposal.current.row, side, Act.DEFER, reason=proposal.current.reason)
+        return replace(proposal, events=[*proposal.events, deferral])
+    return proposal
+
+
+def _with_agreed_amount(uow: UnitOfWork, proposal: Proposal) -> Proposal:
+    """Keep in a province's statement the amount that has replaced its offer, so that it outlasts the next change."""
+    statement = proposal.statement_of(Side.SENDER)
+    comparison = proposal.comparison
+    if proposal.is_from_office or statement is None or not comparison.is_known:
+        return proposal
+    is_replaced = proposal.terms.basis and comparison.agreed and comparison.agreed != proposal.terms.offered
+    agreed, basis = (comparison.agreed, proposal.terms.basis) if is_replaced else ({}, "")
+    return record_statement(uow, proposal, Side.SENDER, replace(statement, agreed=agreed, basis=basis))
 
 
 def _with_new_relays(uow: UnitOfWork, province: Document, proposals: list[Proposal]) -> list[Proposal]:

@@ -43,5 +43,6 @@ def is_carried_into(proposal: Proposal, later: Document) -> bool:
 
     Settled proposals do not follow that plan, so dropping a finished project causes no disagreement.
     """
-    reports = (report for side in Side for report in proposal.new_reports(side))
-    return bool(proposal.disagreements) or any(later.opened_at and event.at >= later.opened_at for event in reports)
+    changes = [stated.changed_at for stated in proposal.statements.values()]
+    changes += [report.at for side in Side for report in proposal.new_reports(side)]
+    return bool(proposal.disagreements) or any(at and later.opened_at and at >= later.opened_at for at in changes)

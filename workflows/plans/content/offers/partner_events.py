@@ -11,13 +11,23 @@ from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTS, Act, Sc
 from saanphaen.workflows.plans.content.offers.follow_up import lock_holder, reconcile
 from saanphaen.workflows.plans.content.offers.queries import OfferState
 from saanphaen.workflows.plans.content.offers.record import Position, load_proposals
+from saanphaen.workflows.plans.content.offers.recording import notify_of_changed_share, record_statement
+from saanphaen.workflows.plans.content.offers.statements import Stated
 from saanphaen.workflows.plans.content.storage.offer_notifications import notify_of_offers
 from saanphaen.workflows.plans.content.storage.removed_offers import OfferFate
 from saanphaen.workflows.plans.models import Document
 
 
-def add_partner_events(uow: UnitOfWork, holder: Document, events: Iterable[ProposalEvent]) -> list[ProposalEvent]:
-    """Store the unknown ones among another installation's events, in their order, and return them."""
+def add_partner_events(
+    uow: UnitOfWork,
+    holder: Document,
+    events: Iterable[ProposalEvent],
+    statements: Mapping[tuple[str, str], Stated] | None = None,
+) -> list[ProposalEvent]:
+    """Store the unknown ones among another installation's events, in their order, and return them.
+
+    `statements` replace that installation's earlier ones, by each proposal's key.
+    """
     lock_holder(uow.session, holder)
     before = load_proposals(uow.session, holder)
     known = {(event.offer_id, event.side, event.reference) for proposal in before for event in proposal.events}
@@ -31,7 +41,14 @@ def add_partner_events(uow: UnitOfWork, holder: Document, events: Iterable[Propo
         added.append(event)
         uow.session.add(event)
     uow.session.flush()
-    restated = {event for proposal in load_proposals(uow.session, holder) for event in proposal.restated}
+    restated: set[ProposalEvent] = set()
+    for proposal in load_proposals(uow.session, holder):
+        restated.update(proposal.restated)
+        if stated := (statements or {}).get(proposal.key):
+            side = Side.RECEIVER if proposal.sender == holder.unit else Side.SENDER
+            after = record_statement(uow, proposal, side, stated.statement, is_confirmed=stated.is_confirmed)
+            if side is Side.RECEIVER:
+                notify_of_changed_share(uow, proposal, after, holder)
     news = [event for event in added if event not in restated]
     for event in news:
         row = uow.session.get_one(Offer, event.offer_id)

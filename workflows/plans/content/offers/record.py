@@ -1,4 +1,4 @@
-"""Derives a proposal's positions, funding and disagreements from its events.
+"""Derives a proposal's positions, funding and disagreements from its events and the two sides' statements.
 
 Only the order of events within each side matters, so two installations agree once they hold the same events. The
 holder is the plan that stores a proposal: the receiver's, or the sender's if the receiver uses another installation.
@@ -7,8 +7,8 @@ holder is the plan that stores a proposal: the receiver's, or the sender's if th
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from functools import cached_property
 from typing import Final
@@ -18,21 +18,21 @@ from sqlalchemy.orm import Session, aliased
 
 from saanphaen.workflows.organization.geography import cluster_of
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
-from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE
+from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE, FundedAmount, Funder
 from saanphaen.workflows.plans.content.offers.events import (
     ACCEPTING_ACTS,
     ANSWER_ACTS,
     POSITION_ACTS,
     Act,
     Disagreement,
-    Report,
     Requested,
     Scope,
     Share,
     Side,
-    new_event,
 )
 from saanphaen.workflows.plans.content.offers.queries import OfferState, OfferWithState, is_from_office, offers_to
+from saanphaen.workflows.plans.content.offers.statements import Comparison, Stated, Statement, Terms, by_year, compare
+from saanphaen.workflows.plans.content.offers.stored_statements import load_statements, revision_amounts
 from saanphaen.workflows.plans.errors import PlanNotFound
 from saanphaen.workflows.plans.models import Cycle, Document
 from saanphaen.workflows.plans.states import VOID_STATES
@@ -68,7 +68,6 @@ STATE_BY_ANSWER: Final[dict[str, OfferState]] = {
     Act.DECLINE: OfferState.DECLINED,
     Act.DEFER: OfferState.KEPT,
 }
-_SHARE_RANKS: Final[dict[str | None, int]] = {Share.LESS: -1, Share.SAME: 0, Share.MORE: 1}
 _POSITION_BY_ACT: Final[dict[str, Position]] = {
     Act.PROPOSE: Position.PROPOSED,
     Act.REVISE: Position.REVISED,
@@ -83,6 +82,8 @@ class Proposal:
     holder: Document
     revisions: list[OfferWithState]
     events: list[ProposalEvent]
+    statements: Mapping[Side, Stated] = field(default_factory=dict)
+    offered_amounts: Sequence[FundedAmount] = ()  # those of the revision that a cluster accepted last
 
     @property
     def key(self) -> tuple[str, str]:
@@ -295,14 +296,9 @@ class Proposal:
 
     @property
     def is_accepted_without_money(self) -> bool:
-        """Whether the receiver's plan has the whole project, for which no plan has ever had an amount."""
-        reports = {event.target for side in Side for event in self.events_of(side) if event.act == Act.REPORT}
-        return (
-            self.acceptance is not None
-            and self.acceptance.scope == Scope.WHOLE
-            and self.requested_by(Side.RECEIVER) is Requested.NOTHING
-            and reports.isdisjoint({Requested.OWN, Requested.OTHER})
-        )
+        """Whether the cluster's plan has the whole project, which was offered without any amount."""
+        is_empty = self.requested_by(Side.RECEIVER) is Requested.NOTHING and not self.offered_amounts
+        return is_empty and self.acceptance is not None and self.acceptance.scope == Scope.WHOLE
 
     @property
     def has_unaccepted_revision(self) -> bool:
@@ -310,8 +306,7 @@ class Proposal:
         if self.acceptance is None or self.is_removed or self.position is Position.WITHDRAWN:
             return False
         accepted = self.revision_of(self.acceptance).row
-        receiver = self.reported_by(Side.RECEIVER)
-        is_cut = receiver is not None and receiver.share is Share.LESS
+        is_cut = self.comparison.cluster not in (None, self.terms.offered) and not self.is_from_office
         return accepted.sha256 != self.current.row.sha256 or (is_cut and accepted is not self.current.row)
 
     @property
@@ -364,25 +359,14 @@ class Proposal:
         """Whether a province's project is in the cluster's plan, with money from the cluster's budget."""
         return not self.is_from_office and self.requested_by(Side.RECEIVER) is Requested.OWN
 
-    def reported_by(self, side: Side) -> Report | None:
-        """Return what a side has told of its plan. A comparison counts only until the next acceptance."""
-        if (requested := self.requested_by(side)) is None:
-            return None
-        event = self.last(side, Act.REPORT)
-        if event is None or event.target_name not in _SHARE_RANKS:
-            return Report(requested)
-        if self.acceptance and event.basis == basis_of(self.acceptance):
-            return Report(requested, Share(event.target_name))
-        return Report(requested, Share.SAME if side is Side.SENDER else None)
+    def statement_of(self, side: Side) -> Statement | None:
+        """Return what a side states, whether its plan is here or a file has told it, or None if it has told nothing."""
+        return self.statements[side].statement if side in self.statements else reported_statement(self, side)
 
-    def columns_of(self, report: Report) -> dict[str, str]:
-        """Return the columns of the event that stores a report. Release 1.0.0 reads only its target."""
-        is_compared = report.share in {Share.LESS, Share.MORE}
-        return {
-            "target": report.requested,
-            "target_name": report.share or "",
-            "basis": basis_of(self.acceptance) if is_compared else "",
-        }
+    def with_statement(self, side: Side, statement: Statement, *, is_confirmed: bool = True) -> Proposal:
+        """Return the record as it would be with another statement."""
+        changed_at = self.statements[side].changed_at if side in self.statements else None
+        return replace(self, statements={**self.statements, side: Stated(statement, is_confirmed, changed_at)})
 
     def new_reports(self, side: Side) -> list[ProposalEvent]:
         """Return a side's reports, without those that only add a share to a report of release 1.0.0."""
@@ -394,20 +378,10 @@ class Proposal:
             or (previous.target, previous.target_name, report.target_name) != (report.target, "", Share.SAME)
         ]
 
-    def with_report(self, side: Side, report: Report) -> Proposal:
-        """Return the record as it would be after a report, or itself if the report tells nothing new."""
-        row = self.current.row
-        event = new_event(row, side, Act.REPORT, at=row.sent_at, **self.columns_of(report))
-        reported = replace(self, events=[*self.events, event])
-        return self if reported.reported_by(side) == self.reported_by(side) else reported
-
     def requested_by(self, side: Side) -> Requested | None:
         """Return what a side's plan requests, or None if that side has not told."""
-        if report := self.last(side, Act.REPORT):
-            return Requested(report.target)
-        if side is Side.SENDER:
-            return Requested.ABSENT if self.is_from_office else None
-        return None if self.acceptance else Requested.ABSENT
+        statement = self.statement_of(side)
+        return statement.requested if statement else None
 
     @cached_property
     def funding(self) -> Funding:
@@ -428,37 +402,40 @@ class Proposal:
         return Funding.UNKNOWN if is_unknown else Funding.NOBODY
 
     @cached_property
-    def disagreements(self) -> list[Disagreement]:
-        """The disagreements, including those that were acknowledged. An office has no plan that could disagree."""
-        sender = self.reported_by(Side.SENDER)
-        receiver = self.reported_by(Side.RECEIVER)
-        if self.is_from_office or sender is None or receiver is None:
-            return []
-        excess = _SHARE_RANKS.get(sender.share, 0) - _SHARE_RANKS.get(receiver.share, 0)
-        applies = {
-            Disagreement.REQUESTED_TWICE: self.funding is Funding.BOTH and (sender.share is None or excess < 0),
-            Disagreement.NOT_FUNDED: self._lacks_cluster_money(sender, receiver, excess),
-        }
-        return [kind for kind, is_found in applies.items() if is_found]
-
-    def _lacks_cluster_money(self, sender: Report, receiver: Report, excess: int) -> bool:
-        """Return whether the province relies on money that the cluster has declined, dropped or not fully accepted.
-
-        Neither side knows the other's amount. If both have raised or both have cut it, only a revision shows that they
-        agree. A province also relies on the cluster if it has given up its own money for an accepted project.
-        """
-        was_accepted = self.last(Side.RECEIVER, *ACCEPTING_ACTS) is not None
-        has_given_up = sender.requested is Requested.NOTHING or (
-            sender.requested is Requested.ABSENT and receiver.requested in {Requested.NOTHING, Requested.ABSENT}
+    def terms(self) -> Terms:
+        """What the answers say about the money. Neither a withdrawn offer nor a merge without parts agrees on any."""
+        acceptance = self.acceptance
+        is_standing = self.position is not Position.WITHDRAWN
+        is_taken_on = is_standing and acceptance is not None and acceptance.scope == Scope.WHOLE
+        is_reconsidered = self.is_requested_by_cluster and self.is_undecided and self.state is not OfferState.KEPT
+        return Terms(
+            offered=by_year(self.offered_amounts, Funder.PROVINCE, Funder.CLUSTER) if is_standing else {},
+            basis=basis_of(acceptance) if is_taken_on else "",
+            is_declined=acceptance is None and self.last(Side.RECEIVER, *ACCEPTING_ACTS) is not None,
+            is_pending=self.is_awaiting_first_answer or is_reconsidered,
         )
-        is_standing = was_accepted and self.position is not Position.WITHDRAWN and not self.is_accepted_without_money
-        if sender.share is None and not (has_given_up and is_standing):
-            return False
-        if receiver.requested is not Requested.OWN:
-            return not self.is_awaiting_first_answer
-        if self.is_undecided and self.state is not OfferState.KEPT:
-            return False
-        return excess > 0 or (excess == 0 and receiver.share is not None) or (was_accepted and not self.acceptance)
+
+    @cached_property
+    def comparison(self) -> Comparison:
+        """The agreed amount beside the two requests. An office has no plan that could disagree."""
+        if self.is_from_office:
+            return Comparison({}, {}, {}, {}, ())
+        return compare(self.terms, self.statement_of(Side.SENDER), self.statement_of(Side.RECEIVER))
+
+    @property
+    def disagreements(self) -> list[Disagreement]:
+        """The disagreements, including those that were acknowledged."""
+        return list(self.comparison.disagreements)
+
+    @property
+    def is_confirmed(self) -> bool:
+        """Whether a partner on another installation has confirmed the position in its latest file."""
+        return all(stated.is_confirmed for stated in self.statements.values())
+
+    @property
+    def is_settled(self) -> bool:
+        """Whether both sides' amounts are known and confirmed, and add up to what was agreed."""
+        return self.comparison.is_known and self.is_confirmed and not self.disagreements
 
     @property
     def needs_revision(self) -> bool:
@@ -478,6 +455,13 @@ class Proposal:
     @cached_property
     def basis(self) -> str:
         """A hash of the current facts. An acknowledgement lapses when they change."""
+        figures = self.comparison.cluster, self.comparison.province, self.comparison.listed
+        facts = [basis_of(*self.latest_acts), *(sorted((yearly or {}).items()) for yearly in figures)]
+        return hashlib.sha256(repr(facts).encode()).hexdigest()[:32]
+
+    @property
+    def reported_basis(self) -> str:
+        """The `basis` as earlier releases computed it from their reports."""
         return basis_of(*self.latest_acts, *(report for side in Side for report in self.new_reports(side)[-1:]))
 
     def open_disagreements(self, side: Side) -> list[Disagreement]:
@@ -496,10 +480,14 @@ class Proposal:
         """
         if acknowledgement.basis == self.basis:
             return True
+        if any(stated.changed_at for stated in self.statements.values()):
+            return False
+        if acknowledgement.basis == self.reported_basis:
+            return True
         earlier = replace(self, events=self.events[: self.events.index(acknowledgement)])
         pairs = zip(earlier.latest_acts, self.latest_acts, strict=True)
         return (
-            acknowledgement.basis == earlier.basis
+            acknowledgement.basis == earlier.reported_basis
             and all(new is old or (new and self.restated.get(new, new) is old) for old, new in pairs)
             and all(self._confirms_report(side, next(reversed(earlier.new_reports(side)), None)) for side in Side)
         )
@@ -522,6 +510,33 @@ class OpenDisagreement:
     proposal: Proposal
     kind: Disagreement
     side: Side
+
+
+def reported_statement(proposal: Proposal, side: Side) -> Statement | None:
+    """Return what a side's events imply without a statement. The reports of earlier releases tell no amounts."""
+    acceptance = proposal.acceptance
+    if (report := proposal.last(side, Act.REPORT)) is None:
+        has_no_project = proposal.is_from_office if side is Side.SENDER else acceptance is None
+        return Statement(Requested.ABSENT, {}) if has_no_project else None
+    requested = Requested(report.target)
+    is_bare_merge = acceptance is not None and acceptance.scope == Scope.WITHOUT_PARTS and not proposal.is_from_office
+    if side is Side.RECEIVER and is_bare_merge and requested is Requested.OWN:
+        requested = Requested.NOTHING  # The report counted the money of the project that absorbed the offer.
+    share = report.target_name
+    if share and not (acceptance and report.basis == basis_of(acceptance)):
+        share = Share.SAME if side is Side.SENDER else ""
+    return Statement(requested, share=str(share))
+
+
+def with_offered_amounts(session: Session, proposals: Sequence[Proposal]) -> list[Proposal]:
+    """Return the proposals with the amounts of the revisions that a cluster accepted last."""
+    hashes = {
+        proposal.key: proposal.revision_of(accepted).row.sha256
+        for proposal in proposals
+        if not proposal.is_from_office and (accepted := proposal.last(Side.RECEIVER, *ACCEPTING_ACTS))
+    }
+    amounts = revision_amounts(session, set(hashes.values()))
+    return [replace(proposal, offered_amounts=amounts.get(hashes.get(proposal.key, ""), ())) for proposal in proposals]
 
 
 def _version_1_facts(event: ProposalEvent) -> tuple[object, ...]:
@@ -554,7 +569,9 @@ def load_proposals(session: Session, holder: Document, *conditions: ColumnElemen
     for event in session.scalars(events.order_by(ProposalEvent.id)) if proposals else ():
         if event.offer_id in by_revision:  # Another transaction may have added a revision between the two queries.
             by_revision[event.offer_id].events.append(event)
-    return list(proposals.values())
+    statements = load_statements(session, holder, proposals) if proposals else {}
+    stated = [replace(proposal, statements=statements[key]) for key, proposal in proposals.items()]
+    return with_offered_amounts(session, stated)
 
 
 def get_proposal(session: Session, plan: Document, offer_id: int) -> Proposal:

@@ -1,14 +1,20 @@
-"""Stores the events of this installation's side, and keeps each revision's `state` in step with all events."""
+"""Stores events and statements, and keeps each revision's `state` in step with all events."""
 
 from __future__ import annotations
 
 import uuid
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
-from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTS, ANSWER_ACTS, Act, Side, new_event
+from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTS, ANSWER_ACTS, Act, Requested, Side, new_event
 from saanphaen.workflows.plans.content.offers.queries import OfferState
 from saanphaen.workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal, ends_acceptance
+from saanphaen.workflows.plans.content.offers.statements import Stated, Statement
+from saanphaen.workflows.plans.content.offers.stored_statements import store_statement
+from saanphaen.workflows.plans.content.storage.offer_notifications import notify_of_offers
+from saanphaen.workflows.plans.content.storage.removed_offers import OfferFate
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -19,10 +25,43 @@ def add_event(
     context: UnitOfWork | ActorContext, offer: Offer, side: Side, act: Act, **columns: object
 ) -> ProposalEvent:
     """Record an act. Its reference is random, so that a restored backup cannot reuse one."""
-    author = None if act in (Act.REPORT, Act.RELAY, Act.DEFER) else context.actor.id
+    author = None if act in (Act.RELAY, Act.DEFER) else context.actor.id
     event = new_event(offer, side, act, at=context.now, reference=uuid.uuid4().hex, author=author, **columns)
     context.session.add(event)
     return event
+
+
+def record_statement(
+    uow: UnitOfWork, proposal: Proposal, side: Side, statement: Statement, *, is_confirmed: bool = True
+) -> Proposal:
+    """Store a side's statement unless it is the stored one, and return the record with it."""
+    stored = proposal.statements.get(side)
+    is_changed = not _says_the_same(proposal.statement_of(side), statement)
+    stated = Stated(statement, is_confirmed, uow.now if is_changed else stored.changed_at if stored else None)
+    if stated == stored:
+        return proposal
+    store_statement(uow.session, proposal.holder, proposal.key, side, stated)
+    return replace(proposal, statements={**proposal.statements, side: stated})
+
+
+def notify_of_changed_share(uow: UnitOfWork, before: Proposal, after: Proposal, province: Document) -> None:
+    """Tell a province that its cluster has cut, raised or moved what it accepted. A removal has its own notice."""
+    old, new = before.comparison.cluster, after.comparison.cluster
+    offered = after.terms.offered
+    is_in_plan = after.terms.basis and after.requested_by(Side.RECEIVER) is not Requested.ABSENT
+    if is_in_plan and new is not None and new not in (old, offered):
+        was = old or offered
+        changes = [[year, was.get(year, 0), new.get(year, 0)] for year in sorted({*was, *new})]
+        notify_of_offers(
+            uow.session, province, [after.current.row], now=uow.now, fate=OfferFate.RESIZED, amounts=changes
+        )
+
+
+def _says_the_same(earlier: Statement | None, later: Statement) -> bool:
+    """Return whether a request is unchanged. Telling the amounts that an earlier release left out is no change."""
+    if earlier is None or earlier.requested is not later.requested:
+        return False
+    return earlier.own is None or (earlier.own, earlier.listed) == (later.own, later.listed)
 
 
 def update_revisions(proposal: Proposal) -> None:

@@ -52,6 +52,7 @@ def notify_of_offers(
     name: str = "",
     event: ProposalEvent | None = None,
     to_office: bool = False,
+    amounts: Sequence[Sequence[int]] = (),
 ) -> bool:
     """Notify the writers of a plan of the current state of offers that were sent together.
 
@@ -59,7 +60,8 @@ def notify_of_offers(
     to that and is omitted. `into_from` is the source province of the project into which the offer was merged.
     `event` is the act to report, if it is not a new offer. An office, and not the writers, hears of its own answers.
     `name` replaces the name of the first offer. With `to_office`, the office hears of an act that the planners entered
-    for it. Return whether anybody holds the position that is to be notified.
+    for it. `amounts` has each year with the cluster's satang before and after a change. Return whether anybody holds
+    the position that is to be notified.
     """
     first = offers[0]
     has_office = document.level == PlanLevel.PROVINCE and first.province != document.unit
@@ -85,6 +87,9 @@ def notify_of_offers(
         facts["sender_office"] = get_unit(session, first.province).name_th
     # `turn` counts the offer's answers and withdrawals, so each of them is notified once.
     key = f"offer:{first.id}:{first.turn}" + (f":{fate}:{now.timestamp()}" if fate else "")
+    if amounts:
+        facts["amounts"] = amounts
+        key += ":" + "-".join(str(number) for change in amounts for number in change)
     people = sorted({holder.person for holder in holders_of_any(session, [position], now)})
     notices = [Notice(person_id=person_id, kind=MessageKind.PLAN_OFFER, key=key, facts=facts) for person_id in people]
     notify(session, notices, now=now)

@@ -6,7 +6,6 @@ This module covers only changes that the cluster makes without answering the off
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Callable, Collection, Mapping
 from enum import StrEnum
 from typing import Final
@@ -17,14 +16,13 @@ from sqlalchemy import select
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.core.hooks import Hook
 from saanphaen.workflows.plans.content.models import ContentObject, Offer
-from saanphaen.workflows.plans.content.objects.funders import Funder, funder_of
 from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.storage.offer_notifications import find_source_plan, notify_of_offers
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.states import PlanLevel
 
 MONEY_LISTENER: Final = Hook[Callable[[UnitOfWork, Document], None]]("money listener")
-"""Runs after a command has changed which projects a development plan has, or whose money they request."""
+"""Runs after a command has changed which projects a development plan has, or the money that they request."""
 
 
 class OfferFate(StrEnum):
@@ -32,6 +30,7 @@ class OfferFate(StrEnum):
 
     REMOVED = "removed"
     PARTS_REMOVED = "parts_removed"  # activities that were merged into a project that stays
+    RESIZED = "resized"  # the cluster requests other amounts than it accepted
     RESTORED = "restored"
     PICKABLE = "pickable"  # the upgrade has made its money the cluster's
 
@@ -39,28 +38,16 @@ class OfferFate(StrEnum):
 class OfferRemovalTracker:
     """The projects and the copied activities that one command adds and removes."""
 
-    def __init__(self, level: str) -> None:
-        self._level = level
+    def __init__(self) -> None:
         self._rows: list[ContentObject] = []
         self.has_changed_funding = False
 
-    def record_funding(self, row: ContentObject, field: str, old: object, new: object) -> None:
-        """Note a change that may alter who funds a project. The size of an amount matters only if the cluster pays."""
+    def record_funding(self, row: ContentObject, field: str) -> None:
+        """Note a change that may alter what the plan requests for a project."""
         if row.kind in (Kind.PROJECT, Kind.ACTIVITY):
-            self.has_changed_funding |= not field or (field == "money" and self._funding(old) != self._funding(new))
+            self.has_changed_funding |= field in {"", "money"}
         if row.kind == Kind.PROJECT:  # A total without years keeps its source as typed text.
             self.has_changed_funding |= field in {"typed", "stated_total", "funder"}
-
-    def _funding(self, money: object) -> Counter[tuple[str, Funder]]:
-        funding: Counter[tuple[str, Funder]] = Counter()
-        for amount in money if isinstance(money, list) else ():
-            stored = Funder(amount["funder"]) if "funder" in amount else None
-            key = amount["stage"], funder_of(amount.get("source", ""), self._level, stored=stored)
-            if Funder.CLUSTER in (key[1], self._level):
-                funding[key] += amount["satang"]
-            elif amount["satang"]:
-                funding[key] = 1
-        return funding
 
     def record_change(self, row: ContentObject) -> None:
         """Record an object that was added or removed."""

@@ -196,7 +196,7 @@ class WorkingCopy:
         # Objects that were just added or renamed, and to which typed links may refer.
         self._newly_named: set[str] = set()
         self._cuts = BudgetCuts()
-        self.offer_removals = OfferRemovalTracker(document.level)
+        self.offer_removals = OfferRemovalTracker()
         # Callers set this to log their changes as imported rather than as manual edits.
         self.is_import = False
         # An action plan or an intake cannot change the goals and issues that it copied from its development plan.
@@ -479,7 +479,7 @@ class WorkingCopy:
             self._newly_named.add(row.uid)
         if action in (ChangeAction.ADDED, ChangeAction.REMOVED):
             self.offer_removals.record_change(row)
-        self.offer_removals.record_funding(row, field, old, new)
+        self.offer_removals.record_funding(row, field)
         self._cuts.record_change(row, field, old, new)
         logged_action = f"{action}{IMPORT_SUFFIX}" if self.is_import else str(action)
         self._log.append({"uid": row.uid, "revision": row.revision, "act": logged_action, "field": field, **values})

@@ -15,7 +15,7 @@ from saanphaen.workflows.plans.content.objects.rows import content_from_file, re
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.offers.errors import TooManyOffers
 from saanphaen.workflows.plans.content.offers.events import POSITION_ACTS, Act, Side, new_event
-from saanphaen.workflows.plans.content.offers.funding import PlanRequests, accepted_amounts
+from saanphaen.workflows.plans.content.offers.funding import PlanRequests
 from saanphaen.workflows.plans.content.offers.partner_events import add_partner_events
 from saanphaen.workflows.plans.content.offers.queries import OfferState, OfferWithState, offered_content
 from saanphaen.workflows.plans.content.offers.record import Position, Proposal
@@ -171,12 +171,6 @@ class FileChanges:
 
     def _new_events(self, proposal: Proposal) -> list[ProposalEvent]:
         package = self._package
-        if self._edition_requests and not any(event.reference for event in proposal.events_of(Side.SENDER)):
-            accepted = accepted_amounts(self._session, [proposal])
-            report = self._edition_requests.report(proposal, Side.SENDER, accepted)
-            columns = proposal.columns_of(report)
-            event = new_event(proposal.current.row, Side.SENDER, Act.REPORT, at=self._issued_at, **columns)
-            return [] if proposal.with_report(Side.SENDER, report) is proposal else [event]
         if package.version > 1 or package.edition:
             return list(self._unknown_events(proposal))
         if package.kind is PackageKind.ANSWERS:

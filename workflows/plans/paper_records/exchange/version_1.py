@@ -12,7 +12,6 @@ from saanphaen.workflows.plans.content.offers.events import (
     NO_POSITION,
     POSITION_ACTS,
     Act,
-    Report,
     Requested,
     Scope,
     Side,
@@ -72,7 +71,7 @@ def omitted_events(proposal: Proposal, side: Side) -> list[ProposalEvent]:
         needs_report = len(proposal.new_reports(side)) > 1 or bool(proposal.disagreements)
     else:
         implied = Requested.OWN if proposal.acceptance and not proposal.is_removed else Requested.ABSENT
-        needs_report = proposal.reported_by(side) != Report(implied)
+        needs_report = proposal.requested_by(side) is not implied
         if proposal.answer and proposal.answer.act in (Act.RETURN, Act.REFER):
             events.append(proposal.answer)
     if reports and needs_report:

@@ -1,0 +1,62 @@
+"""Loads and stores the statements of proposals, and reads the amounts of the revisions that were accepted."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from typing import Final
+
+import orjson
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from saanphaen.engine import Cache
+from saanphaen.workflows.plans.content.models import ProposalStatement
+from saanphaen.workflows.plans.content.objects.funders import FundedAmount, funded_amounts
+from saanphaen.workflows.plans.content.objects.rows import read_file
+from saanphaen.workflows.plans.content.offers.events import Side
+from saanphaen.workflows.plans.content.offers.statements import Stated, Statement
+from saanphaen.workflows.plans.content.storage.sealing import intact_files
+from saanphaen.workflows.plans.models import Document
+
+_amounts_by_revision: Final = Cache[str, Sequence[FundedAmount]](5_000)
+
+
+def load_statements(
+    session: Session, holder: Document, keys: Collection[tuple[str, str]]
+) -> dict[tuple[str, str], dict[Side, Stated]]:
+    """Return the statements about some proposals, by each proposal's sender and uid."""
+    statements: dict[tuple[str, str], dict[Side, Stated]] = {key: {} for key in keys}
+    query = select(ProposalStatement).filter_by(document_id=holder.id).execution_options(populate_existing=True)
+    if len(keys) == 1:
+        query = query.where(ProposalStatement.uid.in_([uid for _sender, uid in keys]))
+    for row in session.scalars(query.where(ProposalStatement.province.in_({sender for sender, _uid in keys}))):
+        if (key := (row.province, row.uid)) in statements:
+            statement = Statement.from_json(orjson.loads(row.data))
+            statements[key][Side(row.side)] = Stated(statement, row.is_confirmed, row.changed_at)
+    return statements
+
+
+def store_statement(session: Session, holder: Document, key: tuple[str, str], side: Side, stated: Stated) -> None:
+    """Replace a side's statement about a proposal. The caller holds the holder's lock."""
+    session.merge(
+        ProposalStatement(
+            document_id=holder.id,
+            province=key[0],
+            uid=key[1],
+            side=side,
+            data=orjson.dumps(stated.statement.to_json()).decode(),
+            is_confirmed=stated.is_confirmed,
+            changed_at=stated.changed_at,
+        )
+    )
+
+
+def revision_amounts(session: Session, hashes: Collection[str]) -> Mapping[str, Sequence[FundedAmount]]:
+    """Return the amounts of sealed revisions by their hashes. A damaged revision is left out."""
+    found = {sha256: amounts for sha256 in hashes if (amounts := _amounts_by_revision.get(sha256)) is not None}
+    missing = [sha256 for sha256 in hashes if sha256 not in found]
+    for sha256, body in intact_files(session, missing) if missing else ():
+        projects = read_file(body.encode()).map_projects(funded_amounts)
+        found[sha256] = [amount for project in projects.values() for amount in project]
+        _amounts_by_revision.put(sha256, found[sha256])
+    return found
