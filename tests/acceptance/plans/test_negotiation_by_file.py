@@ -21,10 +21,11 @@ from saanphaen.workflows.plans.content.objects.values import Money
 from saanphaen.workflows.plans.content.offers.answering import OfferReply, possible_outcomes, record_offer_answer
 from saanphaen.workflows.plans.content.offers.events import Side
 from saanphaen.workflows.plans.content.offers.follow_up import acknowledge
-from saanphaen.workflows.plans.content.offers.marking import funder_to_mark, mark_funder
+from saanphaen.workflows.plans.content.offers.funding import PlanRequests
 from saanphaen.workflows.plans.content.offers.queries import find_offer_holder, offered_content
 from saanphaen.workflows.plans.content.offers.record import load_proposals
 from saanphaen.workflows.plans.content.offers.sending import offer_projects, withdraw
+from saanphaen.workflows.plans.content.offers.settling import remedies, settle
 from saanphaen.workflows.plans.content.queries import working_copy
 from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
 from saanphaen.workflows.plans.editions.lifecycle import get_document
@@ -94,8 +95,8 @@ class Planner:
         reason = f"เหตุผล {number}"
         if move == "withdraw":
             withdraw(uow, self.key, row.id, reason)
-        elif move == "mark" and (funder := funder_to_mark(proposal, working_copy(uow, self.key))):
-            mark_funder(uow, self.key, row.id, funder)
+        elif move == "mark" and (found := remedies(proposal, Side.SENDER, PlanRequests(working_copy(uow, self.key)))):
+            settle(uow, self.key, row.id, next(iter(found)))
         elif move == "acknowledge" and proposal.open_disagreements(self.side):
             acknowledge(uow, self.key, row.id, reason)
         elif move == "remove" and proposal.state == "taken":

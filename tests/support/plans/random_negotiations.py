@@ -17,17 +17,17 @@ from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.structure.offices import add_office
 from saanphaen.workflows.plans.content.models import Offer, ProposalTask
-from saanphaen.workflows.plans.content.objects.funders import Funder, totals_by_funder
+from saanphaen.workflows.plans.content.objects.funders import totals_by_funder
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Money
 from saanphaen.workflows.plans.content.offers.answering import OfferReply, record_offer_answer
 from saanphaen.workflows.plans.content.offers.events import Disagreement, Scope, Side
 from saanphaen.workflows.plans.content.offers.follow_up import acknowledge
-from saanphaen.workflows.plans.content.offers.marking import mark_funder
 from saanphaen.workflows.plans.content.offers.queries import offered_content
 from saanphaen.workflows.plans.content.offers.record import load_proposals
 from saanphaen.workflows.plans.content.offers.sending import changed_since_offered, offer_projects, withdraw
+from saanphaen.workflows.plans.content.offers.settling import Remedy, settle
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
 from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
 from saanphaen.workflows.plans.editions.lifecycle import get_document
@@ -193,7 +193,7 @@ class Negotiation:
         self.run(PROVINCE, withdraw, _pick(self.offers, index).current.row.id, REASON)
 
     def mark(self, index, funder):
-        self.run(PROVINCE, mark_funder, _pick(self.offers, index).current.row.id, Funder(funder))
+        self.run(PROVINCE, settle, _pick(self.offers, index).current.row.id, Remedy(funder))
 
     def explain(self, index, unit):
         self.run(unit, acknowledge, _pick(self.offers, index).current.row.id, REASON)

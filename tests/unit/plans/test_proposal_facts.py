@@ -46,7 +46,7 @@ def test_a_total_without_years_is_requested_from_its_source(side, act, source, e
     )
     requests = PlanRequests(Content(FRAME, [project]))
     proposal = proposal_after(side, act)
-    assert (requests.report(proposal, side, {}).requested, requests.satang(proposal, side, {})) == expected
+    assert (requests.statement(proposal, side).requested, requests.satang(proposal, side)) == expected
 
 
 @pytest.mark.parametrize("act", [Act.PROPOSE, Act.WITHDRAW])
@@ -108,6 +108,6 @@ def test_a_province_owes_a_report_that_has_changed_or_causes_a_disagreement(repo
 )
 def test_an_explanation_of_inferred_facts_lapses_only_if_they_change(answer, reports, is_open):
     proposal = with_inferred_acceptance(with_reports(proposal_after(Side.SENDER, Act.PROPOSE), Side.SENDER, ["own"]))
-    proposal = with_event(proposal, Side.SENDER, Act.ACKNOWLEDGE, target="funded_twice", basis=proposal.basis)
+    proposal = with_event(proposal, Side.SENDER, Act.ACKNOWLEDGE, target="funded_twice", basis=proposal.reported_basis)
     proposal = with_reports(with_event(proposal, Side.RECEIVER, answer, reference="answer"), Side.RECEIVER, reports)
     assert bool(proposal.open_disagreements(Side.SENDER)) == is_open

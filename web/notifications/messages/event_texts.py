@@ -7,7 +7,7 @@ comment from a consultation, and an offer is a project that a province proposes 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Final
+from typing import Final, cast
 
 from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
@@ -16,8 +16,10 @@ from flask_babel import lazy_gettext as _l
 from saanphaen.web.core.text import labels
 from saanphaen.web.core.text.areas import area_name
 from saanphaen.web.core.text.formatting import weekday_date
+from saanphaen.web.core.text.years import year_label
 from saanphaen.web.notifications.messages.new_task_texts import shorten_to_line
 from saanphaen.workflows.core.form_values import as_day, mapping, number, text
+from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.notifications.kinds import RequestChange, TaskRemoval
 from saanphaen.workflows.plans.content.offers.events import Scope
 from saanphaen.workflows.plans.content.offers.queries import OfferState
@@ -151,6 +153,8 @@ def describe_offer(facts: Mapping[str, object], _unit: str) -> str:
     """Describe what the other side did with a proposal."""
     if text(facts, "act") == "relay":
         return str(_RELAY_TEXTS[text(facts, "how")]) % {"name": text(facts, "name")}
+    if text(facts, "how") == OfferFate.RESIZED:
+        return _describe_changed_share(facts)
     if sentence := _describe_proposal_act(facts):
         return sentence
     placeholders = {
@@ -171,6 +175,33 @@ def describe_offer(facts: Mapping[str, object], _unit: str) -> str:
     if origin := text(facts, "into_from"):
         sentence += " " + _("That project of the cluster came from the province %(name)s.", name=area_name(origin))
     return sentence
+
+
+def _describe_changed_share(facts: Mapping[str, object]) -> str:
+    """Name the cluster's amounts before and after a cut or a move, for the whole project and for each changed year."""
+    changes = cast("list[list[int]]", facts["amounts"])
+    name = text(facts, "name")
+    before, after = (format_baht(sum(change[column] for change in changes)) for column in (1, 2))
+    sentence = (
+        _(
+            "The cluster has moved money of “%(name)s” between years. It still requests %(new)s baht.",
+            name=name,
+            new=after,
+        )
+        if before == after
+        else _(
+            "The cluster now requests %(new)s baht for “%(name)s”. Before, it was %(old)s baht.",
+            name=name,
+            old=before,
+            new=after,
+        )
+    )
+    years = [
+        f"{year_label(year)}: {format_baht(old)} → {format_baht(new)}"
+        for year, old, new in changes
+        if year and old != new
+    ]
+    return f"{sentence} ({' · '.join(years)})" if len(changes) > 1 and years else str(sentence)
 
 
 def summarize_proposals(messages: Sequence[Mapping[str, object]]) -> str:

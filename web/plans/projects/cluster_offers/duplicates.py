@@ -277,21 +277,6 @@ def _detailed_facts(content: Content, uid: str, offer: Offer | None = None) -> d
     return facts
 
 
-def read_projects_of_other_plan(
-    read: Reading, workspace: Workspace, plan: Document, uids: Sequence[str]
-) -> tuple[dict[str, ProjectSummary | SealedProject], int | None]:
-    """Return projects from the newest edition of another plan that the user may read, and its number."""
-    sources = {
-        key: source
-        for key, source in _searchable_sources(read, workspace.place["cycle"]).items()
-        if source.document.id == plan.id
-    }
-    projects = {
-        candidate.uid: candidate.project for candidate in _sealed_candidates(read, sources, SealedProject.uid.in_(uids))
-    }
-    return projects, next((source.edition for source in sources.values()), None)
-
-
 def _searchable_sources(read: Reading, cycle: str) -> dict[str, SearchSource]:
     return get_search_scope(read.session, sight(), current_user.actor.capacity, cycle=cycle).sources
 

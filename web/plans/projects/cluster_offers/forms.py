@@ -68,6 +68,7 @@ class ReplyForm(Form):
     turn = Parameter(int, default=0)
     into = Code()
     with_parts = Button()
+    takes_offered_amounts = Button()
 
     @classmethod
     def of(cls, proposal: Proposal) -> ReplyForm:
@@ -87,6 +88,7 @@ class ReplyForm(Form):
             turn=self.turn,
             into=self.into,
             with_parts=self.with_parts,
+            takes_offered_amounts=self.takes_offered_amounts,
             due=self.due,
             funder=self.funder,
             to_cluster=self.to_cluster,

@@ -9,10 +9,10 @@ from flask import url_for
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.offers.events import Act, Disagreement, Requested, Side
 from saanphaen.workflows.plans.content.offers.queries import OfferState, OfferWithState
 from saanphaen.workflows.plans.content.offers.record import Funding, Position, Proposal
+from saanphaen.workflows.plans.content.offers.settling import Remedy
 
 POSITION_LABELS: Final[Mapping[Position, LazyString]] = {
     Position.PROPOSED: _l("Proposal sent"),
@@ -50,12 +50,16 @@ DISAGREEMENT_LABELS: Final[Mapping[Disagreement, LazyString]] = {
 }
 EXPLANATIONS: Final[Mapping[Disagreement, LazyString]] = {
     Disagreement.REQUESTED_TWICE: _l("The province and the cluster both request this money from their own budgets."),
-    Disagreement.NOT_FUNDED: _l("The province relies on the cluster for money that the cluster does not request."),
+    Disagreement.NOT_FUNDED: _l("In at least one year, neither plan requests money that the project relies on."),
     Disagreement.ABOVE_AGREED: _l("The plans request more than the two sides agreed."),
 }
-MARK_LABELS: Final[Mapping[Funder, LazyString]] = {
-    Funder.CLUSTER: _l("Mark as the cluster's money"),
-    Funder.PROVINCE: _l("Mark as the province's money"),
+REMEDY_LABELS: Final[Mapping[Remedy, LazyString]] = {
+    Remedy.MARK_CLUSTER: _l("Mark as the cluster's money"),
+    Remedy.MARK_PROVINCE: _l("Mark as the province's money"),
+    Remedy.FUND_REST: _l("Request the rest from the province's budget"),
+    Remedy.ADOPT: _l("Use the cluster's amounts"),
+    Remedy.MATCH: _l("Request what the province expects"),
+    Remedy.RELEASE: _l("Leave the money with the province"),
 }
 REQUEST_LABELS: Final[Mapping[Requested, LazyString]] = {
     Requested.OWN: _l("The plan requests its own budget"),

@@ -28,19 +28,17 @@ from saanphaen.web.plans.projects.cluster_offers.duplicates import (
     Duplicates,
     compare_offer_with_candidate,
     compare_project_summaries,
-    read_projects_of_other_plan,
 )
 from saanphaen.web.plans.projects.cluster_offers.table import record_context, table_context
 from saanphaen.web.plans.working_copy import Workspace
 from saanphaen.workflows.core.money import format_baht
-from saanphaen.workflows.plans.content.models import Offer, SealedProject
+from saanphaen.workflows.plans.content.models import Offer
 from saanphaen.workflows.plans.content.new_plan.copying import copies_by_origin
-from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.offers.answering import possible_outcomes
 from saanphaen.workflows.plans.content.offers.events import Side
 from saanphaen.workflows.plans.content.offers.follow_up import is_settled_in_draft
-from saanphaen.workflows.plans.content.offers.marking import funder_to_mark, plan_to_mark
+from saanphaen.workflows.plans.content.offers.funding import PlanRequests
 from saanphaen.workflows.plans.content.offers.merged import (
     parts_from_offers,
     remnants_of_offer,
@@ -65,6 +63,7 @@ from saanphaen.workflows.plans.content.offers.queries import (
 )
 from saanphaen.workflows.plans.content.offers.record import Position, Proposal, load_proposals
 from saanphaen.workflows.plans.content.offers.sending import changed_since_offered, member_provinces
+from saanphaen.workflows.plans.content.offers.settling import plan_to_settle, remedies
 from saanphaen.workflows.plans.content.projects.budget_totals import count_omitted_from_budget, project_budget
 from saanphaen.workflows.plans.content.projects.summaries import ProjectSummary, summary_of
 from saanphaen.workflows.plans.content.similarity.across_plans import Proximity
@@ -112,7 +111,7 @@ OFFER_LABELS: Final = {
     "funding": labels.FUNDING_LABELS,
     "disagreements": labels.DISAGREEMENT_LABELS,
     "explanations": labels.EXPLANATIONS,
-    "marks": labels.MARK_LABELS,
+    "remedies": labels.REMEDY_LABELS,
     "requests": labels.REQUEST_LABELS,
     "acts": labels.ACT_LABELS,
     "outcomes": labels.OUTCOME_LABELS,
@@ -174,7 +173,7 @@ def sent_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
         "is_signed": is_signed(cluster),
         **table,
         **list_context(workspace, is_from_office=False),
-        "marks": _marks(read, workspace, table["rows"]),
+        **_remedies_context(read, workspace, table["rows"], Side.SENDER),
         "changed": changed,
         "lines": projects,
         # the pagination of the projects
@@ -185,7 +184,6 @@ def sent_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
         "has_offered_all": bool(already_offered & content.items.keys()),
         "duplicates": duplicates,
         "alike": likely_duplicates,
-        "resized": _changed_budgets(read, workspace, cluster, [proposal.current for proposal in table["rows"]]),
         "budgets": {project.uid: _budget(content, project.uid) for project in projects},
         "neighbours": [code for code in member_provinces(cluster) if code != unit],
         "task": next(iter(_open_tasks(read, workspace, "cluster_input")), None),
@@ -212,15 +210,15 @@ def received_offers_context(
     context |= list_context(workspace, is_from_office=not is_cluster, office=office)
     shown: Sequence[Proposal] = context["rows"]
     context |= _merged_offers_context(read, plan, shown)
-    context |= {"project_call": None, "drafts": (), "changed": (), "marks": {}}
+    context |= {"project_call": None, "drafts": (), "changed": ()}
+    context |= _remedies_context(read, workspace, shown, Side.RECEIVER)
     if not is_cluster:
-        return context | {"duplicates": None, "resized": {}, "silent": ()}
+        return context | {"duplicates": None, "silent": ()}
     offers = [proposal.current for proposal in proposals]
     waiting_ids = [f"alike-{proposal.current.row.id}" for proposal in shown if proposal.awaits_answer]
     return context | {
         "duplicates": Duplicates.of_offers(read, workspace, offers, context["indexed"]) if waiting_ids else None,
         "duplicate_ids": waiting_ids,
-        "resized": _changed_budgets(read, workspace, plan, [proposal.current for proposal in shown]),
         # The provinces that have sent no input yet.
         "silent": {member.province for member in inputs_to(read.session, plan) if member.received_at is None},
     }
@@ -235,9 +233,11 @@ def single_offer_context(
     offer_content = offered_content(read.session, offered.row)
     may_speak = offered is proposal.current and bool(office or may_draft(current_user, workspace.document))
     context = {
-        **record_context(read, workspace, proposal, side),
+        **record_context(read, proposal, side),
         **list_context(workspace, is_from_office=proposal.is_from_office, office=office),
         **_merged_offers_context(read, proposal.holder, [proposal]),
+        **_remedies_context(read, workspace, [proposal], side),
+        "is_settled_in_draft": bool(proposal.disagreements) and is_settled_in_draft(read.session, proposal, side),
         "proposal": proposal,
         "linked": _linked_proposal(read, proposal),
         "offered": offered,
@@ -245,22 +245,19 @@ def single_offer_context(
         "may_explain": may_speak and bool(proposal.open_disagreements(side)),
         "may_withdraw": may_speak and may_withdraw(proposal, side) and proposal.position is not Position.WITHDRAWN,
         "may_come_again": offered.is_deferred and not is_signed(proposal.holder),
-        "resized": _changed_budgets(read, workspace, proposal.holder, [offered]),
     }
     if side is Side.SENDER:
         is_changed = bool(_changed_uids(read, workspace.content, [offered]))
         return context | {
             "has_changed": is_changed,
             "may_revise": is_changed or not _is_with_receiver(proposal),
-            "is_settled_in_draft": bool(proposal.disagreements) and is_settled_in_draft(read.session, proposal),
-            "marks": {} if office else _marks(read, workspace, [proposal]),
             # Only the receiver answers the proposal.
             "outcomes": (),
             "alike": (),
             "duplicates": None,
             "left": (),
         }
-    context |= {"has_changed": False, "may_revise": False, "is_settled_in_draft": False, "marks": {}}
+    context |= {"has_changed": False, "may_revise": False}
     outcomes = possible_outcomes(proposal) if may_speak and workspace.may_write else []
     return context | _answer_form_context(read, workspace, offered, offer_content) | {"outcomes": outcomes}
 
@@ -279,15 +276,17 @@ def _is_with_receiver(proposal: Proposal) -> bool:
     return is_standing and (proposal.state in ACCEPTED_OFFER_STATES or proposal.awaits_answer)
 
 
-def _marks(read: Reading, workspace: Workspace, proposals: Sequence[Proposal]) -> dict[Proposal, Funder]:
-    """Return the funder under which the user can list each proposal's money to agree with the cluster."""
-    if not proposals:
-        return {}
-    plan = plan_to_mark(read.session, workspace.document)
+def _remedies_context(read: Reading, workspace: Workspace, proposals: Sequence[Proposal], side: Side) -> dict[str, Any]:
+    """Return the remedies that the user can apply to each proposal, and what must happen before a draft counts."""
+    shared = [proposal for proposal in proposals if not proposal.is_from_office]
+    if not shared:
+        return {"remedies": {}, "needed_step": ""}
+    plan = plan_to_settle(read.session, workspace.document)
+    needed_step = "revision" if plan.state in FINAL_STATES else "return" if is_signed(plan) else ""
     if plan.state in FINAL_STATES or not may_draft(current_user, plan):
-        return {}
-    draft = get_working_content(read.session, plan)
-    return {proposal: funder for proposal in proposals if (funder := funder_to_mark(proposal, draft))}
+        return {"remedies": {}, "needed_step": needed_step}
+    draft = PlanRequests(get_working_content(read.session, plan))
+    return {"remedies": {proposal: remedies(proposal, side, draft) for proposal in shared}, "needed_step": needed_step}
 
 
 def project_offers_context(read: Reading, workspace: Workspace, uid: str) -> dict[str, Any] | None:
@@ -399,35 +398,6 @@ def _offer_leftovers(content: Content, uid: str, row: Offer, offers: Sequence[Of
     return (
         {"project": content.items[uid], "parts": part_budgets, "provinces": provinces} if parts or provinces else None
     )
-
-
-def _changed_budgets(
-    read: Reading, workspace: Workspace, cluster: Document, offers: Sequence[OfferWithState]
-) -> dict[int, tuple[int, int, int | None]]:
-    """Return the accepted offers whose copy has a different budget, by offer ID.
-
-    Each value holds the satang of the offer, the satang of its copy, and the copy's edition.
-
-    The cluster reads its working copy. A province sees only the newest edition that it may read.
-    """
-    if cluster.level != PlanLevel.CLUSTER or not (
-        accepted := [offer for offer in offers if offer.state is OfferState.TAKEN]
-    ):
-        return {}
-    copies: Mapping[str, ProjectSummary | SealedProject]
-    if workspace.document.level == PlanLevel.CLUSTER:
-        copies = workspace.content.map_projects(summary_of)
-        edition = None
-    else:
-        copies, edition = read_projects_of_other_plan(read, workspace, cluster, [offer.row.into for offer in accepted])
-    offered_projects = indexed_projects(read.session, accepted)
-    changes: dict[int, tuple[int, int, int | None]] = {}
-    for offer in accepted:
-        original = offered_projects.get(offer.row.sha256)
-        copy = copies.get(offer.row.into)
-        if original and copy and original.satang != copy.satang:
-            changes[offer.row.id] = (original.satang, copy.satang, edition)
-    return changes
 
 
 def _merged_offers_context(read: Reading, cluster: Document, proposals: Sequence[Proposal]) -> dict[str, Any]:

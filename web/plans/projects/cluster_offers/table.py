@@ -33,6 +33,8 @@ GROUP_LABELS: Final = {
     "disagreement": _l("Disagreements"),
     "waiting": _l("Awaiting a decision"),
     "returned": _l("Returned for revision"),
+    "explained": _l("Explained, but not settled"),
+    "unconfirmed": _l("Not confirmed by the other side"),
     "settled": _l("Settled proposals"),
 }
 
@@ -115,13 +117,13 @@ def table_context(
     }
 
 
-def record_context(read: Reading, workspace: Workspace, proposal: Proposal, side: Side) -> dict[str, Any]:
+def record_context(read: Reading, proposal: Proposal, side: Side) -> dict[str, Any]:
     """Return one proposal's positions, funding and history."""
     return {
         "side": side,
         "amounts": _read_budgets(read, proposal.revisions),
         "unit_titles": _unit_names(read, [proposal]),
-        "record": _record(read, proposal, side, _own_requests(read, workspace)),
+        "record": _record(read, proposal, side),
     }
 
 
@@ -130,7 +132,11 @@ def _group_of(proposal: Proposal, side: Side) -> str:
         return "disagreement"
     if proposal.open_return:
         return "returned"
-    return "waiting" if proposal.awaits_answer or proposal.funding is Funding.AWAITING_CLUSTER else "settled"
+    if proposal.awaits_answer or proposal.funding is Funding.AWAITING_CLUSTER:
+        return "waiting"
+    if proposal.disagreements:
+        return "explained"
+    return "settled" if proposal.is_settled else "unconfirmed"
 
 
 def _own_requests(read: Reading, workspace: Workspace) -> PlanRequests:
@@ -139,14 +145,12 @@ def _own_requests(read: Reading, workspace: Workspace) -> PlanRequests:
     return PlanRequests(workspace.content)
 
 
-def _record(read: Reading, proposal: Proposal, side: Side, requests: PlanRequests) -> dict[str, Any]:
-    """Only the people and the amounts of the reader's own side are named."""
+def _record(read: Reading, proposal: Proposal, side: Side) -> dict[str, Any]:
+    """Only the people of the reader's own side are named."""
     authors = {event.author for event in proposal.events_of(side) if event.author}
     return {
         "proposal": proposal,
         "sides": list(Side),
-        "satang": requests.satang(proposal, side),
-        "edition": requests.edition,
         "history": _history(proposal),
         "authors": directory().names_of(read.session, authors),
     }

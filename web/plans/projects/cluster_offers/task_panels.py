@@ -12,6 +12,7 @@ from dataclasses import replace
 from typing import Final
 
 from flask import url_for
+from flask_babel import gettext as _
 from flask_login import current_user
 
 from saanphaen.engine import Task
@@ -23,15 +24,17 @@ from saanphaen.web.plans.panels.late_inputs import addendum_sender
 from saanphaen.web.plans.plan_page.page import may_draft
 from saanphaen.web.plans.projects.blueprint import blueprint
 from saanphaen.web.plans.projects.cluster_offers.labels import DISAGREEMENT_LABELS, EXPLANATIONS, proposal_url
+from saanphaen.web.plans.projects.cluster_offers.table import GROUP_LABELS
 from saanphaen.web.plans.working_copy import plan_url_arguments, reads_working_copy
 from saanphaen.workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS
 from saanphaen.workflows.plans.content.checks.funding_findings import disagreements_about_requests
 from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.content.offers.events import Side
 from saanphaen.workflows.plans.content.offers.follow_up import (
     FOLLOW_UP_BINDING,
     TaskKind,
-    disagreements_once_signed,
     proposals_of_task,
+    proposals_once_signed,
 )
 from saanphaen.workflows.plans.content.offers.queries import (
     VOID_OFFER_STATES,
@@ -44,7 +47,7 @@ from saanphaen.workflows.plans.content.offers.queries import (
     offers_sent_by,
     offers_to,
 )
-from saanphaen.workflows.plans.content.offers.record import load_proposals, open_disagreements
+from saanphaen.workflows.plans.content.offers.record import Proposal, load_proposals, proposals_in_period
 from saanphaen.workflows.plans.data_requests.inputs import find_cluster, takes_only_addenda
 from saanphaen.workflows.plans.editions.lifecycle import find_document, get_document
 from saanphaen.workflows.plans.editions.required_files import (
@@ -74,21 +77,39 @@ def install_panels(panels: Panels) -> None:
 
 
 def disagreement_slots(read: Reading, task: Task) -> Contribution | None:
-    """Warn whoever signs or announces a plan of its open disagreements, one kind at a time."""
+    """Warn whoever signs or announces a plan of what is unsettled or unconfirmed, one kind at a time."""
     plan = _plan_of_open_task(read, task) if task.element_id in _FINAL_STEPS else None
     if plan is None or not is_own_plan(plan):
         return None
-    links_by_kind: dict[str, list[tuple[str, str]]] = {}
     if plan.is_action_plan:
-        disagreements = [disagreement for _uid, disagreement in disagreements_about_requests(read.session, plan)]
+        found = (disagreement for _uid, disagreement in disagreements_about_requests(read.session, plan))
+        proposals = list(dict.fromkeys((disagreement.proposal, disagreement.side) for disagreement in found))
     elif task.element_id == SIGN_SUBMISSION_STEP:
-        disagreements = disagreements_once_signed(read.session, plan)
+        proposals = proposals_once_signed(read.session, plan)
     else:
-        disagreements = open_disagreements(read.session, plan)
-    for disagreement in disagreements:
-        links = links_by_kind.setdefault(str(DISAGREEMENT_LABELS[disagreement.kind]), [])
-        links.append((disagreement.proposal.name, proposal_url(disagreement.proposal, disagreement.side)))
+        proposals = list(proposals_in_period(read.session, plan))
+    links_by_kind: dict[str, list[tuple[Proposal, str]]] = {}
+    for proposal, side in proposals:
+        for kind in _warnings_for_signer(plan, proposal, side):
+            links_by_kind.setdefault(kind, []).append((proposal, proposal_url(proposal, side)))
     return Contribution("projects/slots/disagreements.html", {"kinds": links_by_kind}) if links_by_kind else None
+
+
+def _warnings_for_signer(plan: Document, proposal: Proposal, side: Side) -> list[str]:
+    """Name what is unsettled about a proposal. An earlier cycle's proposal matters only if the plans disagree."""
+    if kinds := proposal.open_disagreements(side):
+        return [str(DISAGREEMENT_LABELS[kind]) for kind in kinds]
+    if proposal.is_from_office or proposal.holder.cycle_id != plan.cycle_id:
+        return []
+    if proposal.disagreements:
+        return [str(GROUP_LABELS["explained"])]
+    if not proposal.is_settled:
+        return [] if proposal.is_awaiting_first_answer else [str(GROUP_LABELS["unconfirmed"])]
+    cluster = proposal.statement_of(Side.RECEIVER)
+    relies_on_draft = (
+        side is Side.SENDER and proposal.comparison.listed and cluster and cluster.own and not cluster.edition
+    )
+    return [str(_("Requested only in the cluster's draft"))] if relies_on_draft else []
 
 
 def follow_up_slots(read: Reading, task: Task) -> Contribution | None:

@@ -45,9 +45,9 @@ from saanphaen.workflows.plans.content.models import Offer
 from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.offers.answering import record_offer_answer
 from saanphaen.workflows.plans.content.offers.follow_up import acknowledge
-from saanphaen.workflows.plans.content.offers.marking import mark_funder, plan_to_mark
 from saanphaen.workflows.plans.content.offers.queries import OfferState
 from saanphaen.workflows.plans.content.offers.sending import offer_projects
+from saanphaen.workflows.plans.content.offers.settling import Remedy, plan_to_settle, settle
 from saanphaen.workflows.plans.content.similarity.duplicate_search import (
     DuplicateSearchRunner,
     SearchProgress,
@@ -80,10 +80,11 @@ class ProgressQuery(Query):
     search_hash = Code(name="of")
 
 
-class FunderChoice(Query):
-    """The funder that a button names."""
+class RemedyChoice(Query):
+    """The remedy that a button names, and the facts that its page showed."""
 
-    funder = Code()
+    remedy = Code(name="funder")
+    basis = Code()
 
 
 class RevisionQuery(Query):
@@ -256,17 +257,21 @@ def explain_disagreement(cycle: str, unit: str, offer_id: int) -> Response:
 @signed_in
 @describe_route(_l("Mark as the cluster's money"), expect.DRAFT_EDITORS.not_found)
 def mark_offer(cycle: str, unit: str, offer_id: int) -> Response:
-    """List an offered project's money under the cluster, or under the province again."""
+    """Settle a disagreement by changing what this plan's draft requests for the project."""
     key = plan_key(cycle, unit)
     with reading() as read:
-        plan_to_write(read, **plan_url_arguments(plan_to_mark(read.session, get_document(read.session, key)).plan_key))
-    funder = Funder.PROVINCE if FunderChoice().funder == Funder.PROVINCE else Funder.CLUSTER
-    marked = transact(lambda uow: mark_funder(uow, key, offer_id, funder))
-    if marked.is_for_next_edition:
-        message = _("The next edition will name this funder. The signed edition stays as it is.")
+        plan = plan_to_settle(read.session, get_document(read.session, key))
+        plan_to_write(read, **plan_url_arguments(plan.plan_key))
+    choice = RemedyChoice()
+    remedy = next((remedy for remedy in Remedy if remedy == choice.remedy), Remedy.MARK_CLUSTER)
+    settled = transact(lambda uow: settle(uow, key, offer_id, remedy, basis=choice.basis))
+    if settled.is_for_next_edition:
+        message = _("The draft is changed. It counts only after the submitted edition is returned and signed again.")
+    elif remedy in {Remedy.MARK_CLUSTER, Remedy.MARK_PROVINCE}:
+        message = _("The plan now lists this project's money under: %(funder)s", funder=FUNDER_LABELS[Funder(remedy)])
     else:
-        message = _("The plan now lists this project's money under: %(funder)s", funder=FUNDER_LABELS[funder])
-    confirm_outcome(marked.is_changed, message)
+        message = _("The draft now has the new amounts for this project.")
+    confirm_outcome(settled.is_changed, message)
     return redirect(form_source_url() or url_for("projects.offers", cycle=cycle, unit=unit), code=303)
 
 

@@ -60,6 +60,8 @@ def requested_by_partner(session: Session, frame: PlanFrame) -> dict[str, Partne
     for proposal, side in proposals_in_period(session, plan) if plan else ():
         if proposal.is_from_office or proposal.holder.state in VOID_STATES:
             continue
+        if proposal.is_settled and proposal.comparison.province and proposal.comparison.cluster:
+            continue  # Each requests its agreed part.
         copied = proposal.last(Side.RECEIVER, *ACCEPTING_ACTS)
         is_back = copied is not None and (proposal.position is Position.WITHDRAWN or proposal.acceptance is None)
         requested = proposal.requested_by(Side.SENDER if is_back else Side.RECEIVER)

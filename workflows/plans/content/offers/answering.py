@@ -19,7 +19,7 @@ from saanphaen.workflows.core.errors import NothingToChange
 from saanphaen.workflows.plans.access.edition_access import Reader, find_readable_editions
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
 from saanphaen.workflows.plans.content.new_plan.copying import copies_by_origin
-from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE
+from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE, Funder
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.tree import Content, ObjectOrigin
 from saanphaen.workflows.plans.content.offers.copies import add_revision, is_unedited, update_project_fields
@@ -66,6 +66,8 @@ from saanphaen.workflows.plans.content.offers.received_editions import received_
 from saanphaen.workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal, load_proposals
 from saanphaen.workflows.plans.content.offers.recording import add_event, record_statement
 from saanphaen.workflows.plans.content.offers.sending import create_offer, offer_projects, withdraw
+from saanphaen.workflows.plans.content.offers.shares import copied_activities, keep_cut, set_share
+from saanphaen.workflows.plans.content.offers.stored_statements import revision_amounts
 from saanphaen.workflows.plans.content.offers.texts import clean_offer_text, required_reason
 from saanphaen.workflows.plans.content.queries import edition_content
 from saanphaen.workflows.plans.content.storage.offer_notifications import (
@@ -99,6 +101,7 @@ class OfferReply:
     turn: int = 0  # the offer's change counter when it was shown, which detects concurrent changes
     into: str = ""  # the uid of the project into which the offer is merged
     with_parts: bool = True  # whether the offer's activities and their money are merged too
+    takes_offered_amounts: bool = False  # whether a revision's amounts replace those that a cluster has changed
     due: dt.date | None = None  # when a returned proposal is expected back
     funder: str = ""  # to whom the proposal is referred
     to_cluster: bool = False  # whether a province refers it to its cluster, which starts a linked proposal
@@ -121,7 +124,8 @@ def answer_together(
 ) -> dict[int, AnswerOutcome]:
     """Give all these proposals the same answer, and notify their senders. `turns` has each offer's `turn` by its ID.
 
-    Whatever an earlier answer added and the new one does not is removed, unless it was edited or the plan is signed.
+    Whatever an earlier answer added and the new one does not is removed, unless its text was edited or the plan is
+    signed. A cluster then requests none of a merged offer's money, and it keeps its cuts when it accepts a revision.
     Return the outcomes by the offers' IDs. A return changes nothing in the plan, and neither does declining a revision
     of an accepted proposal. Repeating an answer changes only its reason.
 
@@ -260,9 +264,23 @@ def _change_plan(
         funder=reply.funder,
         former_uid=proposal.copy_uid,
     )
+    _keep_cut(uow, copy, content, proposal, replace(reply, into=uid, with_parts=with_parts))
     if has_own_copy:
         link_to_named_issue(copy, content, proposal, uid)
     return uid
+
+
+def _keep_cut(uow: UnitOfWork, copy: WorkingCopy, before: Content, proposal: Proposal, reply: OfferReply) -> None:
+    """Keep a cluster's changes to the amounts, unless it gives them up or repeats its answer to restore parts."""
+    row = proposal.current.row
+    is_repeated = (proposal.current.state, row.into) == (reply.outcome, reply.into)
+    if (
+        proposal.terms.basis
+        and reply.with_parts
+        and not (proposal.is_from_office or is_repeated or reply.takes_offered_amounts)
+    ):
+        revised = revision_amounts(uow.session, [row.sha256]).get(row.sha256, ())
+        keep_cut(copy, proposal, copied_activities(before, proposal), revised)
 
 
 def _ensure_may_enter(proposal: Proposal, into: str | None) -> None:
@@ -292,7 +310,9 @@ def _undo_earlier_merge(uow: UnitOfWork, copy: WorkingCopy, proposal: Proposal, 
         return
     if merge.target != into or merge.offer_id == proposal.current.row.id:
         related = [*proposal.revisions, *offers_to(uow.session, copy.document, Offer.into == merge.target)]
-        undo_merge(uow.session, copy, proposal.revision_of(merge).row, related)
+        undo_merge(uow.session, copy, proposal.revision_of(merge).row, related, merge.target)
+        if not proposal.is_from_office:
+            set_share(copy, "", copied_activities(copy.content(), proposal), {Funder.CLUSTER: {}})
 
 
 def _project_with_remnants(uow: UnitOfWork, copy: WorkingCopy, before: Proposal, answer: ProposalEvent) -> str:

@@ -1,7 +1,7 @@
 """Keeps the statements and the tasks of proposals in step with the facts.
 
-Each unit has at most one task for the proposals that were returned to it, and one for changes that await a file. A
-province has another for its disagreements, and one when the edition that it sent to its cluster is outdated.
+Each unit has at most one task for the proposals that were returned to it, one for the disagreements that it can
+settle, and one for changes that await a file. A province has another when the edition that it sent is outdated.
 A task ends by itself when nothing is left. Completing it records why the rest stays.
 """
 
@@ -36,13 +36,11 @@ from saanphaen.workflows.plans.content.offers.later_plans import find_later_plan
 from saanphaen.workflows.plans.content.offers.permissions import acting_side
 from saanphaen.workflows.plans.content.offers.queries import OfferState, find_offer_holder
 from saanphaen.workflows.plans.content.offers.record import (
-    OpenDisagreement,
     Proposal,
     basis_of,
     get_proposal,
     holders_in_period,
     load_proposals,
-    open_disagreements,
     proposals_in_period,
 )
 from saanphaen.workflows.plans.content.offers.recording import (
@@ -153,30 +151,29 @@ def follow_changed_money(uow: UnitOfWork, plan: Document) -> None:
 
 
 @once_per_reading
-def disagreements_once_signed(session: Session, plan: Document) -> list[OpenDisagreement]:
-    """Return the disagreements that signing the last sealed edition leaves open, whatever a newer draft says."""
+def proposals_once_signed(session: Session, plan: Document) -> list[tuple[Proposal, Side]]:
+    """Return a plan's proposals as signing its last sealed edition leaves them, whatever a newer draft says."""
     if not (proposals := list(proposals_in_period(session, plan))):
         return []
     try:
         requests = PlanRequests.of_sealed(session, plan)
     except SealBroken:
-        return open_disagreements(session, plan)
-    found = []
-    for proposal, side in proposals:
-        signed = proposal
-        if proposal.holder.cycle_id == plan.cycle_id:
-            signed = proposal.with_statement(side, _statement_of(proposal, side, plan, requests))
-        found += [OpenDisagreement(signed, kind, side) for kind in signed.open_disagreements(side)]
-    return found
+        return proposals
+    return [
+        (proposal.with_statement(side, _statement_of(proposal, side, plan, requests)), side)
+        if proposal.holder.cycle_id == plan.cycle_id
+        else (proposal, side)
+        for proposal, side in proposals
+    ]
 
 
-def is_settled_in_draft(session: Session, proposal: Proposal) -> bool:
+def is_settled_in_draft(session: Session, proposal: Proposal, side: Side) -> bool:
     """Return whether a signed plan's next edition has none of a proposal's disagreements, while it can still come."""
-    plan = find_document(session, proposal.plan_key_of(Side.SENDER))
+    plan = find_document(session, proposal.plan_key_of(side))
     if plan is None or not is_signed(plan) or plan.state in FINAL_STATES:
         return False
     draft = PlanRequests(get_working_content(session, plan))
-    return not proposal.with_statement(Side.SENDER, draft.statement(proposal, Side.SENDER)).disagreements
+    return not proposal.with_statement(side, draft.statement(proposal, side)).disagreements
 
 
 def acknowledge(uow: UnitOfWork, plan_key: str, offer_id: int, reason: str, *, basis: str = "") -> None:
@@ -298,8 +295,12 @@ def _open_work(
             work.setdefault((holder.unit, TaskKind.UNSENT), []).append((proposal, own_side))
         if proposal.open_return and not (proposal.is_from_office and proposal.holder.state in FINAL_STATES):
             work.setdefault((proposal.sender, TaskKind.RETURNED), []).append((proposal, Side.SENDER))
-        if proposal.open_disagreements(Side.SENDER) and not is_settled_in_draft(session, proposal):
-            work.setdefault((proposal.sender, TaskKind.DISAGREEMENT), []).append((proposal, Side.SENDER))
+        for side in proposal.settlers:
+            # A cluster's task stays while its signed edition lacks the money, because a province may rely on it.
+            if proposal.open_disagreements(side) and not (
+                side is Side.SENDER and is_settled_in_draft(session, proposal, side)
+            ):
+                work.setdefault((proposal.unit_of(side), TaskKind.DISAGREEMENT), []).append((proposal, side))
     return work
 
 
@@ -399,9 +400,12 @@ def _due_date(task: ProposalTask, listed: Sequence[Proposal], today: dt.date) ->
     returns = [proposal.open_return for proposal in listed if task.kind == TaskKind.RETURNED]
     if dates := [event.due for event in returns if event and event.due]:
         return min(dates)
-    changes = (day_of(event.at) for proposal in listed for event in proposal.events if event.act != Act.ACKNOWLEDGE)
+    changes = [event.at for proposal in listed for event in proposal.events if event.act != Act.ACKNOWLEDGE]
+    changes += [
+        stated.changed_at for proposal in listed for stated in proposal.statements.values() if stated.changed_at
+    ]
     due = task.due
-    if task.run and due and (today <= due or all(day <= due for day in changes)):
+    if task.run and due and (today <= due or all(day_of(moment) <= due for moment in changes)):
         return due
     return None
 

@@ -179,26 +179,29 @@ def _provinces_from(content: Content, into: str, row: Offer, offers: Sequence[Of
     return set(body.provinces if isinstance(body, Project) else ()) & set(row.provinces.split()) - other_provinces
 
 
-def undo_merge(session: Session, copy: WorkingCopy, row: Offer, offers: Sequence[OfferWithState]) -> None:
-    """Remove what a merged offer added to a cluster's project, except what has been edited since.
+def undo_merge(session: Session, copy: WorkingCopy, row: Offer, offers: Sequence[OfferWithState], into: str) -> None:
+    """Remove what a merged offer added to the project `into`, however its amounts have been cut or moved since.
 
-    `offers` must contain the offers of the same provincial project, and those that went into the same cluster project.
+    A part whose text has been edited stays. `offers` must contain the offers of the same provincial project, and those
+    that went into the same cluster project.
     """
-    content = copy.subtree_content(row.into)
-    offered_parts = _offered_parts(session, row)
-    for part in reversed(parts_from_offers(content, row.into, row, offers)):
-        if _is_unchanged(part, offered_parts) and not copy.has_parts(part.uid):
+    content = copy.subtree_content(into)
+    offered_parts = {uid: _without_money(body) for uid, body in _offered_parts(session, row).items()}
+    for part in reversed(parts_from_offers(content, into, row, offers)):
+        if _is_unchanged(replace(part, body=_without_money(part.body)), offered_parts) and not copy.has_parts(part.uid):
             copy.remove(part.uid)
     offer_rows = [offer.row for offer in offers if offer.key == (row.province, row.uid)]
-    added_provinces = _provinces_added_at(session, copy, row.into, {offer_row.answered_at for offer_row in offer_rows})
+    added_provinces = _provinces_added_at(session, copy, into, {offer_row.answered_at for offer_row in offer_rows})
     removed_provinces = added_provinces & {
-        code for offer_row in offer_rows for code in _provinces_from(content, row.into, offer_row, offers)
+        code for offer_row in offer_rows for code in _provinces_from(content, into, offer_row, offers)
     }
-    body = content.items[row.into].body
+    body = content.items[into].body
     assert isinstance(body, Project)
-    copy.change(
-        row.into, replace(body, provinces=tuple(code for code in body.provinces if code not in removed_provinces))
-    )
+    copy.change(into, replace(body, provinces=tuple(code for code in body.provinces if code not in removed_provinces)))
+
+
+def _without_money(body: Body) -> Body:
+    return replace(body, money=()) if isinstance(body, Activity) else body
 
 
 def _provinces_added_at(

@@ -438,8 +438,24 @@ class Proposal:
         return self.comparison.is_known and self.is_confirmed and not self.disagreements
 
     @property
+    def settlers(self) -> list[Side]:
+        """The sides that are to settle the disagreements: the one whose request is wrong, or else one with a draft."""
+        province, cluster = (self.statement_of(side) for side in Side)
+        if not self.disagreements or province is None or cluster is None:
+            return []
+        if not self.terms.basis:
+            is_wrong = {
+                Side.SENDER: Disagreement.NOT_FUNDED in self.disagreements,
+                Side.RECEIVER: cluster.requested is Requested.OWN,
+            }
+            return [side for side in Side if is_wrong[side]]
+        if not province.edition:
+            return [Side.SENDER]
+        return list(Side) if cluster.edition else [Side.RECEIVER]
+
+    @property
     def needs_revision(self) -> bool:
-        """Whether the cluster funds less than the province relies on, so that even an unchanged project can be sent."""
+        """Whether the cluster funds less than was agreed, so that even an unchanged project can be sent."""
         return self.is_requested_by_cluster and Disagreement.NOT_FUNDED in self.disagreements
 
     @property

@@ -20,6 +20,7 @@ from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import YEARS, Money, Party
 from saanphaen.workflows.plans.content.projects.amounts import (
     Activities,
+    apportion,
     requested_amounts,
     requested_total,
     with_stated_total,
@@ -115,6 +116,7 @@ def save_cells(
     items: list[Item[Body]] = []
     for uid, project_edits in by_project.items():
         draft = _ProjectDraft(cast("Item[Project]", content.items[uid]), content.parts(uid, Activity))
+        draft.move_merged_money(project_edits)
         for edit in sorted(project_edits, key=lambda cell_edit: cell_edit.uid in by_project):  # activities first
             problem = draft.set_office(edit, load_matcher) if edit.column == OFFICE else draft.set_amount(edit)
             if problem:
@@ -183,6 +185,38 @@ class _ProjectDraft:
         self._body, activities = reassign_lead_offices(self._body, list(self._activities.values()), leads)
         self._activities = {activity.uid: activity for activity in activities}
         return None
+
+    def move_merged_money(self, edits: Sequence[CellEdit]) -> None:
+        """Keep each offer's share when a project's row lowers some years and raises others.
+
+        The activities that lose money in the lowered years get it back in the raised ones.
+        """
+        offers = {activity.derived_from.offer if activity.derived_from else "" for activity in self._before}
+        if len(offers) < 2 or any(edit.uid != self._project.uid for edit in edits):  # noqa: PLR2004 - several origins
+            return
+        cells = {_YEARS[edit.column]: _parse_cell(edit.column, edit.text) for edit in edits if edit.column in _YEARS}
+        changes = {
+            year: (total or 0) - requested_total(self._before, year)
+            for year, total in sorted(cells.items())
+            if not isinstance(total, str)
+        }
+        amounts = (*changes.values(), *(amount.satang for amount in requested_amounts(self._before)))
+        step = 1 if any(satang % SATANG_PER_BAHT for satang in amounts) else SATANG_PER_BAHT
+        lowered = {year: requested_total(self._before, year) + change for year, change in changes.items() if change < 0}
+        losses = [
+            requested_total([old]) - requested_total([new])
+            for old, new in zip(self._before, with_totals(self._before, lowered, step), strict=True)
+        ]
+        for year, change in changes.items():
+            if change <= 0 or not any(losses):
+                continue
+            gains = apportion(min(change, sum(losses)), losses, step)
+            losses = [loss - gain for loss, gain in zip(losses, gains, strict=True)]
+            for activity, gain in zip(list(self._activities.values()), gains, strict=True):
+                if gain:
+                    funded = activity if requested_amounts([activity], year) else self._with_year(activity, year)
+                    (raised,) = with_totals([funded], {year: requested_total([funded], year) + gain}, step)
+                    self._activities[activity.uid] = raised
 
     def set_amount(self, edit: CellEdit) -> CellProblem | None:
         """Set one year's amount. A project's activities share it in their current proportions for that year.

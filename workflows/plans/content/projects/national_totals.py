@@ -2,10 +2,11 @@
 
 A plan *lists* an amount, and the sum either *counts* or *omits* it. Amounts are in satang.
 
-The cluster's figure and funder replace a province's copied amount, even if the cluster has changed them or carried the
-copy into a later cycle. The province's amount counts again if the cluster removes that year from its copy, and for a
-reader who may not read the cluster's edition. Filters apply after the counting, so a filter for one province still
-leaves out what its cluster has copied.
+The cluster's figure and funder replace a province's copied amount, even if the cluster has changed them, moved them to
+a new year or carried the copy into a later cycle. The province's amount counts again if the cluster drops that year
+from its copy, if it is the province's part of a shared project, and for a reader who may not read the cluster's
+edition. Filters apply after the counting, so a filter for one province still leaves out what
+its cluster has copied.
 """
 
 from __future__ import annotations
@@ -14,13 +15,17 @@ from collections import Counter
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 from enum import StrEnum
+from typing import Any, Final
 
-from sqlalchemy import ColumnElement, case, func, null, select
+from sqlalchemy import ColumnElement, Text, case, cast, func, null, select
 from sqlalchemy.orm import aliased
 
-from saanphaen.workflows.plans.content.models import SealedAmount
+from saanphaen.workflows.plans.content.models import Offer, SealedAmount
 from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.projects.project_goals import Goal
+
+_YEAR_OFFSETS: Final = (-4, -3, -2, -1, 1, 2, 3, 4)  # the other years of a five-year plan
+_YEAR_DIGITS: Final = 4  # the end of an amount's key
 
 
 class Omission(StrEnum):
@@ -34,28 +39,71 @@ def omission_of_amount(cluster_hashes: Collection[str]) -> ColumnElement[str | N
     """Return the `Omission` of a `SealedAmount` in SQL, or null if the amount counts.
 
     `cluster_hashes` are the clusters' editions in the sum. No other edition affects it, so a hidden one cannot leak.
-    A province's own money is a top-up, and counts, if it also lists the whole copied amount as the cluster's.
     """
     copy = aliased(SealedAmount)
     copies = select(copy.uid).where(copy.copied_key == SealedAmount.key, copy.sha256.in_(cluster_hashes))
-    marked = aliased(SealedAmount)
-    marked_sum = select(func.sum(marked.satang)).where(
-        *(getattr(marked, name) == getattr(SealedAmount, name) for name in ("sha256", "uid", "key")),
-        marked.funder == Funder.CLUSTER,
-    )
-    copied_sum = copies.with_only_columns(func.sum(copy.satang)).where(copy.funder == Funder.CLUSTER)
-    is_top_up = (SealedAmount.funder == Funder.PROVINCE) & (
-        marked_sum.correlate(SealedAmount).scalar_subquery() >= copied_sum.correlate(SealedAmount).scalar_subquery()
-    )
     is_of_cluster = SealedAmount.sha256.in_(cluster_hashes)
+    is_province_money = SealedAmount.funder == Funder.PROVINCE
     other_funder = case((is_of_cluster, str(Funder.PROVINCE)), else_=str(Funder.CLUSTER))
+    omission = case((is_province_money & _is_province_part(cluster_hashes), null()), else_=str(Omission.COPIED))
+    is_offered = SealedAmount.uid.in_(select(Offer.uid))
     return case(
-        (
-            ~is_of_cluster & copies.correlate(SealedAmount).exists(),
-            case((is_top_up, null()), else_=str(Omission.COPIED)),
-        ),
+        (~is_of_cluster & copies.correlate(SealedAmount).exists(), omission),
         (SealedAmount.funder == other_funder, str(Omission.OTHER_PLAN)),
+        (~is_of_cluster & is_province_money & is_offered & _is_moved(cluster_hashes), str(Omission.COPIED)),
     )
+
+
+def _is_province_part(cluster_hashes: Collection[str]) -> ColumnElement[bool]:
+    """Return whether a province's own money for a project and year is apart from what its cluster requests.
+
+    It is if the province lists all of that as the cluster's, or if the two add up to an accepted offer.
+    """
+    offer = aliased(Offer)
+
+    def listed(sha256: Any, *funders: Funder) -> ColumnElement[int]:
+        amount = aliased(SealedAmount)
+        query = select(func.coalesce(func.sum(amount.satang), 0)).where(amount.funder.in_(funders))
+        return query.where(*_in_same_year(amount, sha256)).correlate(SealedAmount, offer).scalar_subquery()
+
+    def copied(sha256: Any) -> ColumnElement[int]:
+        amount, copy = aliased(SealedAmount), aliased(SealedAmount)
+        keys = select(amount.key).where(*_in_same_year(amount, sha256)).correlate(SealedAmount, offer)
+        query = select(func.sum(copy.satang)).where(copy.sha256.in_(cluster_hashes), copy.funder == Funder.CLUSTER)
+        return query.where(copy.copied_key.in_(keys)).correlate(SealedAmount, offer).scalar_subquery()
+
+    requested = listed(SealedAmount.sha256, Funder.PROVINCE) + copied(offer.sha256)
+    matching_offers = select(offer.id).where(
+        offer.uid == SealedAmount.uid,
+        offer.into != "",
+        requested == listed(offer.sha256, Funder.PROVINCE, Funder.CLUSTER),
+    )
+    is_marked = listed(SealedAmount.sha256, Funder.CLUSTER) >= copied(SealedAmount.sha256)
+    return is_marked | matching_offers.correlate(SealedAmount).exists()
+
+
+def _in_same_year(amount: type[SealedAmount], sha256: Any) -> tuple[ColumnElement[bool], ...]:
+    return amount.sha256 == sha256, amount.uid == SealedAmount.uid, amount.year.is_not_distinct_from(SealedAmount.year)
+
+
+def _is_moved(cluster_hashes: Collection[str]) -> ColumnElement[bool]:
+    """Return whether the cluster requests an activity in a year for which the province neither offered nor lists it."""
+    copy, original, marked = (aliased(SealedAmount) for _alias in range(3))
+    activity = func.substr(SealedAmount.key, 1, func.length(SealedAmount.key) - _YEAR_DIGITS, type_=Text)
+    other_years = [activity + cast(SealedAmount.year + offset, Text) for offset in _YEAR_OFFSETS]
+    offers = select(Offer.sha256).where(Offer.uid == SealedAmount.uid).correlate(SealedAmount)
+    originals = select(original.uid).where(
+        original.sha256.in_(offers), original.uid == SealedAmount.uid, original.key == copy.copied_key
+    )
+    moved = select(copy.uid).where(
+        copy.copied_key.in_(other_years),
+        copy.sha256.in_(cluster_hashes),
+        ~originals.correlate(SealedAmount, copy).exists(),
+    )
+    marks = select(marked.uid).where(
+        marked.sha256 == SealedAmount.sha256, marked.uid == SealedAmount.uid, marked.funder == Funder.CLUSTER
+    )
+    return moved.correlate(SealedAmount).exists() & ~marks.correlate(SealedAmount).exists()
 
 
 @dataclass(slots=True)
