@@ -21,6 +21,7 @@ from saanphaen.workflows.organization.staffing.undo_dependencies import OFFICES_
 from saanphaen.workflows.organization.structure.office_listener import OFFICE_LISTENER
 from saanphaen.workflows.plans.consultation.parties import Parties
 from saanphaen.workflows.plans.content.assignments.ended_plans import PartsOfEndedPlans, unassign_parts_on_stop
+from saanphaen.workflows.plans.content.assignments.open_returns import end_returns_with_step
 from saanphaen.workflows.plans.content.assignments.submit_parts import PART_BINDING
 from saanphaen.workflows.plans.content.call.intake import follow_structure
 from saanphaen.workflows.plans.content.call.invitations import with_call
@@ -112,6 +113,7 @@ def _planning_listeners(working_days: WorkingDays) -> list[Ordered[EventListener
         Ordered(45, order_book_for_decision),
         Ordered(50, finalise_terminated_plan),
         Ordered(60, unassign_parts_on_stop),
+        Ordered(62, end_returns_with_step),
         Ordered(90, PlanProgressListener(working_days=working_days, stage_of=stage_of)),
         Ordered(100, notify_signed_on_behalf),
         Ordered(110, expire_requests),

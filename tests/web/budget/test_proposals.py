@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import io
 import zipfile
 from contextlib import closing
@@ -11,7 +12,10 @@ from lxml import html
 from openpyxl import Workbook
 from sqlalchemy import select
 
+from saanphaen.engine import TaskFollowed
+from saanphaen.web.conversions.steps import step_021_open_returns as step_021
 from saanphaen.web.plans.attachments.images import send_archive
+from saanphaen.workflows.budget.action_plans.proposals.answers import return_proposals
 from saanphaen.workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
 from saanphaen.workflows.budget.action_plans.proposals.editing import RequestEdit, edit_requests, withdraw_proposals
 from saanphaen.workflows.budget.action_plans.ranking.commands import move_project
@@ -19,6 +23,7 @@ from saanphaen.workflows.core.richtext.blocks import Image
 from saanphaen.workflows.plans.access.read_log import FileAccessMethod, UnattachedFile, record_file_read
 from saanphaen.workflows.plans.content import commands
 from saanphaen.workflows.plans.content.annual.requests import basis_of, requested_amount
+from saanphaen.workflows.plans.content.assignments import open_returns
 from saanphaen.workflows.plans.content.checks.findings import Gap, list_open_findings
 from saanphaen.workflows.plans.content.checks.funding_findings import PartnerRequest
 from saanphaen.workflows.plans.content.errors import StructureReadOnly
@@ -358,6 +363,59 @@ def test_a_planner_returns_a_proposal_after_the_call_and_then_declines_it(office
     assert not office.engine.tasks(process_id="plan-part")
     assert len(found(agency.get(url(office)), "//*[@data-answers]/p")) == 2
     assert "ซ้ำซ้อน" in agency.get("/notifications").text
+
+
+def return_weir(office):
+    due = office.engine.clock.now().date() + dt.timedelta(days=30)
+    do(office, return_proposals, ["weir"], reason="ลดวงเงิน", due=due)
+    return office.engine.tasks(process_id="plan-part")[0]
+
+
+@pytest.mark.parametrize("step", ["close_collection", "rank", "committee_resolution"])
+def test_closing_the_call_or_sending_the_list_ends_a_return_and_keeps_its_revision(office, step):
+    do(office, propose_from_plan, ["weir"])
+    office.play_to(step)
+    return_weir(office)
+    agency = office.browser("agency")
+    assert agency.post(url(office), {"uid": "weir", "change": "part_1"}).status_code == 303
+    revised = request(office)
+    if step != "committee_resolution":
+        page = office.browser("planner").get(f"/tasks/{office.task(step).id}")
+        assert WEIR in found(page, "//*[@data-open-returns]")[0].text_content()
+
+    office.complete(step)
+
+    assert not office.engine.tasks(process_id="plan-part")
+    assert agency.post(url(office), {"uid": "weir", "change": "part_2"}).status_code == 403
+    assert (request(office), "ยังอยู่ในบัญชี" in agency.get("/notifications").text) == (revised, True)
+
+
+def test_a_revision_cannot_be_taken_back_once_the_list_is_sent(office):
+    do(office, propose_from_plan, ["weir"])
+    office.play_to("rank")
+    task = return_weir(office)
+    with office.engine.unit_of_work(office.actor("agency")) as uow:
+        uow.tasks.complete(task.id, {})
+    office.complete("rank")
+
+    with pytest.raises(TaskFollowed), office.engine.unit_of_work(office.actor("agency")) as uow:
+        uow.reopenings.reopen(task.id, reason="ขอแก้อีกครั้ง")
+
+
+def test_the_upgrade_ends_a_return_that_outlived_the_sending(office, monkeypatch):
+    do(office, propose_from_plan, ["weir"])
+    office.play_to("rank")
+    return_weir(office)
+    office.engine.clock.advance(minutes=1)
+    with monkeypatch.context() as earlier_release:
+        earlier_release.setattr(open_returns, "CLOSING_STEP_IDS", ())
+        office.complete("rank")
+
+    with office.engine.unit_of_work() as uow:
+        assert step_021._plans_with_outdated_returns(uow) == {office.document_id}
+        step_021._end_outdated_returns(uow, office.document_id, None)
+
+    assert not office.engine.tasks(process_id="plan-part")
 
 
 def test_an_import_is_linked_to_the_plan_and_a_higher_amount_can_be_explained(office):

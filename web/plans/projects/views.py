@@ -34,7 +34,7 @@ from saanphaen.web.plans.projects.office_notices import describe_change_by_other
 from saanphaen.web.plans.projects.working_copy import load_project_workspace
 from saanphaen.web.plans.working_copy import Workspace, ensure_writer, load_workspace
 from saanphaen.web.plans.writing.name_forms import NewObjectForm, SetForm
-from saanphaen.web.plans.writing.offices import AssignmentForm, submit_assignment_form
+from saanphaen.web.plans.writing.offices import AssignmentForm, offered_share, submit_assignment_form
 from saanphaen.workflows.core.short_names import short_names
 from saanphaen.workflows.plans.content import commands
 from saanphaen.workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, Gap
@@ -96,6 +96,7 @@ def grid_page(
         return render_template(
             "projects/index.html",
             space=space,
+            may_add=space.may_write and (office is None or office.may_add_projects),
             sets=sets,
             selected_set=selected_set,
             set_form=set_form or SetForm(sets[selected_set].body.name if selected_set in sets else ""),
@@ -181,6 +182,7 @@ def _assignment_context(
     return {
         "given": assignment,
         "to": title,
+        "offered": offered_share(read, space, uid),
         "form": rejected_form or AssignmentForm(read, space.document, uid, assignment),
     }
 

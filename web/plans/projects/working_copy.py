@@ -36,6 +36,11 @@ class AssignedOffice:
     writes: OfficeShare | None  # None once the office has submitted all its parts.
     open: list[AssignedPart]
 
+    @property
+    def may_add_projects(self) -> bool:
+        """Whether the office has an open part under which a new project can stand."""
+        return self.writes is not None and self.writes.may_add_projects
+
     def may_add_to_set(self, uid: str) -> bool:
         """Return whether the office may put projects into a set."""
         return self.writes is not None and uid in self.writes.subtree_uids

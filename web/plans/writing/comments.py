@@ -50,7 +50,9 @@ def _page(
         whole = space.whole
         share = office_share(read, space)
         visible_objects = {
-            uid: content_object for uid, content_object in whole.items.items() if share is None or share.has(whole, uid)
+            uid: content_object
+            for uid, content_object in whole.items.items()
+            if share is None or share.sees(whole, uid)
         }
         query = select(ContentComment).filter_by(document_id=space.document.id)
         query = query.where(content_comments.comment_visibility(actor.groups if share else None))
@@ -98,7 +100,7 @@ def comment(cycle: str, unit: str) -> Response:
     with reading() as read:
         space = load_workspace(read, cycle, unit, allow_assigned_parts=True)
         share = office_share(read, space)
-        if uid not in space.whole.items or (share and not share.has(space.whole, uid)):
+        if uid not in space.whole.items or (share and not share.sees(space.whole, uid)):
             raise PlanNotFound(f"Expected an object {uid!r} in {space.key}, but there is none.", uid=uid)
         form = _comment_form(read, space, uid, is_office=share is not None)
     if not (saved := form.submit(lambda uow: form.save(uow, space.key, space.whole.items[uid]))):

@@ -24,15 +24,18 @@ from saanphaen.web.core.record_forms import Choice, EditForm, LongText, PlannedD
 from saanphaen.web.core.task_forms.date_limits import TODAY
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.web.plans.checks.display import build_finding_views, is_own_plan
-from saanphaen.web.plans.working_copy import plan_to_write, plan_url_arguments
+from saanphaen.web.plans.working_copy import Workspace, plan_to_write, plan_url_arguments, reads_working_copy
 from saanphaen.workflows.core.form_values import day, text
-from saanphaen.workflows.organization.assignees import PART_OF_A_PLAN
+from saanphaen.workflows.organization.assignees import ACTION_PLAN, PART_OF_A_PLAN
 from saanphaen.workflows.organization.geography import provinces_overlapping
 from saanphaen.workflows.organization.structure.offices import offices_by_name
 from saanphaen.workflows.plans.content.assignments.assign_parts import assign, assignable_offices
+from saanphaen.workflows.plans.content.assignments.open_returns import CLOSING_STEP_IDS, open_returns
 from saanphaen.workflows.plans.content.assignments.submit_parts import find_part_submission
-from saanphaen.workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
+from saanphaen.workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts, assigned_uids
+from saanphaen.workflows.plans.content.ownership.offered_share import OfferedShare, describe_offered_share
 from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
 from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
 from saanphaen.workflows.plans.editions.lifecycle import find_document, has_content
 from saanphaen.workflows.plans.editions.required_files import SENDING_STEPS, SendingStep
@@ -86,6 +89,12 @@ def _assignment_terms(read: Reading, assignment: AssignedPart | None) -> Mapping
         return {"position": None, "due": None, "note": ""}
     variables = read.instances.get(assignment.instance_id).variables
     return {"position": assignment.position, "due": day(variables, "due"), "note": text(variables, "request")}
+
+
+def offered_share(read: Reading, space: Workspace, uid: str) -> OfferedShare:
+    """Return what an office could change if it were given a part."""
+    offices = assignable_offices(read.session, space.document.unit, read.now)
+    return describe_offered_share(space.whole, uid, assigned_uids(read.session, space.key), offices)
 
 
 def submit_assignment_form(cycle: str, unit: str, uid: str) -> AssignmentForm | None:
@@ -146,7 +155,7 @@ def open_parts_slots(read: Reading, task: Task) -> Contribution | None:
     if task.ended_at or SendingStep(task.process_id, task.element_id) not in SENDING_STEPS:
         return None
     document = find_document(read.session, key) if has_content(read.session, key) else None
-    if document is None or not is_own_plan(document):
+    if document is None or document.is_action_plan or not is_own_plan(document):
         return None
     waiting = {assignment.position for assignment in assigned_parts(read, document).values() if assignment.task}
     if not waiting:
@@ -155,6 +164,19 @@ def open_parts_slots(read: Reading, task: Task) -> Contribution | None:
     context = {"offices": offices, "address": url_for("writing.index", **plan_url_arguments(key))}
     template = "writing/slots/open_parts.html"
     return Contribution(template, context)
+
+
+def open_returns_slots(read: Reading, task: Task) -> Contribution | None:
+    """Name the returned proposals whose revision ends when this step of an action plan is completed."""
+    if task.ended_at or task.process_id != ACTION_PLAN or task.element_id not in CLOSING_STEP_IDS:
+        return None
+    document = find_document(read.session, task.business_key or "")
+    if document is None or not reads_working_copy(read, document) or not (returns := open_returns(read, document)):
+        return None
+    offices = directory().group_titles(read.session, {part.position for part in returns})
+    items = get_working_content(read.session, document).items
+    lines = [f"{items[part.uid].body.name} ({offices[part.position]})" for part in returns if part.uid in items]
+    return Contribution("writing/slots/open_returns.html", {"returns": lines})
 
 
 def office_names(read: Reading, unit: str) -> list[str]:

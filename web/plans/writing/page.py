@@ -26,6 +26,7 @@ from saanphaen.workflows.plans.content.objects.linked_goals import find_alignmen
 from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
 from saanphaen.workflows.plans.editions.required_files import SENDING_STEPS
 from saanphaen.workflows.plans.queries.names import subjects
 from saanphaen.workflows.plans.queries.remarks import ObservationView
@@ -46,6 +47,11 @@ class WorkspaceView:
         self.assignments = assigned_parts(
             read, space.document, positions=current_user.actor.groups if self.is_office else None
         )
+        open_parts = {uid: part for uid, part in self.assignments.items() if part.task and not self.is_closed}
+        # what an office may change now
+        self.share = OfficeShare.of(read.session, space.whole, open_parts) if self.is_office and open_parts else None
+        has_parts = self.is_office and self.assignments
+        self._inner_uids = OfficeShare.of(read.session, space.whole, self.assignments).inner_uids if has_parts else ()
         self.working_days = directory().day_counter(read.session, read.now)
         self.offices = directory().group_titles(
             read.session, {assignment.position for assignment in self.assignments.values()}
@@ -81,10 +87,19 @@ class WorkspaceView:
         return path[::-1]
 
     def may_change(self, item: Item[Body] | None) -> bool:
-        """Return whether the user may edit an object and its descendants. None means the plan itself."""
-        if not self.is_office or self.is_closed or item is None:
+        """Return whether the user may edit an object and add to it. None means the plan itself."""
+        if self.share is None or item is None:
             return self.space.may_write
-        return any(assignment.task is not None for assignment in self.applicable_assignments(item))
+        return self.share.has(self.space.whole, item.uid)
+
+    def may_detach(self, item: Item[Body]) -> bool:
+        """Return whether the user may move or remove an object with everything below it."""
+        affected = (self.content.parent_of(item), *self.content.subtree(item.uid))
+        return all(map(self.may_change, affected))
+
+    def is_of_other_office(self, item: Item[Body]) -> bool:
+        """Return whether an office sees an object only because it lies inside one of its own parts."""
+        return item.uid in self._inner_uids
 
     def applicable_assignments(self, item: Item[Body]) -> list[AssignedPart]:
         """Return the assignments of an object and of its ancestors, the nearest first."""

@@ -87,7 +87,7 @@ def present(cycle: str, unit: str) -> Response:
     marks = [
         {"uid": writer.uid, "spot": writer.spot, "words": _("%(names)s is writing here", names=writer.name)}
         for writer in activity.writers
-        if writer.spot and (share is None or share.has(space.whole, writer.uid))
+        if writer.spot and (share is None or share.sees(space.whole, writer.uid))
     ]
     return jsonify(stamp=activity.stamp, marks=marks)
 

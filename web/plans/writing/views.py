@@ -40,7 +40,7 @@ from saanphaen.web.plans.working_copy import content_edit_url, load_workspace, r
 from saanphaen.web.plans.writing import labels
 from saanphaen.web.plans.writing.inputs import ReturnTarget
 from saanphaen.web.plans.writing.name_forms import NewObjectForm
-from saanphaen.web.plans.writing.offices import AssignmentForm, office_names, submission_comment
+from saanphaen.web.plans.writing.offices import AssignmentForm, offered_share, office_names, submission_comment
 from saanphaen.web.plans.writing.page import WorkspaceView
 from saanphaen.web.plans.writing.passages import commented_passages
 from saanphaen.workflows.core.charts import Line, LineChart, Point
@@ -332,6 +332,7 @@ def part_page(
             child_forms={child.uid: short_form(content, child) for child in page_objects[1:]},
             findings=workspace_view.findings(content.subtree(uid) if isinstance(item.body, Section) else page_objects),
             assignment=assignment,
+            offered=offered_share(read, space, uid) if assignment else None,
             submission_comment=submission_comment(read, workspace_view.assignments.get(uid)),
             chart=chart_of(item.body) if isinstance(item.body, Indicator) else None,
             field_suggestions=_field_suggestions(read, workspace_view, item),

@@ -20,11 +20,28 @@ class PartRecalled(NotAuthorized):
     user_message = N_("The plan's writers have withdrawn the assignment of this part to your office.")
 
 
+class PartOfOtherOffice(NotAuthorized):
+    """Expected a part of this office, but it is or contains a part that was assigned separately."""
+
+    code = "part_of_other_office"
+    user_message = N_("This would change a part that was given to another office. Ask the plan's writers to do it.")
+
+
 class ContentRefused(DomainError):
     """Expected valid plan content, but a value is invalid; the fact `field` names it."""
 
     code = "content_refused"
     user_message = N_("A field contains an invalid value. Correct it and save again.")
+
+
+class ProjectOutsideShare(ContentRefused):
+    """Expected a project under a part that the office was given, but it would stand under none of them."""
+
+    code = "project_outside_share"
+    user_message = N_(
+        "Your office can keep a project only under a part that it was given. Choose one of those parts, or ask the "
+        "plan's writers to move the project."
+    )
 
 
 class ChapterTooLarge(ContentRefused):

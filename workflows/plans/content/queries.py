@@ -23,6 +23,7 @@ from saanphaen.workflows.plans.content.objects.rows import (
 )
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
 from saanphaen.workflows.plans.content.storage.change_log import has_action
 from saanphaen.workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
@@ -98,9 +99,10 @@ def load_full_and_assigned_content(read: UnitOfWork, plan_key: str, actor: Actor
     if not assigned:
         raise NotAuthorized(f"Expected a part of {plan_key} at this office, but it has none.", act="read_working_copy")
     whole = get_working_content(read.session, document)
+    share = OfficeShare.of(read.session, whole, assigned)
     visible: dict[str | None, Item[Body]] = {}
     for item in whole.items.values():
-        if item.uid in assigned or item.parent in visible:
+        if share.sees(whole, item.uid) and (item.uid in assigned or item.parent in visible):
             visible[item.uid] = item if item.parent in visible else replace(item, parent=None)
     return whole, Content(whole.frame, visible.values())
 

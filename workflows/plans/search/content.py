@@ -102,7 +102,7 @@ def _assigned_objects(read: UnitOfWork, plan_id: int, groups: Collection[str]) -
         return []
     content = get_working_content(read.session, document)
     share = OfficeShare.of(read.session, content, parts)
-    return [uid for uid in content.items if share.has(content, uid)]
+    return [uid for uid in content.items if share.sees(content, uid)]
 
 
 def _draft_entries(read: UnitOfWork, changes: Changes) -> Iterator[IndexableEntry]:

@@ -43,7 +43,7 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
         Item(uid="t", body=ProjectSet(name="ชุดลับ")),
         Item(uid="in", parent="s", body=Project(name="ลำไย")),
         Item(uid="for", body=Project(name="อ่าง", links=serves)),
-        Item(uid="p", body=Project(name="ฝาย", parties=(Party(name=name, unit="TH-52-AGRI"),))),
+        Item(uid="p", body=Project(name="ฝาย", links=serves, parties=(Party(name=name, unit="TH-52-AGRI"),))),
         Item(uid="x", parent="t", body=Project(name="ถนนลับ", links=serves, parties=(Party(unit="TH-52-ROAD"),))),
     )
     planner, office = drafting.browser(PLANNER), drafting.browser(drafting.holder(AGRI).actor.id)

@@ -47,7 +47,7 @@ def load_proposal_workspace(read: Reading, document_id: int) -> tuple[Workspace,
 def pickable_projects(read: Reading, workspace: Workspace, office: AssignedOffice | None) -> list[CandidateProject]:
     """Return the development plan's projects that the user can still pick, their own office's first."""
     share = office.writes if office else None
-    if not workspace.may_write or (share and share.is_only_revising):
+    if not workspace.may_write or (share and not share.may_add_projects):
         return []
     candidates = find_candidates(read, workspace.document, workspace.whole, share)
     available = (candidate for candidate in candidates if candidate.is_open_to(share))

@@ -175,7 +175,8 @@ class ListImporter(PlanImporter, TableImporter):
             "lines": page.slice(lines),
             "states": STATES,
             # where the office's new projects go
-            "home": proposal.after.linked(share.default_parent) if share and share.default_parent else None,
+            "home": share.project_home if share and not share.is_proposing else None,
+            "home_takes_indicators": bool(share and share.default_parent),
             "describe_row_location": describe_row_location,
             "ticks": saved_ticks(stored, review),
             "on_page": set(map(review.number, page.slice(lines))),

@@ -18,7 +18,6 @@ from saanphaen.workflows.budget.action_plans.proposals.initial_content import (
     find_source_edition,
     lock_for_proposals,
 )
-from saanphaen.workflows.budget.ledger.owners import is_own_office
 from saanphaen.workflows.plans.content.annual.requests import request_of
 from saanphaen.workflows.plans.content.checks.funding_findings import PartnerRequest, requested_by_partner
 from saanphaen.workflows.plans.content.linking.planned_projects import (
@@ -81,7 +80,7 @@ class CandidateProject:
     def is_open_to(self, share: OfficeShare | None) -> bool:
         """Return whether the office that `share` belongs to may pick the project.
 
-        An office can pick its own projects and those that no registered office leads. Planners have no share, and can
+        An office can pick its own projects and those that name no lead office. Planners have no share, and can
         pick any project.
 
         The administration budget and the projects of the provincial or cluster office are left to the planners.
@@ -92,8 +91,7 @@ class CandidateProject:
             return False
         if self.is_led_by(share):
             return True
-        has_owner = any(lead.unit or is_own_office(lead.name, self.source.frame.unit) for lead in self.leads)
-        return not has_owner and not is_administration_name(self.item.body.name)
+        return not self.leads and not is_administration_name(self.item.body.name)
 
 
 def list_candidate_projects(

@@ -31,7 +31,7 @@ from saanphaen.workflows.participation.opinions.listing import AWAITS_ANSWER
 from saanphaen.workflows.participation.opinions.models import OpinionAssignment
 from saanphaen.workflows.participation.opinions.rounds import Round, lock_round_for_editing, record_action, round_of
 from saanphaen.workflows.plans.content.assignments.assign_parts import assignable_offices
-from saanphaen.workflows.plans.content.assignments.submit_parts import notify_about_part
+from saanphaen.workflows.plans.content.ownership.notifications import notify_about_part
 from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
 from saanphaen.workflows.plans.models import Consultation, OpinionGroup
 from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding

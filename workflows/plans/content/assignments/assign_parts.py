@@ -20,7 +20,7 @@ from saanphaen.workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
 from saanphaen.workflows.organization.positions.titles import position_title
 from saanphaen.workflows.organization.roles import group
 from saanphaen.workflows.plans.consultation.organization_parties import KnownParties
-from saanphaen.workflows.plans.content.assignments.submit_parts import PART_BINDING, notify_about_part
+from saanphaen.workflows.plans.content.assignments.submit_parts import PART_BINDING
 from saanphaen.workflows.plans.content.commands import StaleRevision
 from saanphaen.workflows.plans.content.errors import ContentRefused, ContentTooLarge
 from saanphaen.workflows.plans.content.models import ContentAssignment
@@ -30,6 +30,7 @@ from saanphaen.workflows.plans.content.ownership.assigned_parts import (
     assigned_parts,
     withdraw_parts,
 )
+from saanphaen.workflows.plans.content.ownership.notifications import notify_about_part
 from saanphaen.workflows.plans.content.ownership.withdrawals import ASSIGNMENT_ENTRY
 from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
 from saanphaen.workflows.plans.errors import PlanClosed, PlanNotFound

@@ -6,7 +6,6 @@ is a problem that an automatic check found, and `Gap` lists the kinds of finding
 
 from __future__ import annotations
 
-import datetime as dt
 from dataclasses import dataclass
 from typing import Final
 
@@ -16,10 +15,9 @@ from sqlalchemy.orm import Session
 from saanphaen import engine
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
 from saanphaen.workflows.core.database.handler_context import ActorContext
-from saanphaen.workflows.notifications.kinds import MessageKind
-from saanphaen.workflows.notifications.messages import Notice, notify
 from saanphaen.workflows.notifications.muting import withdraw
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.plans.content.assignments.open_returns import last_closed_at
 from saanphaen.workflows.plans.content.checks.alignment import load_reference_trees
 from saanphaen.workflows.plans.content.checks.blocking_rules import (
     MISPRINTS,
@@ -35,6 +33,7 @@ from saanphaen.workflows.plans.content.models import ContentAssignment
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.ownership.assigned_parts import NO_POSITION, AssignedPart
 from saanphaen.workflows.plans.content.ownership.contract import CONTRACT, SUBMIT_PART
+from saanphaen.workflows.plans.content.ownership.notifications import notify_about_part, part_notice_key
 from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
 from saanphaen.workflows.plans.content.ownership.withdrawals import PART_SUBMISSION_ENTRY
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
@@ -133,7 +132,7 @@ def _submit_part(acting: ActorContext, assignment: ContentAssignment, event: eng
 def _withdraw_submission(
     acting: ActorContext, assignment: ContentAssignment, event: engine.events.TaskReopened
 ) -> None:
-    """Withdraw the writers' notification, or raise `TaskFollowed` if the part was sealed or its plan has ended."""
+    """Withdraw the writers' notification, or raise `TaskFollowed` if the plan has moved on since the submission."""
     if event.completed_at is None:
         return
     session = acting.session
@@ -141,30 +140,13 @@ def _withdraw_submission(
     if any(sealed_at and sealed_at >= event.completed_at for sealed_at in session.scalars(sealing_times).all()):
         raise built_on(Dependent.RECORD)
     plan = session.get_one(Document, assignment.document_id)
-    if plan.state in FINAL_STATES:
+    closed_at = last_closed_at(session, plan.id)
+    if plan.state in FINAL_STATES or (closed_at and closed_at >= event.completed_at):
         raise built_on(Dependent.RECORD)
     note_withdrawal(acting, PART_SUBMISSION_ENTRY, f"{plan.id}:{assignment.uid}", event.reason)
     writers = planner_group_of(plan)
     people = {holder.person for holder in holders_of_any(session, [writers], acting.now)}
-    withdraw(session, people, _notice_key(assignment.run, event.completed_at), now=acting.now)
-
-
-def _notice_key(instance_id: str, at: dt.datetime) -> str:
-    return f"part:{instance_id}:{at.astimezone(dt.UTC).isoformat()}"
-
-
-def notify_about_part(
-    session: Session, document: Document, position: str, facts: dict[str, str], *, instance_id: str, now: dt.datetime
-) -> None:
-    """Notify the holders of a position that a part was submitted or withdrawn."""
-    notice_facts = {"business_key": document.plan_key, "group": position, "as": "concerned", **facts}
-    people = sorted({holder.person for holder in holders_of_any(session, [position], now)})
-    key = _notice_key(instance_id, now)
-    notify(
-        session,
-        [Notice(person_id=person_id, kind=MessageKind.PLAN_PART, key=key, facts=notice_facts) for person_id in people],
-        now=now,
-    )
+    withdraw(session, people, part_notice_key(assignment.run, event.completed_at), now=acting.now)
 
 
 PART_BINDING: Final[Binding[ContentAssignment]] = Binding(

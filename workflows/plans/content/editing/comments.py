@@ -139,7 +139,7 @@ def add_comment(
     session.refresh(document, with_for_update=True)
     content = get_working_content(session, document)
     share = readable_share(uow, document, content, uow.actor)
-    if uid not in content.items or (share and not share.has(content, uid)):
+    if uid not in content.items or (share and not share.sees(content, uid)):
         raise PlanNotFound(f"Expected an object {uid!r} in {plan_key}, but there is none.", uid=uid)
     ensure_plan_in_progress(document)
     if not 0 < len(text) <= MAX_COMMENT_LENGTH:

@@ -143,16 +143,19 @@ def propose_text(
     content: Content, text: Text, choices: TextImportChoices, *, share: OfficeShare | None, as_printed: AsPrinted
 ) -> TextProposal:
     """Return the changes that importing a document would make."""
-    writable_sections = _sections_within(content, share.parts if share else None)
+    writable_sections = {
+        section.uid: section for section in content.every(Section) if share is None or share.has(content, section.uid)
+    }
     destinations = (
         []
         if text.is_book
         else [(number, section) for number, section in numbered_chapters(content) if section.uid in writable_sections]
     )
     into = writable_sections.get(choices.into or "") if destinations else None
-    matcher = _ChapterMatcher(
-        content, text, _sections_within(content, [into.uid]) if into else writable_sections, is_office=share is not None
-    )
+    if into:
+        below = (item.uid for item in content.subtree(into.uid))
+        writable_sections = {uid: writable_sections[uid] for uid in below if uid in writable_sections}
+    matcher = _ChapterMatcher(content, text, writable_sections, is_office=share is not None)
     matcher.reserve(choices.targets if destinations and not into else {})
     chapters = list(_split_into_chapters(text, matcher, into))
     placed = [(chapter, chapter.item) for chapter in chapters if chapter.item is not None]
@@ -168,12 +171,6 @@ def propose_text(
     if not into and any(map(has_content, text.leading)):
         opening.insert(0, replace(EMPTY_PASSAGE, attached=text.leading))
     return TextProposal(text, chapters, opening, destinations, into.uid if into else None)
-
-
-def _sections_within(content: Content, uids: Collection[str] | None) -> dict[str, Item[Section]]:
-    """Return the chapters among the given objects and their descendants, or all chapters for None."""
-    included_uids = {item.uid for uid in uids or () if uid in content.items for item in content.subtree(uid)}
-    return {section.uid: section for section in content.every(Section) if uids is None or section.uid in included_uids}
 
 
 class _ChapterMatcher:

@@ -17,6 +17,7 @@ from itertools import islice
 from typing import Any, Final, Protocol, cast
 
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.plans.content.errors import ProjectOutsideShare
 from saanphaen.workflows.plans.content.imports.activities import (
     ActivityRowMatcher,
     activity_cells,
@@ -548,6 +549,14 @@ def restrict_to_share(outcome: RowOutcome, share: OfficeShare, content: Content,
         if share.default_parent is None:
             return refused
         return replace(outcome, items=[replace(item, parent=share.default_parent.uid) for item in outcome.items])
+    return _restrict_project(outcome, project, share, content) or refused
+
+
+def _restrict_project(
+    outcome: RowOutcome, project: Item[Project], share: OfficeShare, content: Content
+) -> RowOutcome | None:
+    """Limit the outcome of a project's row, or return None if the project would stand outside the office's parts."""
+    existing = content.items.get(outcome.uid)
     if "set" in outcome.changed and project.parent not in share.subtree_uids:
         project = replace(project, parent=existing.parent if existing else None)
         outcome.items = [item for item in outcome.items if not isinstance(item.body, ProjectSet)]
@@ -555,5 +564,12 @@ def restrict_to_share(outcome: RowOutcome, share: OfficeShare, content: Content,
         outcome.doubts["set"] = (Doubt.OTHER_SET, "")
     if share.belongs_to_other_office(project):
         return RowOutcome("", doubts={"unit": (Doubt.NOT_YOURS, "")})
+    try:
+        if existing:
+            share.kept_in_share(project, content.parts(project.uid, Activity))
+        else:
+            share.as_new_project(project)
+    except ProjectOutsideShare:
+        return None
     outcome.items = [project if item.uid == project.uid else item for item in outcome.items]
     return outcome

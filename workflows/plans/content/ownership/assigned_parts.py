@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
+from sqlalchemy.orm import Session
 
 from saanphaen.engine import Task, TaskFilter
 from saanphaen.workflows.organization.roles import UnitKind, split_group
@@ -67,6 +68,13 @@ def assigned_parts(
     return parts | _asked_for_proposals(read, document, positions) if document.is_action_plan else parts
 
 
+def assigned_uids(session: Session, plan_key: str) -> list[str]:
+    """Return the uids of the objects that are assigned to any office, whether or not they were submitted."""
+    query = select(ContentAssignment.uid).join(Document).where(Document.plan_key == plan_key)
+    query = query.where(ContentAssignment.position != NO_POSITION).order_by(ContentAssignment.uid)
+    return list(session.scalars(query.limit(MAX_ASSIGNED)))
+
+
 def _admitted_to_intake(read: UnitOfWork, intake: Document, positions: Collection[str]) -> dict[str, AssignedPart]:
     """Return a placeholder part for each position whose office is invited or has made a proposal.
 
@@ -109,6 +117,11 @@ def _asked_for_proposals(
         for position, task in tasks_by_position.items()
     )
     return {part.uid: part for part in parts if part.position and (positions is None or part.position in positions)}
+
+
+def is_call_for_proposals(uid: str) -> bool:
+    """Return whether a part is the placeholder of an office that was asked to propose projects."""
+    return uid.startswith(f"{PROPOSE}:")
 
 
 def withdraw_parts(uow: UnitOfWork, document: Document, uids: Collection[str] | None, *, reason: str) -> None:

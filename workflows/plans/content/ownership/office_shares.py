@@ -1,47 +1,57 @@
-"""Determines an office's share of a plan, which is its assigned parts and its projects.
+"""Decides what an office may change in a plan. The pages, the imports and the API all use this rule.
 
-The editing pages and the list imports both use this rule.
+An office changes the parts that it was given, with everything below them, except the parts inside them that were given
+separately. It changes the projects under those parts that it leads or that have no lead office.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
-from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Final, cast
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING, Final
 
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.plans.content.errors import ProjectOutsideShare
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Kind, Link, Part, Party
-from saanphaen.workflows.plans.content.ownership.assigned_parts import AssignedPart
+from saanphaen.workflows.plans.content.ownership.assigned_parts import (
+    AssignedPart,
+    assigned_uids,
+    is_call_for_proposals,
+)
+from saanphaen.workflows.plans.content.projects.lead_offices import project_lead_offices
+from saanphaen.workflows.plans.content.projects.project_issues import issues_linked
 from saanphaen.workflows.plans.states import is_action_key, is_intake_key
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
+    from saanphaen.workflows.plans.content.projects.amounts import Activities
+
 
 _LINK_TARGET_KINDS: Final = (Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE, Kind.PROGRAMME, Kind.INDICATOR)
 _DEFAULT_PARENT_KINDS: Final = (Kind.ISSUE, Kind.GUIDELINE)
+_PROJECT_HOME_KINDS: Final = (Kind.ISSUE, Kind.GUIDELINE, Kind.PROGRAMME, Kind.PROJECT_SET)
+"""The kinds of object under which a project can stand, in the order in which a new project prefers them."""
 
 
 @dataclass(frozen=True, slots=True)
 class OfficeShare:
-    """The parts and projects of a plan that belong to one office.
-
-    The office owns the projects inside its parts, the projects that it leads, and the projects that link to its parts
-    and have no other lead office.
-    """
+    """The parts and projects of a plan that belong to one office. `decide_share` builds it."""
 
     office: Party
+    plan: Content = field(compare=False, repr=False)
     parts: frozenset[str]  # the uids of the assigned parts
-    subtree_uids: frozenset[str]  # the assigned parts and their descendants
+    subtree_uids: frozenset[str]  # the assigned parts and their descendants, without the inner parts
+    other_parts: frozenset[str]  # the assigned parts that are not in this share
+    inner_uids: frozenset[str]  # the other parts that lie inside this share's, with their descendants
     projects: frozenset[str] = frozenset()
-    # the office's only issue or guideline, to which its new indicators and projects go
-    default_parent: Link | None = None
     submitted_uids: frozenset[str] = frozenset()  # the submitted parts, and the projects owned through them
-    is_intake: bool = False  # In an intake, a project belongs only to its `proposing_office`.
-    is_only_revising: bool = False  # All parts are returned proposals of an action plan, and nothing else is owned.
+    # the office's only issue or guideline, to which its new indicators go
+    default_parent: Link | None = None
+    project_home: Item[Body] | None = None  # the part under which a new project goes if it names none
 
     @classmethod
     def of(
@@ -51,72 +61,131 @@ class OfficeShare:
         assigned: Mapping[str, AssignedPart],
         submitted_parts: Collection[str] = (),
     ) -> OfficeShare:
-        """Return the share for one or more assigned parts. `plan` need not include chapters and activities."""
+        """Return the share for one or more assigned parts. `plan` need not include chapters."""
         unit = get_unit(session, split_group(min(part.position for part in assigned.values()))[1])
-        within = _with_descendants(plan, assigned)
-        roots = (plan.items[uid] for uid in assigned if uid in plan.items and plan.items[uid].parent not in within)
-        default_parents = [
-            Link(kind=root.body.kind, uid=root.uid) for root in roots if root.body.kind in _DEFAULT_PARENT_KINDS
-        ]
         office = Party(name=unit.name_th, unit=unit.code)
-        share = cls(
-            office,
-            frozenset(assigned),
-            within,
-            default_parent=default_parents[0] if len(default_parents) == 1 else None,
-            is_intake=is_intake_key(plan.frame.plan),
-            is_only_revising=is_action_key(plan.frame.plan)
-            and all(uid in plan.items and isinstance(plan.items[uid].body, Project) for uid in assigned),
-        )
-        if submitted_parts:
-            submitted_share = replace(share, subtree_uids=_with_descendants(plan, submitted_parts))
-            share = replace(share, submitted_uids=submitted_share.projects_in(plan) | {*submitted_parts})
-        return replace(share, projects=share.projects_in(plan))
+        all_parts = assigned_uids(session, plan.frame.plan)
+        share = decide_share(plan, office, assigned, all_parts)
+        if not submitted_parts:
+            return share
+        submitted = decide_share(plan, office, submitted_parts, all_parts)
+        return replace(share, submitted_uids=submitted.projects | submitted.parts)
+
+    @property
+    def is_intake(self) -> bool:
+        """Whether the share is in an intake, where a project belongs only to its `proposing_office`."""
+        return is_intake_key(self.plan.frame.plan)
+
+    @property
+    def is_proposing(self) -> bool:
+        """Whether the office was called on for proposals, which gives it the whole list of an action plan."""
+        return any(map(is_call_for_proposals, self.parts))
+
+    @property
+    def is_only_revising(self) -> bool:
+        """Whether all parts are returned proposals of an action plan."""
+        return is_action_key(self.plan.frame.plan) and self.parts <= self.projects
+
+    @property
+    def may_add_projects(self) -> bool:
+        """Whether the office has a part under which a new project can stand."""
+        return self.is_intake or self.is_proposing or self.project_home is not None
 
     def projects_in(self, plan: Content) -> frozenset[str]:
         """Return the uids of the projects that the office owns."""
-        return frozenset(project.uid for project in plan.every(Project) if self.owns(project))
+        return frozenset(
+            project.uid for project in plan.every(Project) if self.owns(project, plan.parts(project.uid, Activity))
+        )
 
-    def owns(self, project: Item[Project]) -> bool:
-        """Return whether the office owns a project, which may be stored or only proposed."""
+    def owns(self, project: Item[Project], activities: Activities = ()) -> bool:
+        """Return whether the office owns a project, which may be stored or only proposed.
+
+        A lead office that is missing from the register is another office.
+        """
         if self.is_intake:
             return proposing_office(project.body) == self.office.unit
-        if self.is_only_revising:
+        if project.uid in self.parts or project.uid in self.other_parts:
             return project.uid in self.parts
-        if not self.subtree_uids.isdisjoint((project.uid, project.parent)) or self.office.unit in _lead_offices(
-            project.body
-        ):
+        leads = project_lead_offices(project.body, activities)
+        if leads and all(lead.unit != self.office.unit for lead in leads):
+            return False
+        if leads and self.is_proposing:
             return True
-        return not _lead_offices(project.body) and any(link.uid in self.subtree_uids for link in project.body.links)
+        homes = self.homes_of(project, activities)
+        if leads or project.parent in self.parts:
+            return not self.subtree_uids.isdisjoint(homes)
+        is_in_inner_part = project.parent in self.other_parts or not self.inner_uids.isdisjoint(homes)
+        return not is_in_inner_part and not self.subtree_uids.isdisjoint(homes)
+
+    def homes_of(self, project: Item[Project], activities: Activities = ()) -> set[str]:
+        """Return the uids of a project's set, issues and programmes, and of its guidelines within those issues."""
+        project_set = self.plan.items.get(project.parent or "")
+        carriers: list[Item[Body]] = [project, *activities, *([project_set] if project_set else [])]
+        links = [link for carrier in carriers for link in carrier.body.links]
+        linked_issues = issues_linked(self.plan, project.body.links, links)
+        issues = {issue.uid for issue in linked_issues if not isinstance(issue, str)}
+        homes = issues | {project.parent} if project.parent else set(issues)
+        for target in filter(None, map(self.plan.linked, links)):
+            is_own_guideline = target.body.kind is Kind.GUIDELINE and (not issues or target.parent in issues)
+            if is_own_guideline or target.body.kind is Kind.PROGRAMME:
+                homes.add(target.uid)
+        return homes
 
     def belongs_to_other_office(self, project: Item[Project]) -> bool:
         """Return whether a project has another lead office and is not owned by this one."""
-        leads = _lead_offices(project.body)
-        return bool(leads) and self.office.unit not in leads and not self.owns(project)
+        leads = project_lead_offices(project.body, ())
+        return bool(leads) and all(lead.unit != self.office.unit for lead in leads) and not self.owns(project)
 
-    def with_ownership(self, item: Item[Body], *, is_new: bool = False) -> Body:
-        """Return an object's body, changed so that a project belongs to the office.
+    def as_new_project(self, project: Item[Project]) -> Item[Project]:
+        """Return a new project with the office as a lead. If it stands under no part, it goes to `project_home`.
 
-        The office becomes a lead of a new project that has none, and of any project that it would otherwise not own.
+        Raises:
+            ProjectOutsideShare: The project stands only under parts that the office was not given.
         """
-        body = item.body
-        if not isinstance(body, Project):
-            return body
-        is_placed = any(link.kind is Kind.ISSUE or (link.uid and link.kind is Kind.GUIDELINE) for link in body.links)
-        if is_new and self.default_parent is not None and item.parent is None and not is_placed:
-            body = replace(body, links=(*body.links, self.default_parent))
-        is_unled = is_new and all(party.part is not Part.LEADS for party in body.parties)
-        if self.owns(cast("Item[Project]", item)) and not is_unled:
-            return body
-        others = (party for party in body.parties if (party.unit, party.part) != (self.office.unit, Part.LEADS))
-        return replace(body, parties=(self.office, *others))
+        home = self.project_home
+        names_place = project.parent or any(
+            link.uid and link.kind in _PROJECT_HOME_KINDS for link in project.body.links
+        )
+        is_under_own_part = names_place and not self.subtree_uids.isdisjoint(self.homes_of(project))
+        if home is not None and not self.is_proposing and not is_under_own_part:
+            if isinstance(home.body, ProjectSet):
+                project = replace(project, parent=project.parent or home.uid)
+            elif not names_place or home.body.kind is Kind.PROGRAMME:
+                links = (*project.body.links, Link(kind=home.body.kind, uid=home.uid))
+                project = replace(project, body=replace(project.body, links=links))
+        if not project_lead_offices(project.body, ()):
+            project = self._with_office_as_lead(project)
+        return self.kept_in_share(project)
+
+    def kept_in_share(self, project: Item[Project], activities: Activities = ()) -> Item[Project]:
+        """Return a changed project, with the office added as a lead if it would otherwise lose the project.
+
+        Raises:
+            ProjectOutsideShare: The project stands only under parts that the office was not given.
+        """
+        for candidate in (project, self._with_office_as_lead(project)):
+            if self.owns(candidate, activities):
+                return candidate
+        raise ProjectOutsideShare(field="links")
+
+    def _with_office_as_lead(self, project: Item[Project]) -> Item[Project]:
+        others = (party for party in project.body.parties if (party.unit, party.part) != (self.office.unit, Part.LEADS))
+        return replace(project, body=replace(project.body, parties=(self.office, *others)))
 
     def has(self, plan: Content, uid: str) -> bool:
-        """Return whether an object or one of its ancestors belongs to the office."""
+        """Return whether an object belongs to the office. The nearest project or assigned part above it decides."""
         item = plan.items.get(uid)
-        while item is not None and item.uid not in self.subtree_uids and item.uid not in self.projects:
+        while item is not None and not self.is_boundary(item.uid, item.body.kind):
             item = plan.parent_of(item)
-        return item is not None
+        return item is not None and (item.uid in self.parts or item.uid in self.projects)
+
+    def is_boundary(self, uid: str, kind: str) -> bool:
+        """Return whether an object has an owner of its own, instead of belonging to whoever has its parent."""
+        return kind == Kind.PROJECT or uid in self.parts or uid in self.other_parts
+
+    def sees(self, plan: Content, uid: str) -> bool:
+        """Return whether the office may read an object, which includes the inner parts that it cannot change."""
+        return uid in self.inner_uids or self.has(plan, uid)
 
     def visible_content(self, plan: Content) -> Content:
         """Return the office's own objects, their project sets, and every object to which a project can link."""
@@ -127,9 +196,36 @@ class OfficeShare:
             is_link_target = item.body.kind in _LINK_TARGET_KINDS and not (
                 parent and isinstance(parent.body, Project | Activity)
             )
-            if is_link_target or self.has(plan, item.uid) or (isinstance(item.body, ProjectSet) and item.uid in sets):
+            if is_link_target or self.sees(plan, item.uid) or (isinstance(item.body, ProjectSet) and item.uid in sets):
                 visible[item.uid] = item if item.parent in visible else replace(item, parent=None)
         return Content(plan.frame, visible.values())
+
+
+def decide_share(plan: Content, office: Party, parts: Collection[str], all_parts: Iterable[str]) -> OfficeShare:
+    """Return what an office may change if it holds `parts`, while `all_parts` are assigned to any office."""
+    other_parts = frozenset(all_parts).difference(parts)
+    own: dict[str, Item[Body]] = {}
+    inner_uids = set()
+    for root in sorted(plan.items.keys() & parts, key=plan.index_by_uid.__getitem__):
+        own[root] = plan.items[root]
+        for item in _without_projects(plan, root)[1:]:
+            if item.uid in parts or (item.parent in own and item.uid not in other_parts):
+                own[item.uid] = item
+            else:
+                inner_uids.add(item.uid)
+    roots = [item for item in own.values() if item.parent not in own and item.body.kind in _DEFAULT_PARENT_KINDS]
+    homes = (item for kind in _PROJECT_HOME_KINDS for item in own.values() if item.body.kind is kind)
+    share = OfficeShare(
+        office,
+        plan,
+        frozenset(parts),
+        frozenset(own),
+        other_parts,
+        frozenset(inner_uids),
+        default_parent=Link(kind=roots[0].body.kind, uid=roots[0].uid) if len(roots) == 1 else None,
+        project_home=next(homes, None),
+    )
+    return replace(share, projects=share.projects_in(plan))
 
 
 def proposing_office(project: Project) -> str:
@@ -137,9 +233,6 @@ def proposing_office(project: Project) -> str:
     return next((party.unit for party in project.parties if party.part is Part.LEADS and party.unit), "")
 
 
-def _with_descendants(plan: Content, uids: Collection[str]) -> frozenset[str]:
-    return frozenset(item.uid for uid in uids if uid in plan.items for item in plan.subtree(uid))
-
-
-def _lead_offices(project: Project) -> set[str]:
-    return {party.unit for party in project.parties if party.part is Part.LEADS and party.unit}
+def _without_projects(plan: Content, uid: str) -> list[Item[Body]]:
+    """Return an object with its descendants. The projects of a set are omitted, because `owns` decides on them."""
+    return [plan.items[uid]] if isinstance(plan.items[uid].body, ProjectSet) else plan.subtree(uid)

@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from decimal import Decimal
 from enum import Enum, auto
 from fractions import Fraction
-from typing import TYPE_CHECKING, TypeVar, cast
+from typing import TYPE_CHECKING, TypeVar
 
 from saanphaen.engine import NotAuthorized
 from saanphaen.workflows.core.numbers import format_plain
@@ -111,9 +111,7 @@ def preview(content: Content, share: OfficeShare | None, uids: Collection[str], 
     changed = []
     for old_project in projects:
         project, activities = _apply_to_project(old_project, content.parts(old_project.uid, Activity), change)
-        new_objects: list[Item[Body]] = [
-            replace(project, body=cast("Project", share.with_ownership(project))) if share else project
-        ]
+        new_objects: list[Item[Body]] = [share.kept_in_share(project, activities) if share else project]
         new_objects += activities
         if any(new_object != items[new_object.uid] for new_object in new_objects):
             changed.append(old_project.uid)

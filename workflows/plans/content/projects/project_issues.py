@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from saanphaen.workflows.plans.content.objects.kinds import Body, Issue
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Kind, Link
@@ -17,9 +19,13 @@ def issues_of(content: Content, project: Item[Body]) -> list[Item[Body] | str]:
     then all other links.
     """
     items = content.with_parts_and_set(project) if project.uid in content.items else [project]
-    links = [link for item in items for link in item.body.links]
+    return issues_linked(content, project.body.links, [link for item in items for link in item.body.links])
+
+
+def issues_linked(content: Content, own_links: Sequence[Link], links: Sequence[Link]) -> list[Item[Body] | str]:
+    """Return `issues_of` for a project with `own_links`. `links` also has those of its set and its parts."""
     for candidates in (
-        (link for link in project.body.links if link.kind is Kind.ISSUE),
+        (link for link in own_links if link.kind is Kind.ISSUE),
         (link for link in links if link.kind is Kind.ISSUE),
         (link for link in links if link.kind is Kind.GUIDELINE),
         links,

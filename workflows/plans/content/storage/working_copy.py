@@ -14,7 +14,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Final, cast
 
 import orjson
-from sqlalchemy import insert
+from sqlalchemy import insert, select
 from sqlalchemy.orm import make_transient_to_detached
 
 from saanphaen.engine import Actor, NotAuthorized
@@ -27,13 +27,14 @@ from saanphaen.workflows.plans.content.errors import (
     ContentRefused,
     ContentTooLarge,
     PartHandedIn,
+    PartOfOtherOffice,
     PartRecalled,
     StructureReadOnly,
 )
 from saanphaen.workflows.plans.content.models import ContentChange, ContentObject
 from saanphaen.workflows.plans.content.objects.annual_values import BASIS_UID, Request
 from saanphaen.workflows.plans.content.objects.codec import dumps, to_json, to_plain, validated_body
-from saanphaen.workflows.plans.content.objects.kinds import BODIES, Body, Project
+from saanphaen.workflows.plans.content.objects.kinds import BODIES, Activity, Body, Project
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 from saanphaen.workflows.plans.content.objects.project_names import is_administration_name
 from saanphaen.workflows.plans.content.objects.rows import (
@@ -150,7 +151,7 @@ def get_writable_plan_and_share(
                 raise PartRecalled(act="write_content") from None
             raise
     ensure_plan_in_progress(plan_behind(uow.session, document))
-    rows = load_content_rows(uow.session, document, ContentObject.kind.not_in((Kind.SECTION, Kind.ACTIVITY)))
+    rows = load_content_rows(uow.session, document, ContentObject.kind != Kind.SECTION)
     plan = Content(load_plan_frame(uow.session, document), map(item_from_row, rows))
     return document, OfficeShare.of(uow.session, plan, open_parts, assigned.keys() - open_parts.keys())
 
@@ -243,9 +244,7 @@ class WorkingCopy:
         if len(self._rows) >= MAX_OBJECTS:
             raise ContentTooLarge(f"Expected at most {MAX_OBJECTS} objects in a plan, but there would be more.")
         if self.share is not None and self._allowed_uids is not None and item.body.kind is Kind.PROJECT:
-            if self.share.is_only_revising:
-                raise NotAuthorized("Expected a returned proposal, but got a new one.", act="write_content")
-            item = replace(item, body=self.share.with_ownership(item, is_new=True))
+            item = self._admit_project(self.share, cast("Item[Project]", item))
             self._allowed_uids.add(item.uid)
         if (
             isinstance(item.body, Project)
@@ -279,8 +278,9 @@ class WorkingCopy:
         row = self._get_editable_row(uid)
         if body.kind != row.kind:
             raise ContentRefused(f"Expected a {row.kind} for {uid}, but got a {body.kind}.", field="kind")
-        if self.share is not None:
-            body = self.share.with_ownership(Item(uid=uid, parent=row.parent, body=body))
+        if self.share is not None and isinstance(body, Project):
+            activities = self.subtree_content(uid).parts(uid, Activity)
+            body = self.share.kept_in_share(Item(uid=uid, parent=row.parent, body=body), activities).body
         body_json = to_json(validated_body(body)).decode()
         if body_json == row.body:
             return
@@ -358,6 +358,14 @@ class WorkingCopy:
         if existing is None:
             DRAFT_LISTENER.get()(self._uow, self.document)
 
+    def _admit_project(self, share: OfficeShare, project: Item[Project]) -> Item[Project]:
+        """Return a project as an office may add it. One of its own that was removed comes back unchanged."""
+        if not share.may_add_projects:
+            raise NotAuthorized("Expected a part that can hold projects, but the office has none.", act="write_content")
+        earlier_changes = select(ContentChange.id).filter_by(document_id=self.document.id, uid=project.uid)
+        is_restored = share.owns(project) and self._uow.session.scalar(select(earlier_changes.exists()))
+        return project if is_restored else share.as_new_project(project)
+
     def _record_images(self, row: ContentObject, hashes: frozenset[str]) -> None:
         def may_use(holder: str) -> bool:
             return self.share is None or holder == self._uow.actor.capacity or self.can_edit(holder)
@@ -407,19 +415,22 @@ class WorkingCopy:
         return recalled_uids(uow.session, self.document.id, POLICY.positions(uow.session, uow.actor, uow.now))
 
     def _ensure_within_share(self, uid: str | None) -> None:
-        """Raise unless the object or one of its ancestors is in the office's share, if there is a share."""
+        """Raise unless the object is in the office's share, if there is a share."""
+        if self.share is None or self._allowed_uids is None:
+            return
         visited: set[str] = set()
-        while self._allowed_uids is not None and uid not in self._allowed_uids:
-            if uid is None or uid not in self._rows:
-                if self.share is not None and visited & self.share.submitted_uids:
-                    raise PartHandedIn("Expected a part to write, but this one is submitted.", act="write_content")
-                if visited & self._recalled_uids:
-                    raise PartRecalled(act="write_content")
-                raise NotAuthorized(
-                    "Expected a part that is assigned to this office, but got another.", act="write_content"
-                )
+        while uid is not None and uid in self._rows:
+            if uid in self._allowed_uids:
+                return
             visited.add(uid)
-            uid = self._rows[uid].parent
+            uid = None if self.share.is_boundary(uid, self._rows[uid].kind) else self._rows[uid].parent
+        if visited & self.share.submitted_uids:
+            raise PartHandedIn("Expected a part to write, but this one is submitted.", act="write_content")
+        if visited & self._recalled_uids:
+            raise PartRecalled(act="write_content")
+        if visited & self.share.other_parts:
+            raise PartOfOtherOffice(act="write_content")
+        raise NotAuthorized("Expected a part that is assigned to this office, but got another.", act="write_content")
 
     def _ensure_unlocked(self, row: ContentObject, action: ChangeAction) -> None:
         """Refuse to remove an action plan's basis or to change the structure copied from the development plan."""
@@ -429,10 +440,14 @@ class WorkingCopy:
             raise StructureReadOnly(uid=row.uid)
 
     def _ensure_may_detach(self, row: ContentObject) -> None:
-        """Let an office move or remove its own project, but not a part that was assigned to it."""
-        if self.share is not None and self.document.is_action_plan and row.uid in self.share.projects:
-            return  # A returned proposal is an assigned part, but its office may still withdraw it.
-        if self.share is None or row.uid not in self.share.projects - self.share.parts:
+        """Let an office move or remove its own project, but neither its assigned part nor one around another's."""
+        if self.share is None:
+            return
+        inner_uids = {descendant.uid for descendant in walk(self._children, row.uid)}
+        for uid in inner_uids & self.share.other_parts:
+            self._ensure_within_share(uid)
+        # A returned proposal is an assigned part, but its office may still withdraw it.
+        if row.kind != Kind.PROJECT or (row.uid in self.share.parts and not self.document.is_action_plan):
             self._ensure_within_share(row.parent)
 
     def _validate_placement(self, row: ContentObject, parent: str | None, before: str | None) -> None:
@@ -447,10 +462,11 @@ class WorkingCopy:
             )
         if parent in {row.uid, *(descendant.uid for descendant in walk(self._children, row.uid))}:
             raise ContentMisplaced(f"Expected a place outside of {row.uid}, but got one in it.", field="parent")
-        if before is not None and (self._get_editable_row(before).parent, self._get_editable_row(before).kind) != (
-            parent,
-            row.kind,
-        ):
+        if before is None:
+            return
+        # The next sibling only marks the place, so it may belong to another office.
+        sibling = self._rows.get(before) or self._get_editable_row(before)
+        if (sibling.parent, sibling.kind) != (parent, row.kind):
             raise ContentMisplaced(f"Expected a {row.kind} in that place, but {before} is not one.", field="before")
 
     def _place(self, row: ContentObject, parent: str | None, before: str | None) -> None:
