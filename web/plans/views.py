@@ -25,7 +25,7 @@ from saanphaen.web.core.text.areas import cluster_name, is_within, region_name
 from saanphaen.web.core.text.escalation import diagram_for_reader
 from saanphaen.web.core.text.labels import pending_step_label
 from saanphaen.web.plans.plan_page.header import plan_header
-from saanphaen.web.plans.plan_page.overview import edition_to_display, find_file
+from saanphaen.web.plans.plan_page.overview import find_file
 from saanphaen.web.plans.plan_page.page import (
     ALL_PARTS_TAB,
     CONTENT_TABS,
@@ -38,6 +38,7 @@ from saanphaen.web.plans.plan_page.page import (
 from saanphaen.web.plans.plan_page.process_instances import list_plan_instances, select_instance
 from saanphaen.web.plans.plan_page.status import describe_wait_due_date, describe_waiting_time
 from saanphaen.web.plans.plan_page.tabs import describe_replies, overview_views, plan_tabs
+from saanphaen.web.plans.shown_version import install_version_links, shows_edition
 from saanphaen.workflows.core.money import to_million_baht
 from saanphaen.workflows.plans.editions.lifecycle import find_documents
 from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
@@ -57,6 +58,7 @@ STATES = (*LATENESS, *DocumentState, *SKIPPED_STATES)
 
 blueprint = Blueprint("plans", __name__, url_prefix="/plans")
 set_access_heading(blueprint, "plans")
+blueprint.record_once(lambda state: install_version_links(state.app))
 blueprint.add_app_template_global(plan_header)
 blueprint.add_app_template_global(plan_tabs)
 blueprint.add_app_template_global(overview_views)
@@ -229,6 +231,7 @@ def index() -> str:
 @blueprint.get("/<cycle>/<unit>")
 @signed_in
 @describe_route(_l("The page of a plan"), expect.PLAN_VIEWERS)
+@shows_edition
 def plan(cycle: str, unit: str) -> str | AnyResponse:
     """Show a plan's status and the part of its page that the URL names."""
     with reading() as read:
@@ -245,11 +248,9 @@ def plan(cycle: str, unit: str) -> str | AnyResponse:
             if requested_tab in {ALL_PARTS_TAB, *CONTENT_TABS, *(part.code for part in view.parts)}
             else ""
         )
-        if tab in CONTENT_TABS:
-            edition = edition_to_display(read.session, document, view.page, is_sent=view.is_past_drafting)
-            if content := find_file(edition, FileRole.CONTENT):
-                part = "text" if tab == "chapters" else None
-                return redirect(url_for("plans.content.show", cycle=cycle, unit=unit, file_id=content.id, part=part))
+        if tab in CONTENT_TABS and (content := find_file(view.shown_edition, FileRole.CONTENT)):
+            part = "text" if tab == "chapters" else None
+            return redirect(url_for("plans.content.show", cycle=cycle, unit=unit, file_id=content.id, part=part))
         return render_page(read, document, view, tab=tab, instance_id=PlanQuery().instance_id)
 
 

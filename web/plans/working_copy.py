@@ -16,16 +16,18 @@ from sqlalchemy import ColumnElement
 from saanphaen.engine import NotAuthorized
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.plans.plan_page.page import are_drafts_hidden_from, may_draft, require_visible_plan
+from saanphaen.web.plans.shown_version import follow_change_to_draft, open_draft, requested_version
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
-from saanphaen.workflows.plans.content.queries import load_full_and_assigned_content, load_working_copy
+from saanphaen.workflows.plans.content.queries import assigned_content, load_working_copy
+from saanphaen.workflows.plans.content.shown_edition import ShownVersion, load_shown_content
 from saanphaen.workflows.plans.content.storage.working_copy import (
     POLICY,
     get_writable_plan,
     get_writable_plan_and_share,
 )
-from saanphaen.workflows.plans.editions.lifecycle import get_document, latest_edition_status, plan_behind
+from saanphaen.workflows.plans.editions.lifecycle import get_document, plan_behind
 from saanphaen.workflows.plans.errors import PlanClosed
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.schedule.cycles import plan_key
@@ -37,15 +39,23 @@ PROJECT_PAGE_KINDS: Final = frozenset({Kind.PROJECT_SET, Kind.PROJECT, Kind.ACTI
 
 @dataclass(frozen=True, slots=True)
 class Workspace:
-    """A working copy with the current user's permissions. Each command checks the permissions again."""
+    """The content that a page shows, with the user's permissions. Each command checks them again."""
 
     document: Document
     content: Content  # The part that the user may see.
     whole: Content  # The complete content, for calculations only. It must never be displayed.
     may_write: bool  # Whether the user may edit all of `content`.
-    edition: int  # The number of the edition that receives changes.
-    # The number of the last edition, if it is submitted (read-only) and no new one has been started.
-    sealed: int | None
+    version: ShownVersion
+
+    @property
+    def edition(self) -> int:
+        """The number of the edition that receives changes to the working copy."""
+        return self.version.number + 1 if self.sealed else max(self.version.number, 1)
+
+    @property
+    def sealed(self) -> int | None:
+        """The number of the edition shown, if it is sealed."""
+        return self.version.sealed_number
 
     @property
     def key(self) -> str:
@@ -65,6 +75,7 @@ def resolve_plan_access(read: Reading, cycle: str, unit: str) -> tuple[Document,
         PlanNotFound: There is no such plan, or the person neither sees it nor has a part of it.
     """
     document = get_document(read.session, plan_key(cycle, unit))
+    follow_change_to_draft(read.session, document)
     if not may_draft(current_user, document) and assigned_parts(read, document, positions=current_user.actor.groups):
         return document, True
     require_visible_plan(read, current_user, plan_behind(read.session, document))
@@ -85,31 +96,46 @@ def plan_to_write(read: Reading, cycle: str, unit: str) -> Document:
 
 
 def load_workspace(
-    read: Reading, cycle: str, unit: str, *conditions: ColumnElement[bool], allow_assigned_parts: bool = False
+    read: Reading,
+    cycle: str,
+    unit: str,
+    *conditions: ColumnElement[bool],
+    allow_assigned_parts: bool = False,
+    about: str = "",
 ) -> Workspace:
-    """Return the working copy of the plan that a URL names.
+    """Return the working copy of the plan that a URL names, or the submitted edition if the page shows that.
 
-    With `allow_assigned_parts`, an office gets the parts that are assigned to it.
+    With `allow_assigned_parts`, an office gets the parts that are assigned to it. `about` is the page's object.
 
     Raises:
         PlanNotFound: There is no such plan, or the person does not see it.
         NotAuthorized: The user may see the plan but not its working copy.
     """
+    session = read.session
     document, has_parts = resolve_plan_access(read, cycle, unit)
-    if has_parts and allow_assigned_parts:
-        whole, content = load_full_and_assigned_content(read, document.plan_key, current_user.actor)
-    else:
+    is_office = has_parts and allow_assigned_parts
+    if not is_office:
         _ensure_reads_copy(read, document)
-        whole = content = load_working_copy(read.session, document, *conditions)
-    last_edition, is_draft = latest_edition_status(read.session, document)
-    return Workspace(
-        document=document,
-        content=content,
-        whole=whole,
-        may_write=may_draft(current_user, document) and document.state not in FINAL_STATES,
-        edition=last_edition if is_draft else last_edition + 1,
-        sealed=last_edition if last_edition and not is_draft else None,
-    )
+    version = requested_version(session, document)
+    if not version.is_working_copy and _needs_draft(read, document, version, about, is_office=is_office):
+        version = open_draft(session, document)
+    if is_office:
+        whole = load_shown_content(session, document, version)
+        content = assigned_content(read, document, whole, current_user.actor)
+    else:
+        whole = content = load_shown_content(session, document, version, *conditions)
+    is_editable = version.is_working_copy and document.state not in FINAL_STATES
+    return Workspace(document, content, whole, is_editable and may_draft(current_user, document), version)
+
+
+def _needs_draft(read: Reading, document: Document, submitted: ShownVersion, uid: str, *, is_office: bool) -> bool:
+    """Return whether the user's office is still writing a part, or the page is about an object of the draft alone."""
+    if is_office and document.state not in FINAL_STATES:
+        parts = assigned_parts(read, document, positions=current_user.actor.groups)
+        if any(part.is_open for part in parts.values()):
+            return True
+    is_missing = bool(uid) and uid not in load_shown_content(read.session, document, submitted).items
+    return is_missing and uid in load_working_copy(read.session, document).items
 
 
 def load_writable_workspace(read: Reading, cycle: str, unit: str) -> Workspace:

@@ -93,6 +93,8 @@ VOID_STATES: Final = (DocumentState.SUPERSEDED, DocumentState.CANCELLED)
 FINAL_STATES: Final = frozenset(
     {DocumentState.ANNOUNCED, DocumentState.UNCHANGED, DocumentState.REJECTED, *VOID_STATES}
 )
+PAST_DRAFTING_STATES: Final = FINAL_STATES | {DocumentState.SUBMITTED, DocumentState.APPROVED}
+"""The states in which nobody is waiting for a draft."""
 
 
 class EditionState(StrEnum):

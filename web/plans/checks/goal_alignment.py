@@ -24,6 +24,7 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.plans.checks.alignment_form import AlignmentForm
 from saanphaen.web.plans.checks.blueprint import blueprint
 from saanphaen.web.plans.editions.object_descriptions import name_of
+from saanphaen.web.plans.shown_version import shows_edition
 from saanphaen.web.plans.working_copy import load_workspace, load_writable_workspace
 from saanphaen.workflows.plans.content.checks.alignment import load_reference_trees, suggested_nodes
 from saanphaen.workflows.plans.content.objects.kinds import Body, Guideline, Indicator, Issue, Need, Project, ProjectSet
@@ -54,6 +55,7 @@ class Chain:
 @blueprint.get("/plans/<cycle>/<unit>/findings/above")
 @signed_in
 @describe_route(_l("Links to regional and national levels"), expect.PLAN_STAFF)
+@shows_edition
 def above(cycle: str, unit: str) -> tuple[str, int]:
     """Show all chains or, with `uid`, one object's chain and the goals that it can be linked to."""
     return _page(cycle, unit)

@@ -33,6 +33,7 @@ from saanphaen.web.plans.checks.display import FindingView, kinds_among, working
 from saanphaen.web.plans.checks.unreleased_data import NEEDS_RELEASE
 from saanphaen.web.plans.editions.object_descriptions import describe_object
 from saanphaen.web.plans.plan_page.reason_form import ReasonForm
+from saanphaen.web.plans.shown_version import shows_edition
 from saanphaen.web.plans.working_copy import content_edit_url, load_workspace, plan_to_write, plan_url_arguments
 from saanphaen.workflows.plans.content.checks import finding_responses
 from saanphaen.workflows.plans.content.checks.causes import by_seriousness
@@ -125,11 +126,12 @@ def _fix_of(group: FindingGroup[FindingView], tables: FixTableBuilder, names: Ma
 @blueprint.get("/plans/<cycle>/<unit>/findings")
 @signed_in
 @describe_route(_l("The findings of a working copy"), expect.PLAN_STAFF)
+@shows_edition
 def index(cycle: str, unit: str) -> str | Response:
     """List the findings. With `to`, redirect to that object, for pages that know only its uid."""
     if uid := FindingQuery().target:
         with reading() as read:
-            return redirect(content_edit_url(load_workspace(read, cycle, unit).content, uid))
+            return redirect(content_edit_url(load_workspace(read, cycle, unit, about=uid).content, uid))
     return _page(cycle, unit)
 
 

@@ -10,11 +10,13 @@ from flask_login import current_user
 from saanphaen.web.core.composition import Reading, current_or_new_reading
 from saanphaen.web.core.permissions.visibility import sight
 from saanphaen.web.core.text.years import official_years
-from saanphaen.web.plans.plan_page.overview import book_url, edition_to_display
+from saanphaen.web.plans.plan_page.overview import book_url
 from saanphaen.web.plans.plan_page.page import PlanView
+from saanphaen.web.plans.shown_version import named_version, open_draft
 from saanphaen.workflows.core.database.read_cache import shared_row
 from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
 from saanphaen.workflows.plans.access.visibility import sees_document
+from saanphaen.workflows.plans.content.shown_edition import choose_version
 from saanphaen.workflows.plans.models import Cycle, Document
 from saanphaen.workflows.plans.queries.plan import PlanPage, PlanSummary
 from saanphaen.workflows.plans.queries.registers import EditionView
@@ -40,15 +42,18 @@ def sees_whole_plan(read: Reading, document: Document) -> bool:
     return is_own or is_checked_by_view or sees_document(read.session, sight(), document)
 
 
-def plan_header(document: Document, view: PlanView | None = None) -> PlanHeader | None:
-    """Return the header, or None if the user may know only the title. Passing the page's `view` saves queries."""
+def plan_header(document: Document, view: PlanView | None = None, number: int | None = None) -> PlanHeader | None:
+    """Return the header, or None if the user may know only the title.
+
+    Passing the page's `view` saves queries. A page whose URL names an edition passes its `number`.
+    """
     with current_or_new_reading() as read:
         if not sees_whole_plan(read, document):
             return None
         view = view or PlanView(read, current_user, document)
         cycle = shared_row(read.session, Cycle, document.cycle_id)
         years = (cycle.fiscal_year, None) if document.is_action_plan else (cycle.plan_from, cycle.plan_to)
-        edition = edition_to_display(read.session, document, view.page, is_sent=view.is_past_drafting)
+        edition = _named_edition(read, document, view, number) if number else view.shown_edition
         return PlanHeader(
             page=view.page,
             plan=view.page.summary,
@@ -58,3 +63,13 @@ def plan_header(document: Document, view: PlanView | None = None) -> PlanHeader 
             book_url=book_url(document, edition) if edition else "",
             reads_working_copy=view.reads_working_copy,
         )
+
+
+def _named_edition(read: Reading, document: Document, view: PlanView, number: int) -> EditionView | None:
+    """Return an edition that the URL names. The submitted edition and its newer draft also link to each other."""
+    version = choose_version(read.session, document)
+    if view.reads_working_copy and number == version.draft:
+        open_draft(read.session, document)
+    elif view.reads_working_copy and number == version.submitted:
+        named_version(read.session, document)
+    return next((edition for edition in view.page.editions if edition.number == number), None)

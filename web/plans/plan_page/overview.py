@@ -23,18 +23,11 @@ from saanphaen.workflows.plans.documents.annual_editions import AnnualDocument
 from saanphaen.workflows.plans.documents.forms import BookFormat
 from saanphaen.workflows.plans.editions.generated_minutes import CommitteeMeeting, committee_meetings
 from saanphaen.workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
-from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.paper_records.wet_signatures import secretary_of
 from saanphaen.workflows.plans.queries import PlanPage, StepView
 from saanphaen.workflows.plans.queries.registers import EditionView, FileView
 from saanphaen.workflows.plans.states import EditionState, FileRole, StepState
-
-
-def edition_to_display(session: Session, document: Document, page: PlanPage, *, is_sent: bool) -> EditionView | None:
-    """Return the newest edition that the user may read or, if `is_sent`, the one submitted last."""
-    number = last_submitted_number(session, document) if is_sent and len(page.editions) > 1 else None
-    return min(page.editions, key=lambda edition: edition.number != number, default=None)
 
 
 def find_file(edition: EditionView | None, role: FileRole) -> FileView | None:

@@ -11,6 +11,7 @@ import datetime as dt
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from functools import cache, partial
+from math import inf
 
 from flask import render_template
 from flask_login import current_user
@@ -40,7 +41,6 @@ from saanphaen.web.plans.plan_page.instance_history import read_instance_events
 from saanphaen.web.plans.plan_page.next_action import next_action
 from saanphaen.web.plans.plan_page.overview import (
     committee_meeting_on,
-    edition_to_display,
     edition_values,
     unnumbered_letters,
 )
@@ -61,6 +61,7 @@ from saanphaen.web.plans.plan_page.tabs import PlanPagePart, plan_page_parts
 from saanphaen.web.plans.plan_page.vacant_positions import build_vacancy_notice
 from saanphaen.web.plans.plan_page.whole_process import plan_process_map
 from saanphaen.web.plans.plan_page.withdrawal_history import cancellation_events, content_withdrawal_events
+from saanphaen.web.plans.shown_version import named_version
 from saanphaen.web.processes.tasks.assignees import (
     describe_awaited_position,
     describe_candidate_positions,
@@ -74,6 +75,7 @@ from saanphaen.workflows.organization.authority import is_head_of
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
 from saanphaen.workflows.plans.access.visibility import sees_document
+from saanphaen.workflows.plans.content.shown_edition import ShownVersion, choose_version
 from saanphaen.workflows.plans.data_requests.agency_files import list_sent_files
 from saanphaen.workflows.plans.documents.official_letters.facts import printed_number
 from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
@@ -96,6 +98,7 @@ from saanphaen.workflows.plans.queries.rounds import RoundView
 from saanphaen.workflows.plans.review.answering_editions import find_answering_editions
 from saanphaen.workflows.plans.states import (
     FINAL_STATES,
+    PAST_DRAFTING_STATES,
     DocumentState,
     EditionState,
     FileRole,
@@ -162,6 +165,17 @@ class PlanView:
         self.title_of = cache(partial(people.group_title, session))
         self.capacity_of = cache(partial(people.capacity_title, session))
         self.signed_as = partial(sender_positions, read)
+
+    @lazy_property
+    def version(self) -> ShownVersion:
+        """The version that the page names. Only a reader of the working copy can ask for the draft."""
+        choose = named_version if self.reads_working_copy else choose_version
+        return choose(self._read.session, self._document)
+
+    @property
+    def shown_edition(self) -> EditionView | None:
+        """The edition of `version` or, if the user may not read it, the newest that they may read."""
+        return min(self.page.editions, key=lambda edition: edition.number != self.version.number, default=None)
 
     @lazy_property
     def submissions(self) -> list[PlanSubmission]:
@@ -280,11 +294,9 @@ class PlanView:
 
     @property
     def newest_content(self) -> int | None:
-        """The ID of the content file in the first listed edition that has one."""
-        return next(
-            (file.id for edition in self.listed_editions for file in edition.files if file.role == FileRole.CONTENT),
-            None,
-        )
+        """The ID of the content file of the edition shown, or else of the newest earlier one that has content."""
+        editions = (edition for edition in self.page.editions if edition.number <= self.version.number)
+        return next((file.id for edition in editions for file in edition.files if file.role == FileRole.CONTENT), None)
 
     @property
     def accepts_agency_data(self) -> bool:
@@ -304,14 +316,12 @@ class PlanView:
     @property
     def is_past_drafting(self) -> bool:
         """Whether the plan is submitted, approved or closed, so that nobody is waiting for a draft."""
-        return self.is_closed or self.page.summary.state in (DocumentState.SUBMITTED, DocumentState.APPROVED)
+        return self.page.summary.state in PAST_DRAFTING_STATES
 
     @property
     def editions_submitted_first(self) -> list[EditionView]:
         """The editions to choose from. After the plan is submitted or closed, an unsent draft comes last."""
-        return sorted(
-            self.page.editions, key=lambda edition: self.is_past_drafting and edition.state == EditionState.DRAFT
-        )
+        return sorted(self.page.editions, key=lambda edition: edition.number > (self.version.submitted or inf))
 
     @property
     def listed_editions(self) -> Sequence[EditionView]:
@@ -452,7 +462,7 @@ def render_page(
     problems: Sequence[FormError] = (),
 ) -> str:
     """Render the page with none, one or all of its parts. Rejected input is shown with its errors."""
-    edition = edition_to_display(read.session, document, view.page, is_sent=view.is_past_drafting)
+    edition = view.shown_edition
     edition_context = edition_values(
         read.session, document, edition, with_trends=document.is_registered or tab in {"", ALL_PARTS_TAB}
     )
@@ -482,7 +492,7 @@ def render_page(
         instance_events = [
             *read_instance_events(read, document, view.page, reader),
             *cancellation_events(read.session, document, view.page),
-            *(content_withdrawal_events(read.session, document) if view.reads_working_copy else ()),
+            *(content_withdrawal_events(read.session, document, view.version) if view.reads_working_copy else ()),
         ]
         if instance_events:  # `view.names` lacks these actors.
             actor_names = directory().names_then(read.session, sorted({event.actor for event in instance_events}))

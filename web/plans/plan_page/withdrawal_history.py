@@ -13,7 +13,7 @@ from saanphaen.web.plans.plan_page.history import PlanEvent
 from saanphaen.workflows.core.database.entry_notes.models import EntryNote
 from saanphaen.workflows.core.database.entry_notes.queries import notes_of
 from saanphaen.workflows.plans.content.ownership.withdrawals import ASSIGNMENT_ENTRY, content_withdrawals
-from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.shown_edition import ShownVersion, load_shown_content
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.queries import PlanPage
 from saanphaen.workflows.plans.schedule.cancelled_records import PLAN_ENTRY
@@ -32,12 +32,12 @@ def cancellation_events(session: Session, document: Document, page: PlanPage) ->
         yield _event(note, _("Plan cancelled"), icon="x-lg")
 
 
-def content_withdrawal_events(session: Session, document: Document) -> Iterator[PlanEvent]:
+def content_withdrawal_events(session: Session, document: Document, version: ShownVersion) -> Iterator[PlanEvent]:
     """Yield recalled and reopened parts and undone imports, newest first, for readers of the working copy."""
     withdrawals = content_withdrawals(session, document.id)
     if not withdrawals:
         return
-    items = get_working_content(session, document).items
+    items = load_shown_content(session, document, version).items
     for note, file_name in withdrawals:
         item = items.get(note.entry_key.partition(":")[2])
         part = item.body.name if item else "–"

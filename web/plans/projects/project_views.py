@@ -52,6 +52,7 @@ from saanphaen.web.plans.projects.working_copy import (
     load_single_project_workspace,
     require_writable_plan_share,
 )
+from saanphaen.web.plans.shown_version import shows_edition
 from saanphaen.web.plans.working_copy import Workspace
 from saanphaen.web.plans.writing.offices import office_names
 from saanphaen.web.plans.writing.removing import flash_removal_conflict, remove_if_unchanged
@@ -80,6 +81,7 @@ _BLANK_ACTIVITIES: Final = 4
 @blueprint.get("/projects/<uid>/overview")
 @signed_in
 @describe_route(_l("Read a project"), expect.PLAN_STAFF.not_found)
+@shows_edition
 def overview(cycle: str, unit: str, uid: str) -> str | Response:
     """Show a project's facts, budget, indicators, findings and remarks as text."""
     with reading() as read:
@@ -102,6 +104,7 @@ def overview(cycle: str, unit: str, uid: str) -> str | Response:
 @blueprint.get("/projects/<uid>")
 @signed_in
 @describe_route(_l("The page of a project"), expect.PLAN_STAFF.not_found)
+@shows_edition
 def show(cycle: str, unit: str, uid: str) -> str | Response:
     """Show a project's form. The URL of an activity shows its project with that activity expanded."""
     with reading() as read:

@@ -32,6 +32,7 @@ from saanphaen.web.plans.projects.grid.cells import NAME_LENGTH, ProjectGrid, Re
 from saanphaen.web.plans.projects.grid.listing import GridQuery, ProjectListing, grid_url
 from saanphaen.web.plans.projects.office_notices import describe_change_by_others, similar_projects_of_other_offices
 from saanphaen.web.plans.projects.working_copy import load_project_workspace
+from saanphaen.web.plans.shown_version import shows_edition
 from saanphaen.web.plans.working_copy import Workspace, ensure_writer, load_workspace
 from saanphaen.web.plans.writing.name_forms import NewObjectForm, SetForm
 from saanphaen.web.plans.writing.offices import AssignmentForm, offered_share, submit_assignment_form
@@ -56,6 +57,7 @@ _ONLY_SETS = ContentObject.kind == Kind.PROJECT_SET
 @blueprint.get("/projects")
 @signed_in
 @describe_route(_l("The projects of a working copy"), expect.PLAN_STAFF)
+@shows_edition
 def index(cycle: str, unit: str) -> str:
     """Show the projects that match the filters in a grid, with their totals."""
     return grid_page(cycle, unit, Refused())
@@ -80,7 +82,9 @@ def grid_page(
         set_page = offset_page("sets", len(by_set))
         set_totals = [(sets[uid].body.name if uid in sets else None, satang) for uid, satang in by_set.most_common()]
         changes_by_others = (
-            find_changes_by_others(read.session, space.document, space.whole, office.reads) if office else []
+            find_changes_by_others(read.session, space.document, space.whole, office.reads)
+            if office and space.version.is_working_copy
+            else []
         )
         page_projects = project_page.slice(projects)
         grid = ProjectGrid(space.content, list(by_year), refused)

@@ -56,13 +56,13 @@ class OfficeLists:
 
 
 def load_project_workspace(
-    read: Reading, cycle: str, unit: str, *conditions: ColumnElement[bool]
+    read: Reading, cycle: str, unit: str, *conditions: ColumnElement[bool], about: str = ""
 ) -> tuple[Workspace, AssignedOffice | None]:
     """Return a plan's working copy and, if the user sees only an office's share, that office.
 
     Raises the same errors as `load_workspace`.
     """
-    space = load_workspace(read, cycle, unit, *conditions, allow_assigned_parts=True)
+    space = load_workspace(read, cycle, unit, *conditions, allow_assigned_parts=True, about=about)
     if space.content is space.whole:
         return space, None
     document = space.document
@@ -89,7 +89,7 @@ def load_single_project_workspace(
 
     For users of the plan's own unit, the content omits all other projects.
     """
-    space, office = load_project_workspace(read, cycle, unit)
+    space, office = load_project_workspace(read, cycle, unit, about=uid)
     if office is None:
         content = space.whole.narrowed_to_project(uid)
         space = replace(space, content=content, whole=content)

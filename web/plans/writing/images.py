@@ -24,7 +24,7 @@ from saanphaen.web.plans.working_copy import reads_working_copy, resolve_plan_ac
 from saanphaen.web.plans.writing.views import blueprint, visible_plan_key
 from saanphaen.workflows.core.files.errors import FileRefused, ImageRefused
 from saanphaen.workflows.core.files.reencoding import MAX_BYTES, MAX_PIXELS, reencode
-from saanphaen.workflows.plans.content.queries import load_full_and_assigned_content
+from saanphaen.workflows.plans.content.queries import assigned_content, load_working_copy
 from saanphaen.workflows.plans.content.storage.images import (
     MAX_UPLOADED_BYTES,
     UPLOAD_RETENTION,
@@ -95,7 +95,9 @@ def _may_see(read: Reading, cycle: str, unit: str, sha256: str) -> bool:
     """Return whether an image is in a working copy or an edition that the user may read."""
     document, has_parts = resolve_plan_access(read, cycle, unit)
     actor = current_user.actor
-    parts = load_full_and_assigned_content(read, document.plan_key, actor)[1].items if has_parts else None
+    parts = (
+        assigned_content(read, document, load_working_copy(read.session, document), actor).items if has_parts else None
+    )
     if (has_parts or reads_working_copy(read, document)) and is_in_working_copy(
         read.session, document, sha256, actor, parts
     ):

@@ -58,6 +58,8 @@ def others_at(
 
     Without `uids`, return the writers in all content that the user may see, and all comments.
     """
+    if not space.version.is_working_copy:  # Colleagues write and comment in the draft.
+        return CollaboratorActivity([], [], "")
     if "others_in_content" not in g:
         with current_or_new_reading() as read:
             g.others_in_content = _read_activity(read, space, is_office=is_office)

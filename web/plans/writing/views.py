@@ -36,6 +36,7 @@ from saanphaen.web.core.text.years import format_year, reader_year
 from saanphaen.web.plans.checks.display import remarks_at
 from saanphaen.web.plans.editions.object_descriptions import name_of
 from saanphaen.web.plans.editions.outline import Outline
+from saanphaen.web.plans.shown_version import shows_edition
 from saanphaen.web.plans.working_copy import content_edit_url, load_workspace, resolve_plan_access
 from saanphaen.web.plans.writing import labels
 from saanphaen.web.plans.writing.inputs import ReturnTarget
@@ -208,6 +209,7 @@ def _for_templates() -> dict[str, Any]:
 @blueprint.get("")
 @signed_in
 @describe_route(_l("The workspace in which a plan is written"), expect.PLAN_STAFF)
+@shows_edition
 def index(cycle: str, unit: str) -> str | Response:
     """Show the text to read or, with `list`, the objects of one kind to edit. An office sees its assigned parts."""
     with reading() as read:
@@ -246,6 +248,7 @@ def index(cycle: str, unit: str) -> str | Response:
 @blueprint.get("/<uid>")
 @signed_in
 @describe_route(_l("One part of a plan that is being written"), expect.PLAN_STAFF)
+@shows_edition
 def part(cycle: str, unit: str, uid: str) -> Response:
     """Show one object with its children."""
     return part_page(cycle, unit, uid)
@@ -309,7 +312,7 @@ def part_page(
 ) -> Response:
     """Render the page of an object. Redirect if the object is missing, hidden or edited elsewhere."""
     with reading() as read:
-        space = load_workspace(read, cycle, unit, allow_assigned_parts=True)
+        space = load_workspace(read, cycle, unit, allow_assigned_parts=True, about=uid)
         basis = basis_of(space.whole)
         workspace_view = WorkspaceView(read, replace(space, may_write=False) if basis and basis.source_plan else space)
         content = workspace_view.content

@@ -19,7 +19,7 @@ from saanphaen.workflows.participation.opinions import public_queries
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
 from saanphaen.workflows.plans.content.objects.kinds import Issue, Project
 from saanphaen.workflows.plans.content.publication.editions import approved_edition, find_public_content
-from saanphaen.workflows.plans.content.queries import load_working_copy
+from saanphaen.workflows.plans.content.shown_edition import choose_version, load_shown_content
 
 _RECENT: Final = 3  # the number of recent plans and budget years to search
 
@@ -42,8 +42,8 @@ def commitment_targets(session: Session, unit: str) -> dict[str, CommitmentTarge
             targets.setdefault(project.uid, CommitmentTarget(project.name, fiscal_year=year.fiscal_year))
             targets.setdefault(project.issue_uid, CommitmentTarget(project.issue_name, is_issue=True))
     for plan in list(public_queries.plans_of(session, session.get_one(Unit, unit)).values())[:_RECENT]:
-        content = find_public_content(session, plan, approved_edition(session, plan)) or load_working_copy(
-            session, plan
+        content = find_public_content(session, plan, approved_edition(session, plan)) or load_shown_content(
+            session, plan, choose_version(session, plan)
         )
         for item in content.items.values():
             if isinstance(item.body, Issue | Project):

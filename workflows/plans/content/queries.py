@@ -85,26 +85,23 @@ def load_working_copy(session: Session, document: Document, *conditions: ColumnE
     )
 
 
-def load_full_and_assigned_content(read: UnitOfWork, plan_key: str, actor: Actor) -> tuple[Content, Content]:
-    """Return the whole working copy, for calculations, and the parts that are visible to an office.
-
-    In the second result, the office's assigned parts appear at the top level of the plan.
+def assigned_content(read: UnitOfWork, document: Document, whole: Content, actor: Actor) -> Content:
+    """Return the parts of a plan's content that are visible to an office, with its assigned parts at the top level.
 
     Raises:
-        PlanNotFound: There is no such plan.
         NotAuthorized: No part of the plan is assigned to the actor.
     """
-    document = get_document(read.session, plan_key)
     assigned = assigned_parts(read, document, positions=POLICY.positions(read.session, actor, read.now))
     if not assigned:
-        raise NotAuthorized(f"Expected a part of {plan_key} at this office, but it has none.", act="read_working_copy")
-    whole = get_working_content(read.session, document)
+        raise NotAuthorized(
+            f"Expected a part of {document.plan_key} at this office, but it has none.", act="read_working_copy"
+        )
     share = OfficeShare.of(read.session, whole, assigned)
     visible: dict[str | None, Item[Body]] = {}
     for item in whole.items.values():
         if share.sees(whole, item.uid) and (item.uid in assigned or item.parent in visible):
             visible[item.uid] = item if item.parent in visible else replace(item, parent=None)
-    return whole, Content(whole.frame, visible.values())
+    return Content(whole.frame, visible.values())
 
 
 def edition_content(read: UnitOfWork, plan_key: str, number: int | None = None) -> EditionContent:

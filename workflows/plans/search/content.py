@@ -42,7 +42,7 @@ from saanphaen.workflows.plans.content.storage.change_log import erased_names
 from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
 from saanphaen.workflows.plans.models import Document, PlanFile
 from saanphaen.workflows.plans.search.scope import ReadableFiles, VisiblePlan, newest_files, readable_files
-from saanphaen.workflows.plans.states import FINAL_STATES
+from saanphaen.workflows.plans.states import FINAL_STATES, PAST_DRAFTING_STATES
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -53,7 +53,7 @@ PASSAGE: Final = "passage"
 
 @dataclass(frozen=True, slots=True)
 class ReadableContent:
-    """The versions that a user searches: the working copy of a plan in progress, or else its newest edition."""
+    """The versions that a user searches: the working copy of a plan that is being written, or else a sealed edition."""
 
     draft_plan_ids: list[int]
     files: Iterable[int]
@@ -64,7 +64,9 @@ class ReadableContent:
         """Find the content that a user may search. `drafts` is false for a head who may not read working copies."""
         own_unit_plans = [plan for plan in plans if plan.reader is Reader.OWN] if drafts else []
         files = readable_files(read.session, own_unit_plans)
-        draft_ids = [plan.id for plan in own_unit_plans if plan.state not in FINAL_STATES or plan.id not in files]
+        draft_ids = [
+            plan.id for plan in own_unit_plans if plan.state not in PAST_DRAFTING_STATES or plan.id not in files
+        ]
         partner_plans = (plan for plan in plans if plan.reader is Reader.PARTNER and plan.state not in FINAL_STATES)
         assigned = {plan.id: uids for plan in partner_plans if (uids := _assigned_objects(read, plan.id, groups))}
         sealed = ReadableFiles(read.session, [plan for plan in plans if plan.id not in draft_ids])
@@ -98,7 +100,8 @@ def _plan_and_name(hit: SearchHit) -> tuple[int, str]:
 def _assigned_objects(read: UnitOfWork, plan_id: int, groups: Collection[str]) -> list[str]:
     document = read.session.get_one(Document, plan_id)
     parts = assigned_parts(read, document, positions=groups)
-    if not parts:
+    is_past_drafting = document.state in PAST_DRAFTING_STATES
+    if not parts or (is_past_drafting and not any(part.is_open for part in parts.values())):
         return []
     content = get_working_content(read.session, document)
     share = OfficeShare.of(read.session, content, parts)

@@ -18,6 +18,7 @@ from saanphaen.workflows.core.search.queries import NEAR_SCOPES
 from saanphaen.workflows.core.search.statements import constant
 from saanphaen.workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, Reader, classify_reader
 from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.content.shown_edition import was_not_passed_over
 from saanphaen.workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
 from saanphaen.workflows.plans.states import VOID_STATES, EditionState, FileRole
 
@@ -95,6 +96,7 @@ def _files_statement(*, all_plans: bool) -> Executable:
         .join(PlanFile, PlanFile.edition_id == Edition.id)
         .outerjoin(consulted, consulted.c.document_id == Document.id)
         .where(PlanFile.role == constant(FileRole.CONTENT), Edition.state != constant(EditionState.DRAFT))
+        .where(was_not_passed_over(Edition))
         .order_by(Edition.number.desc())
     )
     return files if all_plans else files.where(Document.id.in_(bindparam("plans", expanding=True)))

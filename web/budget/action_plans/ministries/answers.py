@@ -23,6 +23,7 @@ from saanphaen.web.core.permissions.access_expectations import describe_route, s
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.organization.approvals.descriptions import CommandDescription, describes
+from saanphaen.web.plans.working_copy import reads_working_copy
 from saanphaen.workflows.budget.action_plans.ministries.answers import (
     ACCEPTED,
     RecordAnswer,
@@ -35,7 +36,6 @@ from saanphaen.workflows.budget.action_plans.screening.submission import find_su
 from saanphaen.workflows.core.charts import Bar, BarChart
 from saanphaen.workflows.core.money import format_baht, to_baht
 from saanphaen.workflows.organization.approvals.queries import may_read
-from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
 from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
 from saanphaen.workflows.plans.editions.lifecycle import includes_planner_group, planner_group_of
@@ -53,11 +53,10 @@ def page(document_id: int) -> str:
         document = visible_action_plan(read, document_id)
         actor = current_user.actor
         submission = find_submission(read.session, document)
-        is_own = classify_reader(actor.capacity, document) is Reader.OWN
         content = None
         if submission:
             content = submission.content
-        elif is_own:
+        elif reads_working_copy(read, document):
             content = get_working_content(read.session, document)
         rows = ranked_list(content, ministries=True).rows if content else ()
         answers = latest_answers(read.session, document)

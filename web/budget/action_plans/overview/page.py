@@ -21,7 +21,7 @@ from saanphaen.workflows.budget.ledger.models import BudgetYear
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
 from saanphaen.workflows.plans.content.annual.requests import basis_of
-from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.shown_edition import ShownVersion, load_shown_content
 from saanphaen.workflows.plans.errors import PlanNotFound
 from saanphaen.workflows.plans.models import Document
 
@@ -70,11 +70,11 @@ def _reply_pages(document: Document) -> dict[str, Link]:
     }
 
 
-def action_plan_request(document: Document) -> dict[str, object]:
-    """Return the totals of the working copy. The caller has checked that the user may read it."""
+def action_plan_request(document: Document, version: ShownVersion) -> dict[str, object]:
+    """Return the totals of a version. The caller has checked that the user may read it."""
     session = object_session(document)
     assert session is not None
-    content = get_working_content(session, document)
+    content = load_shown_content(session, document, version)
     ranked = ranked_list(content)
     basis = basis_of(content)
     return {

@@ -24,6 +24,7 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.text.formatting import fiscal_year
 from saanphaen.web.core.text.years import format_year
 from saanphaen.web.plans.cycles.unit_picker import UNITS_ID
+from saanphaen.web.plans.shown_version import open_draft
 from saanphaen.web.plans.working_copy import plan_url_arguments
 from saanphaen.workflows.budget.action_plans.process.opening import action_cycle, set_envelope
 from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
@@ -102,7 +103,9 @@ def save_envelope(document_id: int) -> tuple[str, int] | Response:
 
 
 def _editable_plan(read: Reading, document_id: int) -> Document:
-    return get_writable_plan(read, visible_action_plan(read, document_id).plan_key, actor=current_user.actor)
+    document = get_writable_plan(read, visible_action_plan(read, document_id).plan_key, actor=current_user.actor)
+    open_draft(read.session, document)
+    return document
 
 
 def _require_cycle_opener(read: Reading) -> None:

@@ -39,9 +39,11 @@ def writable_plan_key(read: Reading, document_id: int) -> str:
     ].plan_key
 
 
-def load_proposal_workspace(read: Reading, document_id: int) -> tuple[Workspace, AssignedOffice | None]:
+def load_proposal_workspace(
+    read: Reading, document_id: int, about: str = ""
+) -> tuple[Workspace, AssignedOffice | None]:
     """Return the working copy. An office gets only its own proposals."""
-    return load_project_workspace(read, **plan_url_arguments(accessible_plan(read, document_id).plan_key))
+    return load_project_workspace(read, about=about, **plan_url_arguments(accessible_plan(read, document_id).plan_key))
 
 
 def pickable_projects(read: Reading, workspace: Workspace, office: AssignedOffice | None) -> list[CandidateProject]:

@@ -25,6 +25,7 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.plans.checks.display import unresolved_findings
 from saanphaen.web.plans.projects.project_views import project_of, render_project_page
+from saanphaen.web.plans.shown_version import shows_edition
 from saanphaen.workflows.budget.action_plans.proposals import editing
 from saanphaen.workflows.budget.action_plans.rules.checks import edition_checks
 from saanphaen.workflows.budget.action_plans.rules.results import ProjectCheck
@@ -38,6 +39,7 @@ from saanphaen.workflows.plans.content.objects.tree import Content, Item
 @blueprint.get("/proposals/<uid>")
 @signed_in
 @describe_route(_l("This year's request"), expect.ACTION_PLAN_STAFF)
+@shows_edition
 def show(document_id: int, uid: str) -> str:
     """Show a proposal. The uid of an activity shows its project."""
     return _render_proposal(document_id, uid)
@@ -76,11 +78,11 @@ def _amount_question(content: Content, project: Item[Project]) -> str:
 
 def _render_proposal(document_id: int, uid: str, refused_form: ProposalForm | None = None) -> str:
     with reading() as read:
-        workspace, office = load_proposal_workspace(read, document_id)
+        workspace, office = load_proposal_workspace(read, document_id, about=uid)
         project = project_of(workspace, uid)
         full_content = workspace.whole
         saved = request_of(project.body)
-        check = edition_checks(read.session, workspace.document, full_content).get(project.uid)
+        check = edition_checks(read.session, workspace.document, full_content, workspace.sealed).get(project.uid)
         suggested = saved.facts.works or (infer_kind_of_work(project.body.name) if workspace.may_write else None)
         form = refused_form or _form(project, check)
         findings = [] if office else unresolved_findings(full_content, project_uids=[project.uid])

@@ -36,6 +36,7 @@ from saanphaen.web.core.withdrawals.notes import shown_notes
 from saanphaen.web.core.withdrawals.views import take_back_page
 from saanphaen.web.plans.checks.display import unresolved_findings
 from saanphaen.web.plans.projects.office_notices import describe_change_by_others
+from saanphaen.web.plans.shown_version import shows_edition
 from saanphaen.workflows.budget.action_plans.proposals.initial_content import (
     adopt_newest_source,
     find_source_edition,
@@ -61,6 +62,7 @@ PROPOSALS_PER_PAGE: Final = 100
 @blueprint.get("/proposals")
 @signed_in
 @describe_route(_l("Proposals"), expect.ACTION_PLAN_VIEWERS)
+@shows_edition
 def index(document_id: int) -> str:
     """List the proposals with their amounts and the results of the rules."""
     return _list_page(document_id, BulkChangeForm())
@@ -120,7 +122,7 @@ def _list_page(document_id: int, form: BulkChangeForm) -> str:
         page = offset_page("page", len(matching_uids), size=PROPOSALS_PER_PAGE)
         source = find_source_edition(session, document)
         page_uids = page.slice(matching_uids)
-        checks = edition_checks(session, document, workspace.whole)
+        checks = edition_checks(session, document, workspace.whole, workspace.sealed)
         findings = unresolved_findings(workspace.whole, project_uids=page_uids)
         # Findings with an `other` project report possible duplicates.
         pair_findings = [pending.finding for pending in findings if pending.finding.other]
@@ -129,7 +131,11 @@ def _list_page(document_id: int, form: BulkChangeForm) -> str:
         )
         notes = [note for notes in shown_notes(NOTE_KIND, withdrawn).values() for note in notes]
         has_returns = any(note.action == NoteAction.RETURNED for note in notes)
-        others_changes = find_changes_by_others(session, document, workspace.whole, office.reads) if office else []
+        others_changes = (
+            find_changes_by_others(session, document, workspace.whole, office.reads)
+            if office and workspace.version.is_working_copy
+            else []
+        )
         return render_template(
             "action_plans/proposals/index.html",
             document=document,

@@ -13,9 +13,8 @@ from saanphaen.web.plans.working_copy import reads_working_copy
 from saanphaen.web.processes.instances.earlier_answers import added_steps
 from saanphaen.workflows.budget.action_plans.ranking.commands import RANKING_STEPS
 from saanphaen.workflows.plans.content.errors import SealBroken
-from saanphaen.workflows.plans.content.objects.rows import content_from_file
-from saanphaen.workflows.plans.content.storage.cache import get_working_content
-from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
+from saanphaen.workflows.plans.content.shown_edition import choose_version
+from saanphaen.workflows.plans.content.storage.cache import get_sealed_content, get_working_content
 from saanphaen.workflows.plans.editions.lifecycle import find_document
 from saanphaen.workflows.plans.editions.task_edition import editions_for_task
 from saanphaen.workflows.plans.schedule.cycles import find_cycle
@@ -41,16 +40,16 @@ def _ranked_list_panel(read: Reading, task: Task) -> Contribution | None:
     if document is None or not (task_editions or is_ranking or is_added_step):
         return None
     readable = {edition.number: (edition, file) for edition, file in readable_contents(read, document)}
-    number = task_editions.get(document.plan_key) or max(readable, default=0)
+    number = task_editions.get(document.plan_key) or min(
+        max(readable, default=0), choose_version(read.session, document).number
+    )
     if number not in readable:
         return None
     edition, file = readable[number]
     sealed_edition = None if edition.state == EditionState.DRAFT else number
     try:
         content = (
-            content_from_file(sealed_bytes(read.session, file.sha256))
-            if sealed_edition
-            else get_working_content(read.session, document)
+            get_sealed_content(read.session, file) if sealed_edition else get_working_content(read.session, document)
         )
     except SealBroken:  # The task page reports damaged files itself.
         return None

@@ -31,6 +31,7 @@ from saanphaen.web.core.permissions.route_guards import background, signed_in
 from saanphaen.web.core.task_forms import FormError
 from saanphaen.web.plans.attachments.files import log_file_access
 from saanphaen.web.plans.attachments.read_permissions import readable_contents
+from saanphaen.web.plans.shown_version import follow_change_to_draft, requested_version, shows_edition
 from saanphaen.web.plans.working_copy import reads_working_copy
 from saanphaen.workflows.budget.action_plans.ranking import commands
 from saanphaen.workflows.core.errors import DomainError
@@ -41,11 +42,10 @@ from saanphaen.workflows.plans.access.read_log import FileAccessMethod
 from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
 from saanphaen.workflows.plans.content.annual.requests import request_of
 from saanphaen.workflows.plans.content.objects.kinds import Project
-from saanphaen.workflows.plans.content.objects.rows import content_from_file
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.projects.batches import SavedStep
-from saanphaen.workflows.plans.content.storage.cache import get_working_content
-from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
+from saanphaen.workflows.plans.content.shown_edition import load_shown_content
+from saanphaen.workflows.plans.content.storage.cache import get_sealed_content, get_working_content
 from saanphaen.workflows.plans.editions.lifecycle import latest_edition_status
 from saanphaen.workflows.plans.models import Document, PlanFile
 from saanphaen.workflows.plans.states import EditionState
@@ -57,6 +57,7 @@ set_access_heading(blueprint, "plans")
 @blueprint.get("/<int:document_id>/ranking")
 @signed_in
 @describe_route(_l("Ranked list"), expect.ACTION_PLAN_VIEWERS)
+@shows_edition
 def show(document_id: int) -> str | Response:
     """Show the current list to the plan's own unit. Others go to the newest sealed list that they may read."""
     return _render_current_list(document_id)
@@ -70,10 +71,10 @@ def _render_current_list(document_id: int, error: FormError | None = None) -> st
             if editions:
                 return redirect(_url(".sealed", document_id, edition=max(editions)), HTTPStatus.SEE_OTHER)
             return render_template("action_plans/ranking/unavailable.html", document=document)
-        may_rank = _may_rank(read, document)
-        number, is_draft = latest_edition_status(read.session, document)
-        sealed_edition = None if may_rank or is_draft else number or None
-        content = get_working_content(read.session, document)
+        shown = requested_version(read.session, document)
+        may_rank = shown.is_working_copy and _may_rank(read, document)
+        sealed_edition = None if may_rank else shown.sealed_number
+        content = load_shown_content(read.session, document, shown)
         view = RankedListView(read, document, content, sealed_edition, ministries=_is_ministries())
         undo_step = SavedStep(int_cursor("first") or 0, int_cursor("last") or 0)
         return _render(
@@ -98,7 +99,7 @@ def sealed(document_id: int) -> str:
         file = editions.get(number := int_cursor("edition") or max(editions, default=0))
         if file is None:
             abort(HTTPStatus.NOT_FOUND)
-        content = content_from_file(sealed_bytes(read.session, file.sha256))
+        content = get_sealed_content(read.session, file)
         view = RankedListView(read, document, content, number, ministries=_is_ministries())
         shows_conflicts = number == max(editions) and reads_working_copy(read, document)
         conflicts = funding_conflicts(read, content) if shows_conflicts else []
@@ -111,13 +112,14 @@ def sealed(document_id: int) -> str:
 @signed_in
 @background
 @describe_route(_l("Projector view"), expect.ACTION_PLAN_STAFF)
+@shows_edition
 def version(document_id: int) -> dict[str, str]:
     """Return the list's version and state, with which the projector view detects changes."""
     with reading() as read:
         document = visible_action_plan(read, document_id)
         if not reads_working_copy(read, document):
             abort(HTTPStatus.FORBIDDEN)
-        content = get_working_content(read.session, document)
+        content = load_shown_content(read.session, document, requested_version(read.session, document))
         ranking = ranked_list(content, ministries=_is_ministries())
         return {"version": ranking.version, "state": _state_token(read, document, content)}
 
@@ -210,7 +212,9 @@ def undo(document_id: int) -> Response:
 
 def _plan_key(document_id: int) -> str:
     with reading() as read:
-        return visible_action_plan(read, document_id).plan_key
+        document = visible_action_plan(read, document_id)
+        follow_change_to_draft(read.session, document)
+        return document.plan_key
 
 
 def _render_refusal(document_id: int, error: DomainError, html_id: str) -> Response:

@@ -31,6 +31,7 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.task_panels.registry import Panels
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.shown_version import follow_change_to_draft, shows_edition
 from saanphaen.web.plans.working_copy import load_workspace, plan_url_arguments, reads_working_copy
 from saanphaen.web.processes.text.expressions.known_values import contract_values
 from saanphaen.web.processes.text.tables.cells import describe_cells
@@ -48,8 +49,11 @@ from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.rule_facts import FLAGS
 from saanphaen.workflows.plans.content.objects.values import Answer
 from saanphaen.workflows.plans.content.queries import load_working_copy
+from saanphaen.workflows.plans.content.shown_edition import choose_version, load_sealed_edition
 from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
 from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.editions.required_files import SIGNING_STEP_IDS
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
 from saanphaen.workflows.plans.handover.ranked_list_sealing import why_not_send_list
 from saanphaen.workflows.processes.decision_tables.contracts import ACTION_PLAN, PROJECT_INPUTS
 from saanphaen.workflows.processes.decision_tables.evaluation import CompiledDecisionTable
@@ -128,8 +132,14 @@ def task_slots(read: Reading, task: Task) -> Contribution | None:
     document = find_document(read.session, task.business_key or "")
     if document is None or not reads_working_copy(read, document):
         return None
-    content = load_working_copy(read.session, document)
-    checks = edition_checks(read.session, document, content)
+    # The signer decides on the sealed list, whatever has been changed since.
+    sealed = (
+        editions_for_task(read.session, task).get(document.plan_key) if task.element_id in SIGNING_STEP_IDS else None
+    )
+    content = (
+        load_sealed_edition(read.session, document, sealed) if sealed else load_working_copy(read.session, document)
+    )
+    checks = edition_checks(read.session, document, content, sealed)
     refusal = (
         why_not_send_list(document, has_projects=bool(content.every(Project)))
         if task.element_id in {"rank", "correct"}
@@ -158,6 +168,7 @@ def install_panels(panels: Panels) -> None:
 @blueprint.get("/checks")
 @signed_in
 @describe_route(_l("Criteria check"), expect.ACTION_PLAN_STAFF)
+@shows_edition
 def checks(document_id: int) -> str:
     """List the projects of one status, by default the most urgent one."""
     return _render_checks(document_id, RulesQuery().status, AnswersForm())
@@ -166,8 +177,9 @@ def checks(document_id: int) -> str:
 def _render_checks(document_id: int, requested_status: str, form: AnswersForm) -> str:
     with reading() as read:
         document = visible_action_plan(read, document_id)
-        content = load_workspace(read, **plan_url_arguments(document.plan_key)).content
-        project_checks = edition_checks(read.session, document, content)
+        space = load_workspace(read, **plan_url_arguments(document.plan_key))
+        content = space.content
+        project_checks = edition_checks(read.session, document, content, space.sealed)
         counts = Counter(check.status for check in project_checks.values())
         status = next((candidate for candidate in (requested_status, *STATUSES) if counts[candidate]), "")
         pagination = offset_page("page", counts[status], size=100)
@@ -181,7 +193,7 @@ def _render_checks(document_id: int, requested_status: str, form: AnswersForm) -
             rows=pagination.slice(
                 [(content.items[uid], check) for uid, check in project_checks.items() if check.status == status]
             ),
-            may_write=overrides.may_override(read, document, current_user.actor),
+            may_write=space.version.is_working_copy and overrides.may_override(read, document, current_user.actor),
             has_newer_tables=table_upgrade.newer_tables(read.session, document.cycle_id) is not None,
         )
 
@@ -250,7 +262,7 @@ def tables(document_id: int) -> str:
             newer=newer,
             may_adopt=may_adopt,
             pin=current_pin(session, document.cycle_id),
-            edition_tables_version=tables_version(session, document),
+            edition_tables_version=tables_version(session, document, choose_version(session, document).sealed_number),
             rule_lines=rule_lines,
             changes=plan_changes,
             cycle_change_count=sum(map(len, changes.values())),
@@ -277,6 +289,6 @@ def adopt(document_id: int) -> Response:
 
 def _writable_plan_key(document_id: int) -> str:
     with reading() as read:
-        return get_writable_plan(
-            read, visible_action_plan(read, document_id).plan_key, actor=current_user.actor
-        ).plan_key
+        document = visible_action_plan(read, document_id)
+        follow_change_to_draft(read.session, document)
+        return get_writable_plan(read, document.plan_key, actor=current_user.actor).plan_key

@@ -35,6 +35,7 @@ from saanphaen.web.plans.checks.comparison.redlines import redlines
 from saanphaen.web.plans.checks.comparison.substance_changes import assess_edition, assess_substance
 from saanphaen.web.plans.checks.comparison.summaries import ACTION_ORDER
 from saanphaen.web.plans.editions.object_descriptions import name_of
+from saanphaen.web.plans.shown_version import shows_edition
 from saanphaen.web.plans.working_copy import load_workspace, plan_url_arguments
 from saanphaen.workflows.plans.access.read_log import FileAccessMethod
 from saanphaen.workflows.plans.content.diff.file_comparison import compare_content_files, read_object_versions
@@ -58,10 +59,13 @@ class ComparisonQuery(Query):
 @blueprint.get("/plans/<cycle>/<unit>/compare")
 @signed_in
 @describe_route(_l("What has changed in a working copy"), expect.PLAN_STAFF)
+@shows_edition
 def compare_newest(cycle: str, unit: str) -> Response:
-    """Redirect a reader of the working copy to the comparison for its newest edition."""
+    """Redirect a reader of the working copy to the comparison for the edition that the tabs show."""
     with reading() as read:
-        editions = readable_contents(read, load_workspace(read, cycle, unit, false()).document)
+        space = load_workspace(read, cycle, unit, false())
+        editions = readable_contents(read, space.document)
+        editions = [(edition, file) for edition, file in editions if edition.number <= space.version.number]
     if not editions:
         # The category "due" is styled as a warning.
         flash(_("Nothing is written here yet."), "due")

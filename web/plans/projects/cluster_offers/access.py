@@ -12,6 +12,7 @@ from saanphaen.workflows.plans.content.objects.rows import load_plan_frame
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.offers.permissions import office_among
 from saanphaen.workflows.plans.content.offers.record import Proposal, get_proposal
+from saanphaen.workflows.plans.content.shown_edition import ShownVersion
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.errors import PlanNotFound
 from saanphaen.workflows.plans.schedule.cycles import plan_key
@@ -24,7 +25,7 @@ def open_proposals(read: Reading, cycle: str, unit: str, *, is_invited: bool = F
     sent = select(Offer.id).filter_by(document_id=plan.id, province=office).limit(1)
     if office and (is_invited or read.session.scalar(sent)):
         empty = Content(load_plan_frame(read.session, plan), ())
-        return Workspace(plan, empty, empty, may_write=False, edition=0, sealed=None), office
+        return Workspace(plan, empty, empty, may_write=False, version=ShownVersion(0, is_sealed=False)), office
     return load_workspace(read, cycle, unit), ""
 
 

@@ -53,6 +53,7 @@ from saanphaen.web.plans.projects.importing.store import (
     store_list,
 )
 from saanphaen.web.plans.projects.working_copy import load_project_workspace, require_writable_plan_share
+from saanphaen.web.plans.shown_version import shows_edition
 from saanphaen.web.plans.working_copy import plan_url_arguments
 from saanphaen.web.plans.writing.offices import office_names
 from saanphaen.workflows.core.files.kinds import XLSX
@@ -319,14 +320,16 @@ def list_returned(cycle: str, unit: str, sent_id: int) -> Response:
 @blueprint.get("/export")
 @signed_in
 @describe_route(_l("Projects and indicators as Excel"), expect.PLAN_STAFF)
+@shows_edition
 def list_export(cycle: str, unit: str) -> Response:
-    """Download the working copy's projects and indicators as a workbook that can be imported again."""
+    """Download the projects and indicators as a workbook that can be imported again."""
     with reading() as read:
         space, office = load_project_workspace(read, cycle, unit)
         readable_uids = {uid for uid in space.content.items if office.reads.has(space.content, uid)} if office else None
         offices = [office.reads.office.name] if office else office_names(read, space.document.unit)
         sheets = as_sheets(build_export_sheets(space.content, only=readable_uids, offices=offices))
-        return download(as_workbook(sheets), f"{space.document.title}.xlsx", XLSX)
+        draft_mark = f" (ร่างฉบับที่ {space.version.number})" if space.version.is_unsent_draft else ""
+        return download(as_workbook(sheets), f"{space.document.title}{draft_mark}.xlsx", XLSX)
 
 
 def _save_preview_answers(uow: UnitOfWork, stored: StoredImport, listed: ParsedList, review: ListReview) -> None:

@@ -30,7 +30,7 @@ from saanphaen.web.data.labels import formula_label
 from saanphaen.web.plans.checks.unreleased_data import NEEDS_RELEASE
 from saanphaen.web.plans.editions.baselines import usable_catalogues
 from saanphaen.web.plans.editions.block_labels import LIVE_QUERIES, LIVE_VIEWS
-from saanphaen.web.plans.working_copy import Workspace, load_workspace, plan_url_arguments
+from saanphaen.web.plans.working_copy import Workspace, load_workspace
 from saanphaen.web.plans.writing.views import blueprint, visible_plan_key
 from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, Live
 from saanphaen.workflows.data.models import Measure
@@ -48,6 +48,7 @@ from saanphaen.workflows.plans.content.live.yearly_figures import calculated_dat
 from saanphaen.workflows.plans.content.objects.codec import to_plain
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
 from saanphaen.workflows.plans.content.objects.kinds import Issue, Section
+from saanphaen.workflows.plans.content.shown_edition import load_sealed_edition
 
 _MAX_OPTIONS: Final = 300
 _SEARCH_BOX_THRESHOLD: Final = 20
@@ -280,12 +281,16 @@ def draft_chapters(cycle: str, unit: str) -> Response:
 
 
 @blueprint.app_template_global()
-def resolved_blocks(plan_key: str, blocks: Sequence[Block]) -> Sequence[Block]:
-    """Return blocks of a working copy as an edition would show them, without those that the person may not see."""
+def resolved_blocks(space: Workspace, uid: str, blocks: Sequence[Block]) -> Sequence[Block]:
+    """Return a chapter's blocks as its edition has or would have them, without those that the person may not see."""
     if not any(block.live for block in blocks):
         return blocks
     with current_or_new_reading() as read:
-        space = load_workspace(read, **plan_url_arguments(plan_key), allow_assigned_parts=True)
+        sealed = (
+            load_sealed_edition(read.session, space.document, space.sealed).items.get(uid) if space.sealed else None
+        )
+        if sealed is not None and isinstance(sealed.body, Section):
+            return [block for block in sealed.body.blocks if may_see(space, block.live)]
         return resolve_live_blocks(read.session, space.whole, (block for block in blocks if may_see(space, block.live)))
 
 

@@ -37,6 +37,7 @@ from saanphaen.workflows.plans.content.projects.national_totals import (
     totals_by_goal,
 )
 from saanphaen.workflows.plans.content.projects.project_goals import Goal, decode_goals, goal_marker
+from saanphaen.workflows.plans.content.shown_edition import was_not_passed_over
 from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
 from saanphaen.workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
 from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
@@ -135,6 +136,7 @@ def get_search_scope(
             other_edition.document_id == Document.id,
             other_edition.state != EditionState.DRAFT,
             other_file.role == FileRole.CONTENT,
+            was_not_passed_over(other_edition),
         )
     )
     submitted = newest.where(or_(other_edition.sealed_at.is_(None), other_edition.sealed_at <= Document.submitted_at))

@@ -2,24 +2,16 @@
 
 from __future__ import annotations
 
-from typing import Final
-
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from saanphaen.engine import Cache
 from saanphaen.workflows.plans.content.live.withdrawals import without_withdrawn
-from saanphaen.workflows.plans.content.objects.rows import content_from_file
 from saanphaen.workflows.plans.content.objects.tree import Content
-from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
+from saanphaen.workflows.plans.content.storage.cache import get_sealed_content
 from saanphaen.workflows.plans.editions.lifecycle import files_of, find_edition
 from saanphaen.workflows.plans.models import Cycle, Decision, Document, Edition, PlanFile
 from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from saanphaen.workflows.plans.states import DocumentState, EditionState, FileRole
-
-_MAX_CACHE_BYTES: Final = 8_000_000
-"""The size of the cache, in bytes of content files."""
-_contents: Final = Cache[str, tuple[int, Content]](_MAX_CACHE_BYTES, weigh=lambda entry: entry[0])
 
 
 def find_public_content(session: Session, document: Document, number: int | None) -> Content | None:
@@ -30,10 +22,7 @@ def find_public_content(session: Session, document: Document, number: int | None
     file = next(iter(public_edition_files(session, document, number, FileRole.CONTENT)), None)
     if file is None:
         return None
-    content = _contents.get_or_load(
-        file.sha256, lambda: (file.size, content_from_file(sealed_bytes(session, file.sha256)))
-    )[1]
-    return without_withdrawn(session, file, content)
+    return without_withdrawn(session, file, get_sealed_content(session, file))
 
 
 def approved_edition(session: Session, document: Document) -> int | None:

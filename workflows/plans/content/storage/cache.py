@@ -1,4 +1,4 @@
-"""Caches plans' editable content (working copies) in each process, reloading only what changed.
+"""Caches sealed content and working copies in each process. Of a working copy, only what changed is reloaded.
 
 Code that changes a content row without writing to the change log must increment the row's revision, or this cache
 becomes stale.
@@ -21,13 +21,15 @@ from saanphaen.workflows.plans.content.objects.kinds import Body
 from saanphaen.workflows.plans.content.objects.rows import (
     STORED_ROWS_QUERY,
     StoredRow,
+    content_from_file,
     in_plan_order,
     item_from_row,
     load_plan_frame,
 )
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
 from saanphaen.workflows.plans.content.storage.working_copy import WRITES_CONTENT_KEY, ChangeAction
-from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.models import Document, PlanFile
 
 _MAX_CHARACTERS: Final = 6_000_000
 """The size of the cache in characters, which is about 30 MB."""
@@ -73,6 +75,18 @@ class _CachedCopy:
 
 _copies: WeakKeyDictionary[Engine, Cache[int, _CachedCopy]] = WeakKeyDictionary()
 _lock: Final = threading.Lock()
+_MAX_SEALED_BYTES: Final = 8_000_000
+_sealed: Final = Cache[str, tuple[int, Content]](_MAX_SEALED_BYTES, weigh=lambda entry: entry[0])
+
+
+def get_sealed_content(session: Session, file: PlanFile) -> Content:
+    """Return the content of a sealed edition's file, which is read and parsed once for each hash.
+
+    Raises:
+        SealBroken: The file is not cached, and the stored content is missing or altered.
+    """
+    sha256 = file.sha256
+    return _sealed.get_or_load(sha256, lambda: (file.size, content_from_file(sealed_bytes(session, sha256))))[1]
 
 
 def get_working_content(session: Session, document: Document) -> Content:
