@@ -58,6 +58,8 @@ def others_at(
 
     Without `uids`, return the writers in all content that the user may see, and all comments.
     """
+    if not space.version.is_working_copy:  # Colleagues write and comment in the draft.
+        return CollaboratorActivity([], [], "")
     if "others_in_content" not in g:
         with current_or_new_reading() as read:
             g.others_in_content = _read_activity(read, space, is_office=is_office)
@@ -87,7 +89,7 @@ def present(cycle: str, unit: str) -> Response:
     marks = [
         {"uid": writer.uid, "spot": writer.spot, "words": _("%(names)s is writing here", names=writer.name)}
         for writer in activity.writers
-        if writer.spot and (share is None or share.has(space.whole, writer.uid))
+        if writer.spot and (share is None or share.sees(space.whole, writer.uid))
     ]
     return jsonify(stamp=activity.stamp, marks=marks)
 
