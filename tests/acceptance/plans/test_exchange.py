@@ -549,11 +549,8 @@ def test_a_call_sets_the_dates_and_later_files_show_a_return_and_its_revision_as
     assert "การท่องเที่ยวเชื่อมโยง" in cluster.receive(lampang.issue(OFFERS))
     reply = OfferReply(outcome="returned", reason="ลดวงเงิน โทร 081-234-5678", due=dates["work_plan"])
     cluster.do(record_offer_answer, 1, reply)
-    older = cluster.issue("answers:TH-52:0", version="1")
-    assert data_in(older)["answers"][0].keys() == {"reference", "uid", "edition", "name", "outcome", "reason"}
-    assert "Not recorded" in lampang.receive(older)
     returned = cluster.issue("answers:TH-52:0")
-    assert "234-5678" not in f"{data_in(older)} {data_in(returned)} {printed(returned)}"
+    assert "234-5678" not in f"{data_in(returned)} {printed(returned)}"
     assert "Returned for revision" in lampang.receive(returned)
     assert "settle_proposals" in lampang.office.open()
 

@@ -43,7 +43,7 @@ def test_the_documented_example_survives_reading_and_writing():
 @pytest.mark.parametrize(
     ("path", "value", "error"),
     [
-        (("version",), 3, PackageTooNew),
+        (("version",), 4, PackageTooNew),
         ((*CONTENT, "schema"), 99, PackageTooNew),
         (("unknown",), 1, PackageMalformed),
         (("kind",), "edition", PackageMalformed),

@@ -17,7 +17,7 @@ from saanphaen.workflows.plans.content.offers.queries import OfferState, OfferWi
 from saanphaen.workflows.plans.content.offers.record import Proposal
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.paper_records.exchange.package import AnswerEntry, AnswerOutcome
-from saanphaen.workflows.plans.paper_records.exchange.version_1 import infer_answer, omitted_events
+from saanphaen.workflows.plans.paper_records.exchange.version_1 import infer_answer
 
 NOW = dt.datetime(2027, 1, 4, tzinfo=dt.UTC)
 FRAME = PlanFrame(plan="FY/TH-52", unit="TH-52", level="province", first_year=2028, last_year=2032, fiscal_year=2028)
@@ -89,17 +89,6 @@ def with_reports(proposal, side, targets):
 
 def with_inferred_acceptance(proposal):
     return with_event(with_event(proposal, Side.RECEIVER, Act.ACCEPT), Side.RECEIVER, Act.REPORT, target="own")
-
-
-@pytest.mark.parametrize(
-    ("reports", "is_accepted", "omitted"),
-    [(["own"], False, []), (["nothing"], True, []), (["own"], True, ["own"]), (["own", "nothing"], True, ["nothing"])],
-)
-def test_a_province_owes_a_report_that_has_changed_or_causes_a_disagreement(reports, is_accepted, omitted):
-    proposal = with_reports(proposal_after(Side.SENDER, Act.PROPOSE), Side.SENDER, reports)
-    if is_accepted:
-        proposal = with_inferred_acceptance(proposal)
-    assert [event.target for event in omitted_events(proposal, Side.SENDER)] == omitted
 
 
 @pytest.mark.parametrize(

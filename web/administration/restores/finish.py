@@ -30,6 +30,7 @@ from saanphaen.workflows.core.files.models import UnusedFile
 from saanphaen.workflows.core.models import Setting
 from saanphaen.workflows.organization.models import PositionAppointment, covers
 from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.plans.paper_records.exchange.receipts import note_restore
 
 
 def finish_restore(engine: ProcessEngine, *, keep_sessions: dt.timedelta) -> RestoreReport:
@@ -40,6 +41,8 @@ def finish_restore(engine: ProcessEngine, *, keep_sessions: dt.timedelta) -> Res
         had_administrator = _has_administrator(uow)
         for record in unfinished_restores(session.connection()):
             _take_over(uow, Handover.decode(record), report, keep_sessions)
+        if not report.is_planned_move:
+            report.exchanges = note_restore(uow)
         session.execute(delete(Setting).where(IS_UNFINISHED_RESTORE))
         session.flush()
         report.carried = +report.carried  # drops the kinds that did not occur

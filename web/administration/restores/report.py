@@ -44,5 +44,6 @@ class RestoreReport:
     suspended_accounts: list[str] = field(default_factory=list)  # the names of service accounts
     suspended_links: int = 0
     anonymisations: list[str] = field(default_factory=list)  # those that may have covered more spellings
+    exchanges: dict[str, list[str]] = field(default_factory=dict)  # the partners on other servers, by plan
     lacks_administrator: bool = False
     has_own_folder: bool = True

@@ -20,6 +20,10 @@ _NEVER_CARRIED: Final = (
     "Changes to the two-person rule, closed offices, and rejected or withdrawn requests for approval are undone.",
     "Deleted files, photographs and survey replies are back. Emails that were queued are sent again.",
 )
+_EXCHANGE_AGAIN: Final = (
+    "Tell each partner of the restore. Import its latest file again, send it a new file, and import its reply. Until"
+    " you import a file from it, no shared project counts as settled. A cluster must also repeat its lost answers."
+)
 _UNKNOWN: Final = (
     "Revoke the service accounts that were revoked: `saanphaen service-accounts revoke`.",
     "Close the accounts that were closed, and record departures and ended positions again: `saanphaen users disable`.",
@@ -61,6 +65,11 @@ def _print_report(report: RestoreReport) -> None:
         print_line("Everybody is signed out. Before you start the services, check what was done after the backup:")
         for check in _checks(report):
             print_line(f"  - {check}")
+    if report.exchanges:
+        print_line("Then exchange files with the offices that have their own servers, under Send and import files:")
+        for plan_key, partners in report.exchanges.items():
+            print_line(f"  - {plan_key} with {', '.join(partners)}")
+        print_line(_EXCHANGE_AGAIN)
     if report.suspended_accounts or report.suspended_links:
         print_line(
             f"Suspended: {describe_access(report.suspended_accounts, report.suspended_links)}. After these checks,"

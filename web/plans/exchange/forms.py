@@ -42,32 +42,16 @@ class IssueForm(Form):
         hint=_l("The letter with which you email the file."),
     )
     document_date = PastDay(_l("Date of the letter"), within=RECENT_DATE_LIMITS)
-    version = Choice[str](
-        _l("File version"),
-        {
-            "known": _l("The version that the recipient is known to read"),
-            "2": _l("Version 2: the recipient's page for files also has this choice"),
-            "1": _l("Version 1: the recipient has not upgraded"),
-        },
-        radio=True,
-        required=False,
-        hint=_l("Once you choose version 2, later files for this recipient use it too. A call always does."),
-    )
 
     def __init__(self, dispatches: Sequence[Dispatch], today: dt.date) -> None:
         self.dispatches = {f"{option.kind}:{option.recipient}:{option.edition}": option for option in dispatches}
         only_choice = next(iter(self.dispatches)) if len(dispatches) == 1 else None
-        super().__init__({"contents": only_choice, "document_date": today, "version": "known"})
+        super().__init__({"contents": only_choice, "document_date": today})
         labels = {
             code: outgoing_label(option.kind, option.edition, option.recipient)
             for code, option in self.dispatches.items()
         }
         self.change("contents", choices=labels)
-
-    @property
-    def chosen_version(self) -> int | None:
-        """The version of the format, if the planner has named one."""
-        return {"1": 1, "2": 2}.get(self.version)
 
 
 class SealedFileField(FileField):

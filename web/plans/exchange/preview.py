@@ -19,6 +19,7 @@ from saanphaen.web.organization.approvals.descriptions import CommandDescription
 from saanphaen.web.plans.documents.verification import paper_code
 from saanphaen.web.plans.exchange.forms import ImportForm
 from saanphaen.web.plans.exchange.proposal_changes import change_facts, content_facts
+from saanphaen.web.plans.exchange.restore_facts import receipt_facts, restore_facts
 from saanphaen.web.plans.paper_records.letter_fields import plan_url
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.plans.content.objects.kinds import Project
@@ -59,6 +60,7 @@ def describe_import(read: Reading, command: ImportSealedFile) -> CommandDescript
     ]
     if package.version > 1 and not package.edition:
         facts.append((_("File code"), file_code(command.data.encode())))
+    facts += receipt_facts(package)
     effect = _("Once the import is confirmed, these changes are added to the record of each proposal.")
     if package.edition:
         facts += _edition_facts(package.edition)
@@ -74,6 +76,7 @@ def describe_import(read: Reading, command: ImportSealedFile) -> CommandDescript
         found = command.changes(read)
         if found.new_offers or task:
             facts += _lateness_facts(read, document, package)
+        facts += restore_facts(found)
         facts += change_facts(package, found)
     else:
         facts += content_facts(package)

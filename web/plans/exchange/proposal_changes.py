@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 from flask_babel import gettext as _
 
 from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.years import year_label
 from saanphaen.web.plans.editions.object_descriptions import describe_provinces
 from saanphaen.web.plans.projects.cluster_offers.labels import (
     ACT_LABELS,
@@ -19,6 +20,7 @@ from saanphaen.workflows.plans.content.objects.rows import read_file
 from saanphaen.workflows.plans.content.offers.events import Act, Side
 from saanphaen.workflows.plans.content.offers.queries import OfferState
 from saanphaen.workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal
+from saanphaen.workflows.plans.content.offers.statements import NO_YEAR, Statement, Yearly
 from saanphaen.workflows.plans.content.projects.budget_totals import project_budget
 from saanphaen.workflows.plans.paper_records.exchange.changes import FileChanges, ProposalChange
 from saanphaen.workflows.plans.paper_records.exchange.package import AnswerEntry, AnswerOutcome, ExchangePackage
@@ -27,7 +29,7 @@ from saanphaen.workflows.plans.paper_records.exchange.package import AnswerEntry
 def change_facts(package: ExchangePackage, found: FileChanges) -> list[tuple[str, str]]:
     """Describe only what an import would change, skip or leave to a person."""
     facts = [fact for change in found.changes if (fact := _change_fact(found, change))]
-    changed_uids = {change.after.uid for change in found.changes}
+    changed_uids = {change.after.uid for change in found.changes if change.events}
     facts += [
         (_("No longer listed"), _joined([proposal.name, _("It is not recorded as withdrawn.")]))
         for proposal in found.unlisted
@@ -39,8 +41,14 @@ def change_facts(package: ExchangePackage, found: FileChanges) -> list[tuple[str
             facts.append((_("Skipped answer to an offer that this plan does not have"), _answer_text(answer)))
         elif answer.outcome is AnswerOutcome.OPEN and answer.reason:
             facts.append((_("Not recorded, because the file has version 1"), _joined([answer.name, answer.reason])))
-    if not facts and not package.edition:
+    if not (facts or package.edition or found.has_forgotten_acts):
         facts.append((_("Projects"), _("This file changes no proposal.")))
+    if not package.states_amounts and (package.offers or package.answers):
+        advice = _(
+            "An earlier release wrote this file, so it does not say how much the sender requests. "
+            "Ask the sender to upgrade and send a new file."
+        )
+        facts.append((_("Amounts not known"), advice))
     return facts
 
 
@@ -57,10 +65,12 @@ def content_facts(package: ExchangePackage) -> Iterator[tuple[str, str]]:
             yield _("Project"), _joined([name, budget, describe_provinces(offer.provinces), offer.note])
     for answer in package.current_answers:
         yield _("Project"), _answer_text(answer)
+    for entry in package.statement:
+        yield _("What the sender requests"), _joined([entry.name, *_statement_lines(entry.statement)])
 
 
 def _change_fact(found: FileChanges, change: ProposalChange) -> tuple[str, str] | None:
-    side = Side(change.events[0].side)
+    side = found.side
     label, lines = _position_change(found, change) if side is Side.SENDER else _answer_change(found, change)
     lines += _remarks(change, side)
     return (label or _("Project"), _joined([change.after.name, *lines])) if label or lines else None
@@ -74,7 +84,7 @@ def _position_change(found: FileChanges, change: ProposalChange) -> tuple[str, l
         withdrawal = after.last(Side.SENDER, Act.WITHDRAW)
         if withdrawal is None or not change.is_news(withdrawal):
             return "", []
-        if before in found.unlisted:
+        if after.uid in {proposal.uid for proposal in found.unlisted}:
             return _("No longer listed"), [_("It is recorded as withdrawn.")]
         return _("Withdrawn offer"), [withdrawal.reason]
     if before and before.current.row is row:
@@ -120,9 +130,7 @@ def _remarks(change: ProposalChange, side: Side) -> Iterator[str]:
     for act in (Act.KEEP, Act.ACKNOWLEDGE):
         if (event := change.after.last(side, act)) and event in change.events:
             yield f"{ACT_LABELS[act]}: {event.reason}"
-    requested = change.after.requested_by(side)
-    if before and requested and requested is not before.requested_by(side):
-        yield _("At the file's sender: %(fact)s", fact=REQUEST_LABELS[requested])
+    yield from _request_change(change, side)
     earlier = before.disagreements if before else []
     for kind, label in DISAGREEMENT_LABELS.items():
         if kind in change.after.disagreements:
@@ -130,6 +138,47 @@ def _remarks(change: ProposalChange, side: Side) -> Iterator[str]:
                 yield _("New disagreement: %(kind)s", kind=label)
         elif kind in earlier:
             yield _("Disagreement that ends: %(kind)s", kind=label)
+
+
+def _request_change(change: ProposalChange, side: Side) -> Iterator[str]:
+    """Yield what the partner now requests, unless that is unchanged or is nothing for an unanswered offer."""
+    old = change.before.statement_of(side) if change.before else None
+    new = change.after.statement_of(side)
+    if new is None:
+        return
+    if old and new.requested is not old.requested:
+        yield _("At the file's sender: %(fact)s", fact=REQUEST_LABELS[new.requested])
+    had_money = bool(old and (old.own or old.listed))
+    is_changed = old is None or (old.own, old.listed, old.edition) != (new.own, new.listed, new.edition)
+    if new.own is not None and is_changed and (new.own or new.listed or had_money):
+        yield from _statement_lines(new)
+    was_confirmed = change.before is None or change.before.is_confirmed
+    if change.after.is_confirmed and not was_confirmed and change.before and change.before.answer:
+        yield _("This file confirms the amounts.")
+    elif was_confirmed and not change.after.is_confirmed:
+        yield _("This file does not confirm the amounts. Ask the sender for a new file of its offers or answers.")
+
+
+def _statement_lines(statement: Statement) -> Iterator[str]:
+    amounts = _yearly(statement.own or {})
+    if statement.edition:
+        yield _(
+            "The sender's submitted edition %(number)s requests %(amounts)s.", number=statement.edition, amounts=amounts
+        )
+    else:
+        yield _("The sender's draft requests %(amounts)s.", amounts=amounts)
+    if statement.listed:
+        yield _("It lists %(amounts)s as the cluster's money.", amounts=_yearly(statement.listed))
+
+
+def _yearly(amounts: Yearly) -> str:
+    years = [
+        _baht(satang)
+        if year == NO_YEAR
+        else _("%(baht)s baht in %(year)s", baht=format_baht(satang), year=year_label(year))
+        for year, satang in sorted(amounts.items())
+    ]
+    return ", ".join(years) or _baht(0)
 
 
 def _answer_text(answer: AnswerEntry) -> str:

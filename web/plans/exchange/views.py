@@ -46,6 +46,7 @@ from saanphaen.workflows.plans.paper_records.exchange import issuing, queries
 from saanphaen.workflows.plans.paper_records.exchange.errors import NoOfficeKey, PackageTooLarge
 from saanphaen.workflows.plans.paper_records.exchange.importing import received_call
 from saanphaen.workflows.plans.paper_records.exchange.package import ExchangePackage
+from saanphaen.workflows.plans.paper_records.exchange.receipts import open_repairs
 from saanphaen.workflows.plans.paper_records.exchange.unsent import is_outdated, unsent_offers
 from saanphaen.workflows.plans.paper_records.task_letters import is_letter_due
 from saanphaen.workflows.plans.schedule.cycles import plan_key
@@ -106,22 +107,16 @@ def index(cycle: str, unit: str) -> ResponseReturnValue:
     def issue(uow: UnitOfWork) -> int:
         dispatch = form.dispatches[form.contents]
         return issuing.issue_file(
-            uow,
-            document.plan_key,
-            dispatch,
-            number=form.document_number,
-            dated=form.document_date,
-            version=form.chosen_version,
+            uow, document.plan_key, dispatch, number=form.document_number, dated=form.document_date
         )
 
     if form.submit(issue):
         return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
     with reading() as read:
-        recipients = {option.recipient for option in form.dispatches.values() if not option.edition} - {document.unit}
-        older_partners = [code for code in sorted(recipients) if queries.partner_version(read.session, code) == 1]
         return form.render(
             "plan_exchange/index.html",
-            older_partners=[recipient_label(code) for code in older_partners],
+            repairs=open_repairs(read.session, document),
+            recipient_label=recipient_label,
             document=document,
             received=queries.latest_received(read.session, document).values(),
             incoming_label=incoming_label,

@@ -233,6 +233,8 @@ class ProposalEvent(Base):
     author: Mapped[Txt | None]
     at: Mapped[Moment]
     file: Mapped[Txt]  # the number of the file that brought it
+    # The number of the file in which a restored partner no longer had its event. Such an event does not count.
+    forgotten_in: Mapped[Txt] = mapped_column(default="", server_default="")
 
 
 class ProposalStatement(Base):

@@ -9,7 +9,7 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import ForeignKey, LargeBinary, UniqueConstraint
+from sqlalchemy import ForeignKey, LargeBinary, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, mapped_column
 
 from saanphaen.engine import Base
@@ -43,9 +43,10 @@ class IssuedFile(Base):
     letter_date: Mapped[Day]
     issued_at: Mapped[Moment]
     issued_by: Mapped[Txt]
-    data: Mapped[Txt] = mapped_column(deferred=True)  # the package before any conversion, without an edition's content
+    data: Mapped[Txt] = mapped_column(deferred=True)  # the package, without an edition's content
     size: Mapped[int]  # 0 until the PDF is printed
     pdf: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
+    is_received: Mapped[bool] = mapped_column(default=False, server_default=false())  # the recipient has named it
 
     @property
     def is_too_large_for_email(self) -> bool:
@@ -70,3 +71,22 @@ class ReceivedFile(Base):
     serial: Mapped[int]
     sha256: Mapped[Txt]  # the hash of the embedded data
     content_sha256: Mapped[Txt]  # the hash of an edition's reduced content in content_file
+
+
+class ResendReason(StrEnum):
+    """Why a plan owes a partner a file although it has changed nothing."""
+
+    NONE = ""
+    MISSED = "missed"  # the partner wrote a later file without having this plan's last one
+    RESTORE = "restore"  # one of the two installations was restored from a backup
+
+
+class ExchangeRepair(Base):
+    """What a plan must still do to agree with a partner after a lost file or a restore."""
+
+    __tablename__ = "plan_exchange_repair"
+
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), primary_key=True)
+    partner: Mapped[Txt] = mapped_column(primary_key=True)
+    resend_reason: Mapped[Txt]  # emptied by the next file of offers or answers
+    is_restored: Mapped[bool]  # this installation was restored, and has imported no file of the partner since

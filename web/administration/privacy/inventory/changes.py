@@ -65,6 +65,7 @@ TABLES: Final = (
         ),
     ),
     table("plan_received_file", Treatment.NONE, "plain:kind,sender,sha256,content_sha256", NO_PERSONAL_DATA),
+    table("plan_exchange_repair", Treatment.NONE, "plain:partner,resend_reason", NO_PERSONAL_DATA),
     table("plan_wet_signature_consent", Treatment.BY_LAW, "plain:position person:person_id", _PAPER_RECORD_TERMS),
     table(
         "seal_key_change",

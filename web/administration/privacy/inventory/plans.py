@@ -135,7 +135,7 @@ TABLES: Final = (
     table(
         "proposal_event",
         Treatment.REPLACED,
-        "plain:side,act,reference,target,scope,basis,file text:reason,target_name person:author",
+        "plain:side,act,reference,target,scope,basis,file,forgotten_in text:reason,target_name person:author",
         ("who proposed or answered a project, and why", PUBLIC_TASK, "the sender; the receiver", ARCHIVED),
     ),
     table("proposal_statement", Treatment.NONE, "plain:province,uid,side,data", NO_PERSONAL_DATA),

@@ -219,6 +219,12 @@ def watch_editions(session: Session, province: Document) -> None:
         session.add(ProposalTask(**key, plan_key=province.plan_key, plan_state=province.state, run=""))
 
 
+def drop_unsent_explanation(uow: UnitOfWork, plan: Document) -> None:
+    """Let the task to send a file come back, although a planner has explained why an earlier one was not sent."""
+    if task := uow.session.get(ProposalTask, (plan.id, plan.unit, TaskKind.UNSENT)):
+        _keep_explanation(uow, task, is_outdated=lambda _at: True)
+
+
 def lock_holder(session: Session, holder: Document) -> None:
     """Make other changes to a plan's proposals wait."""
     session.flush()

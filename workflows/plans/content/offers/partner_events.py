@@ -16,6 +16,7 @@ from saanphaen.workflows.plans.content.offers.statements import Stated
 from saanphaen.workflows.plans.content.storage.offer_notifications import notify_of_offers
 from saanphaen.workflows.plans.content.storage.removed_offers import OfferFate
 from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import PlanLevel
 
 
 def add_partner_events(
@@ -41,11 +42,11 @@ def add_partner_events(
         added.append(event)
         uow.session.add(event)
     uow.session.flush()
+    side = Side.SENDER if holder.level == PlanLevel.CLUSTER else Side.RECEIVER
     restated: set[ProposalEvent] = set()
     for proposal in load_proposals(uow.session, holder):
         restated.update(proposal.restated)
         if stated := (statements or {}).get(proposal.key):
-            side = Side.RECEIVER if proposal.sender == holder.unit else Side.SENDER
             after = record_statement(uow, proposal, side, stated.statement, is_confirmed=stated.is_confirmed)
             if side is Side.RECEIVER:
                 notify_of_changed_share(uow, proposal, after, holder)
@@ -58,7 +59,7 @@ def add_partner_events(
             row.answered_at = uow.now
             row.answered_by = uow.actor.id
     reconcile(uow, holder)
-    _notify_of_import(uow, holder, set(news), states)
+    _notify_of_import(uow, holder, {event for event in news if event.side == side}, states)
     return added
 
 
@@ -74,7 +75,7 @@ def _notify_of_import(
             notify([proposal.current.row], event=proposal.last(Side.SENDER, Act.WITHDRAW))
         elif acts & {Act.PROPOSE, Act.REVISE, Act.KEEP} and proposal.awaits_answer:
             proposed.append(proposal.current.row)
-        elif acts and proposal.state is OfferState.GONE and states[proposal.key] is not OfferState.GONE:
+        elif proposal.state is OfferState.GONE and states[proposal.key] is not OfferState.GONE:
             notify([proposal.current.row], fate=OfferFate.REMOVED)
         elif (answer := proposal.answer) and answer in added and answer.act != Act.DEFER:
             is_bare = answer.scope == Scope.WITHOUT_PARTS

@@ -582,6 +582,7 @@ def load_proposals(session: Session, holder: Document, *conditions: ColumnElemen
         proposal.revisions.append(revision)
         by_revision[revision.row.id] = proposal
     events = select(ProposalEvent).join(Offer).where(Offer.document_id == holder.id, *conditions)
+    events = events.where(ProposalEvent.forgotten_in == "")
     for event in session.scalars(events.order_by(ProposalEvent.id)) if proposals else ():
         if event.offer_id in by_revision:  # Another transaction may have added a revision between the two queries.
             by_revision[event.offer_id].events.append(event)

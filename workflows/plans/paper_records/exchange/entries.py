@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.plans.content.models import Offer
 from saanphaen.workflows.plans.content.objects.masking import mask_content
-from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTS, Act, Scope, Side
+from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTS, ANSWER_ACTS, POSITION_ACTS, Act, Scope, Side
 from saanphaen.workflows.plans.content.offers.queries import (
     ACCEPTED_OFFER_STATES,
     OfferState,
@@ -21,14 +21,17 @@ from saanphaen.workflows.plans.content.offers.queries import (
     offered_content,
 )
 from saanphaen.workflows.plans.content.offers.record import Proposal, load_proposals
+from saanphaen.workflows.plans.content.offers.statements import Yearly
 from saanphaen.workflows.plans.content.projects.budget_totals import project_budget
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.paper_records.exchange.package import (
+    AmountEntry,
     AnswerEntry,
     AnswerOutcome,
     EventEntry,
     OfferEntry,
     RevisionKey,
+    StatementEntry,
 )
 from saanphaen.workflows.plans.paper_records.exchange.reduction import shareable_content_json
 from saanphaen.workflows.plans.states import PlanLevel
@@ -37,6 +40,11 @@ from saanphaen.workflows.plans.states import PlanLevel
 def own_side(plan: Document) -> Side:
     """Return the side that a plan has in the proposals between a province and its cluster."""
     return Side.RECEIVER if plan.level == PlanLevel.CLUSTER else Side.SENDER
+
+
+def partner_side(plan: Document) -> Side:
+    """Return the side of the province or cluster with which a plan exchanges files."""
+    return Side.SENDER if own_side(plan) is Side.RECEIVER else Side.RECEIVER
 
 
 def shared_proposals(session: Session, plan: Document, partner: str) -> list[Proposal]:
@@ -90,6 +98,35 @@ def event_entries(proposals: Sequence[Proposal], side: Side) -> tuple[EventEntry
         for event in proposal.events_of(side)
         if event.reference
     )
+
+
+def last_act(proposal: Proposal, side: Side) -> str:
+    """Return the reference of a side's last position or answer, on which its statement rests."""
+    event = proposal.last(side, *POSITION_ACTS, *ANSWER_ACTS)
+    return event.reference if event else ""
+
+
+def statement_entries(proposals: Sequence[Proposal], side: Side) -> tuple[StatementEntry, ...]:
+    """Return a side's whole statement."""
+    return tuple(
+        StatementEntry(
+            uid=proposal.uid,
+            name=mask_content(proposal.name),
+            requested=statement.requested,
+            own=_amount_entries(statement.own or {}),
+            listed=_amount_entries(statement.listed),
+            agreed=_amount_entries(statement.agreed),
+            basis=statement.basis,
+            edition=statement.edition,
+            last_act=last_act(proposal, side),
+        )
+        for proposal in proposals
+        if (statement := proposal.statement_of(side))
+    )
+
+
+def _amount_entries(amounts: Yearly) -> tuple[AmountEntry, ...]:
+    return tuple(AmountEntry(year=year, satang=amounts[year]) for year in sorted(amounts))
 
 
 def answer_entries(session: Session, proposals: Sequence[Proposal]) -> tuple[AnswerEntry, ...]:

@@ -44,7 +44,11 @@ from saanphaen.workflows.plans.paper_records.exchange.changes import FileChanges
 from saanphaen.workflows.plans.paper_records.exchange.entries import shared_proposals
 from saanphaen.workflows.plans.paper_records.exchange.package import ExchangePackage
 from saanphaen.workflows.plans.paper_records.exchange.parsing import read_package
-from saanphaen.workflows.plans.paper_records.exchange.queries import exchange_partners, is_newest_package
+from saanphaen.workflows.plans.paper_records.exchange.queries import (
+    exchange_partners,
+    is_newest_package,
+    received_package,
+)
 from saanphaen.workflows.plans.paper_records.task_letters import waiting_letter_task
 from saanphaen.workflows.plans.seals.later_changes import LaterChanges
 from saanphaen.workflows.plans.seals.verification import ensure_key_accepted, verify_for_import
@@ -150,6 +154,7 @@ class ImportSealedFile(Command):
         document = get_document(uow.session, self.plan_key)
         package = self.package
         task = self.waiting_task(uow)
+        found = self.changes(uow)  # It compares the file with the earlier imports.
         paper = self._store_letter(uow, request, document, task)
         content_sha256 = store_sealed(uow.session, package.edition.content.encode()) if package.edition else ""
         uow.session.add(
@@ -168,9 +173,9 @@ class ImportSealedFile(Command):
         )
         if package.call:
             adopt_dates(uow, document, package.call, letter=package.letter_number, whole_calendar=self.adopts_calendar)
-        found = self.changes(uow)
         offers = found.store(uow)
-        if any(event.act == Act.WITHDRAW for change in found.changes for event in change.events):
+        has_withdrawal = any(event.act == Act.WITHDRAW for change in found.changes for event in change.events)
+        if has_withdrawal and document.level == PlanLevel.CLUSTER:
             _remove_from_inputs(uow.session, document, package.sender)
         if offers:
             cluster_input = _record_input(uow, document, paper, task, input_texts(offers))
@@ -230,16 +235,9 @@ class ImportSealedFile(Command):
 
 def received_call(session: Session, document_id: int) -> ExchangePackage | None:
     """Return the last call that a province's plan has imported."""
-    request = session.scalar(
-        select(ApprovalRequest)
-        .join(PaperRecord, PaperRecord.request_id == ApprovalRequest.id)
-        .join(ReceivedFile, ReceivedFile.paper_id == PaperRecord.id)
-        .where(ReceivedFile.document_id == document_id, ReceivedFile.kind == PackageKind.CALL)
-        .order_by(ReceivedFile.id.desc())
-        .limit(1)
-    )
-    command = command_of(request) if request else None
-    return command.package if isinstance(command, ImportSealedFile) else None
+    calls = select(ReceivedFile).filter_by(document_id=document_id, kind=PackageKind.CALL)
+    file = session.scalar(calls.order_by(ReceivedFile.id.desc()).limit(1))
+    return received_package(session, file) if file else None
 
 
 def import_request_subject(document: Document, kind: PackageKind, sender: str) -> str:

@@ -26,7 +26,7 @@ from saanphaen.workflows.organization.structure.installation_scope import served
 from saanphaen.workflows.plans.access.edition_access import Reader
 from saanphaen.workflows.plans.content.models import Offer
 from saanphaen.workflows.plans.content.objects.rows import read_file
-from saanphaen.workflows.plans.content.offers.events import Act, Side
+from saanphaen.workflows.plans.content.offers.events import POSITION_ACTS, Side
 from saanphaen.workflows.plans.content.offers.follow_up import reconcile, watch_editions
 from saanphaen.workflows.plans.documents.official_letters.context import signature_lines
 from saanphaen.workflows.plans.documents.signatures import online_signature
@@ -41,6 +41,7 @@ from saanphaen.workflows.plans.paper_records.exchange.entries import (
     offer_entries,
     own_side,
     shared_proposals,
+    statement_entries,
 )
 from saanphaen.workflows.plans.paper_records.exchange.errors import NoOfficeKey, NothingToIssue
 from saanphaen.workflows.plans.paper_records.exchange.package import (
@@ -52,13 +53,18 @@ from saanphaen.workflows.plans.paper_records.exchange.package import (
     write_package,
 )
 from saanphaen.workflows.plans.paper_records.exchange.parsing import decode_package
+from saanphaen.workflows.plans.paper_records.exchange.partner_statements import await_confirmation
 from saanphaen.workflows.plans.paper_records.exchange.queries import (
+    LISTING_KINDS,
     content_files_by_edition,
     exchange_partners,
     newest_edition_for,
-    partner_version,
 )
-from saanphaen.workflows.plans.paper_records.exchange.version_1 import as_version_1
+from saanphaen.workflows.plans.paper_records.exchange.receipts import (
+    awaits_file_after_restore,
+    note_resent,
+    receipt_entries,
+)
 from saanphaen.workflows.plans.paper_records.task_letters import RecordClusterLetter, waiting_letter_task
 from saanphaen.workflows.plans.seals.register import own_certificate
 from saanphaen.workflows.plans.states import FINAL_STATES, PlanLevel
@@ -103,13 +109,10 @@ def possible_dispatches(session: Session, document: Document, now: dt.datetime) 
     return dispatches
 
 
-def issue_file(
-    uow: UnitOfWork, plan_key: str, dispatch: Dispatch, *, number: str, dated: dt.date, version: int | None = None
-) -> int:
+def issue_file(uow: UnitOfWork, plan_key: str, dispatch: Dispatch, *, number: str, dated: dt.date) -> int:
     """Store a file's data, queue its PDF and return its serial number.
 
-    `number` and `dated` identify the covering letter. `version` overrides the version of the format that the recipient
-    is known to read, except for a call, which version 1 lacks.
+    `number` and `dated` identify the covering letter.
 
     Raises:
         NotAuthorized: The actor is not a planner of this plan.
@@ -129,9 +132,8 @@ def issue_file(
         raise PaperIncomplete(field=recording.LETTER_NUMBER_FIELD)
     ensure_recorded_date(dated, day_of(uow.now), field=recording.LETTER_DATE_FIELD)
     reconcile(uow, document)
-    version = version or partner_version(uow.session, dispatch.recipient)
     issued = IssuedFile(
-        version=1 if version == 1 and dispatch.kind is not PackageKind.CALL else VERSION,
+        version=VERSION,
         document_id=document.id,
         kind=dispatch.kind,
         recipient=dispatch.recipient,
@@ -151,6 +153,10 @@ def issue_file(
     ExchangePrinter.enqueue(uow, PrintOrder(issued.id), key=str(issued.id))
     if dispatch.kind is PackageKind.EDITION and document.level == PlanLevel.PROVINCE and dispatch.recipient != NATION:
         watch_editions(uow.session, document)
+    if dispatch.kind is PackageKind.OFFERS:
+        await_confirmation(uow, document, dispatch.recipient)
+    if dispatch.kind in LISTING_KINDS:
+        note_resent(uow.session, document, dispatch.recipient)
     reconcile(uow, document)  # This ends the task that asked for the file.
     return issued.id
 
@@ -191,22 +197,34 @@ def _build_package(uow: UnitOfWork, document: Document, issued: IssuedFile) -> E
     )
     if package.kind is PackageKind.CALL:
         return replace(package, call=call_entry(uow.session, document))
-    proposals = [] if issued.recipient == NATION else shared_proposals(uow.session, document, issued.recipient)
+    if issued.recipient == NATION:
+        return replace(package, edition=_edition_entry(uow, document, issued.edition))
+    proposals = shared_proposals(uow.session, document, issued.recipient)
     side = own_side(document)
-    events = event_entries(proposals, side)
+    package = replace(
+        package,
+        statement=statement_entries(proposals, side),
+        received=receipt_entries(uow.session, document, issued.recipient),
+        is_restored=awaits_file_after_restore(uow.session, document, issued.recipient),
+    )
+    if package.kind is PackageKind.EDITION:
+        return replace(package, edition=_edition_entry(uow, document, issued.edition))
+    package = replace(package, events=event_entries(proposals, side))
     if package.kind is PackageKind.OFFERS:
-        return replace(package, offers=offer_entries(uow.session, proposals), events=events)
-    if package.kind is PackageKind.ANSWERS:
-        package = replace(package, answers=answer_entries(uow.session, proposals), events=events)
-        if issued.version == 1 and not as_version_1(package).answers:
-            raise NothingToIssue
-        return package
-    reports = tuple(event for event in events if side is Side.SENDER and event.act is Act.REPORT)
-    edition, file = content_files_by_edition(uow.session, document)[issued.edition]
+        return replace(package, offers=offer_entries(uow.session, proposals))
+    return replace(
+        package,
+        answers=answer_entries(uow.session, proposals),
+        held_offers=offer_entries(uow.session, proposals),
+        held_positions=tuple(entry for entry in event_entries(proposals, Side.SENDER) if entry.act in POSITION_ACTS),
+    )
+
+
+def _edition_entry(uow: UnitOfWork, document: Document, number: int) -> EditionEntry:
+    edition, file = content_files_by_edition(uow.session, document)[number]
     signature = online_signature(uow.session, edition)
     signer = _official(uow, Actor.recorded(signature.actor, signature.capacity), signature.at) if signature else None
-    entry = EditionEntry(number=edition.number, hash=edition.hash, source_sha256=file.sha256, signer=signer)
-    return replace(package, edition=entry, events=reports)
+    return EditionEntry(number=edition.number, hash=edition.hash, source_sha256=file.sha256, signer=signer)
 
 
 def _official(read: UnitOfWork, actor: Actor, at: dt.datetime) -> Official:

@@ -10,18 +10,21 @@ import datetime as dt
 import hashlib
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import Annotated, Final, NamedTuple
+from typing import Annotated, Any, Final, NamedTuple
 
 import orjson
 
 from saanphaen.workflows.plans.content.objects.codec import dump_bytes, to_plain
-from saanphaen.workflows.plans.content.offers.events import POSITION_ACTS, Act, Scope
+from saanphaen.workflows.plans.content.offers.events import POSITION_ACTS, Act, Requested, Scope
+from saanphaen.workflows.plans.content.offers.statements import Statement, Yearly
 from saanphaen.workflows.plans.content.offers.texts import MAX_TEXT_LENGTH
 from saanphaen.workflows.plans.models import PackageKind
 from saanphaen.workflows.plans.paper_records.exchange.errors import PackageTooLarge
 
 FORMAT: Final = "saanphaen-exchange"
-VERSION: Final = 2
+VERSION: Final = 3
+STATEMENT_VERSION: Final = 3
+"""The first version whose files state amounts."""
 CUT_OFF_STEP: Final = "cluster_inputs"
 MAX_TEXT: Final = 2 * MAX_TEXT_LENGTH  # The placeholders for personal data can lengthen a text.
 MAX_MEGABYTES: Final = 10
@@ -143,6 +146,54 @@ class EventEntry:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class AmountEntry:
+    """The money of one year. Year 0 holds the total of a project that has no yearly amounts."""
+
+    year: int
+    satang: Total
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class StatementEntry:
+    """The sender's `Statement` about one shared project."""
+
+    uid: str
+    name: str
+    requested: Requested
+    own: tuple[AmountEntry, ...] = ()
+    listed: tuple[AmountEntry, ...] = ()
+    agreed: tuple[AmountEntry, ...] = ()
+    basis: str = ""
+    edition: Annotated[int, range(2**31)] = 0
+    last_act: str = ""  # the reference of the sender's last position or answer
+
+    @property
+    def statement(self) -> Statement:
+        """The statement in the form in which it is stored and compared."""
+        own, listed, agreed = map(_by_year, (self.own, self.listed, self.agreed))
+        return Statement(self.requested, own, listed, agreed, self.basis, self.edition)
+
+
+def _by_year(amounts: tuple[AmountEntry, ...]) -> Yearly:
+    return {amount.year: amount.satang for amount in amounts}
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ReceiptEntry:
+    """Names a file that the sender has imported from the recipient. A restored server reuses serial numbers."""
+
+    kind: PackageKind
+    serial: Positive
+    at: str  # its time of issue in ISO 8601, with a time zone
+    letter_number: str
+
+    @property
+    def time(self) -> dt.datetime:
+        """The time of issue, on the recipient's clock."""
+        return dt.datetime.fromisoformat(self.at)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class DateEntry:
     """The date of one step in the cluster's calendar."""
 
@@ -201,6 +252,23 @@ class ExchangePackage:
     edition: EditionEntry | None = None
     call: CallEntry | None = None
     events: tuple[EventEntry, ...] = ()
+    # Versions 1 and 2 lack the following fields.
+    statement: tuple[StatementEntry, ...] = ()
+    received: tuple[ReceiptEntry, ...] = ()  # the last file of each kind
+    is_restored: bool = False  # the sender was restored from a backup, and has imported no file of the recipient since
+    # What the cluster holds of the province's own revisions and positions, so that a restored province regains them.
+    held_offers: tuple[OfferEntry, ...] = ()
+    held_positions: tuple[EventEntry, ...] = ()
+
+    @property
+    def states_amounts(self) -> bool:
+        """Whether the file's version has a statement and receipts."""
+        return self.version >= STATEMENT_VERSION
+
+    @property
+    def order(self) -> tuple[dt.datetime, int]:
+        """Sorts the files of one sender, whatever their kind."""
+        return self.issuer.time, self.serial
 
     @property
     def withdrawals(self) -> dict[str, EventEntry]:
@@ -228,12 +296,17 @@ class ExchangePackage:
 def write_package(package: ExchangePackage) -> bytes:
     """Return the JSON that a file embeds, or raise `PackageTooLarge`."""
     fields = to_plain(package)
-    for entry in (*fields.get("offers", ()), fields.get("edition", {})):
-        if "content" in entry:
-            entry["content"] = orjson.Fragment(entry["content"])
+    for entry in entries_with_content(fields):
+        entry["content"] = orjson.Fragment(entry["content"])
     data = dump_bytes({"format": FORMAT, **fields})
     ensure_size(data)
     return data
+
+
+def entries_with_content(fields: dict[str, Any]) -> list[dict[str, Any]]:
+    """Return the entries of a package's plain values that hold a content file."""
+    entries = *fields.get("offers", ()), *fields.get("held_offers", ()), fields.get("edition") or {}
+    return [entry for entry in entries if "content" in entry]
 
 
 def file_code(data: bytes) -> str:

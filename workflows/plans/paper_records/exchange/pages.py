@@ -10,11 +10,13 @@ from collections.abc import Iterator
 from typing import Final
 
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.money import to_fixed_baht
-from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.organization.geography import NATION, clusters, provinces
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.rows import read_file
 from saanphaen.workflows.plans.content.offers.events import Act, Requested
+from saanphaen.workflows.plans.content.offers.statements import NO_YEAR
 from saanphaen.workflows.plans.content.projects.budget_totals import project_budget
 from saanphaen.workflows.plans.documents.form_pages import build_brief_sheet
 from saanphaen.workflows.plans.documents.print_orders import CODE_LENGTH
@@ -37,6 +39,7 @@ from saanphaen.workflows.plans.paper_records.exchange.package import (
     CallEntry,
     ExchangePackage,
     Official,
+    ReceiptEntry,
 )
 from saanphaen.workflows.plans.seals.statement import seal_note
 from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
@@ -59,21 +62,16 @@ _OUTCOMES: Final = {
     AnswerOutcome.REFERRED: "ให้ขอรับงบประมาณจากแหล่งอื่น",
     AnswerOutcome.WITHDRAWN: "จังหวัดถอนข้อเสนอแล้ว",
 }
-_REQUESTS: Final[dict[str, str]] = {
-    Requested.OWN: "แผนจังหวัดของบประมาณของจังหวัด",
-    Requested.OTHER: "แผนจังหวัดระบุแหล่งงบประมาณอื่น",
-    Requested.NOTHING: "แผนจังหวัดไม่ของบประมาณของจังหวัด",
-    Requested.ABSENT: "ไม่อยู่ในแผนจังหวัด",
+_NO_REQUEST: Final = {
+    Requested.OTHER: "ใช้งบประมาณจากแหล่งอื่น",
+    Requested.ABSENT: "ไม่อยู่ในแผน",
 }
-_STATEMENTS: Final = {
+_REMARKS: Final = {
     Act.WITHDRAW: "ถอนข้อเสนอ",
     Act.KEEP: "ยืนยันข้อเสนอเดิม",
     Act.ACKNOWLEDGE: "คงไว้ตามเดิม แม้สองฝ่ายยังไม่ตรงกัน",
 }
-_VERSION_1_NOTE: Final = (
-    "ข้อมูลแนบใช้รูปแบบรุ่นที่ 1 ระบบของผู้รับจึงแสดงการส่งกลับให้แก้ไขว่าอยู่ระหว่างพิจารณาโดยไม่สร้างงาน "
-    "และแสดงการให้ขอแหล่งงบอื่นว่าไม่รับ โปรดถือผลการพิจารณาตามตารางนี้"
-)
+_RESTORE_NOTE: Final = "ระบบของผู้ส่งกู้คืนจากข้อมูลสำรอง รายการที่เคยแจ้งไว้จึงอาจไม่ครบ โปรดนำเข้าไฟล์นี้ แล้วส่งไฟล์ใหม่กลับมายังผู้ส่ง"
 _HOW_TO_IMPORT: Final = (
     "ไฟล์นี้มีข้อมูลแนบสำหรับนำเข้าระบบ โดยตัดข้อมูลส่วนบุคคล บันทึกภายใน และตัวเลขที่ยังไม่เผยแพร่ออกแล้ว "
     "โปรดใช้ไฟล์ต้นฉบับ เพราะไฟล์ที่สแกนหรือบันทึกใหม่จะนำเข้าไม่ได้"
@@ -82,22 +80,22 @@ _DETAIL_COLUMNS: Final = (ReportColumn("หัวข้อ", 28), ReportColumn("
 _NUMBER_COLUMN: Final = ReportColumn("ที่", 6)
 
 
-def build_package_report(package: ExchangePackage, *, version: int, code: str) -> PrintableReport:
-    """Return the pages, or an edition's covering page. `version` and `code` are those of the embedded data."""
+def build_package_report(package: ExchangePackage, *, code: str) -> PrintableReport:
+    """Return the pages, or an edition's covering page. `code` is that of the embedded data."""
     blocks: list[Block] = [
-        ReportTable(_DETAIL_COLUMNS, list(_cover_rows(package, code if version > 1 else ""))),
+        ReportTable(_DETAIL_COLUMNS, list(_cover_rows(package, code))),
         f"{seal_note(is_sealed=True)} {_HOW_TO_IMPORT}",
     ]
+    if package.is_restored:
+        blocks.append(_RESTORE_NOTE)
     if package.kind is PackageKind.OFFERS:
         blocks += _offer_blocks(package)
     elif package.kind is PackageKind.ANSWERS:
-        blocks += _answer_blocks(package)
-        outcomes = {answer.outcome for answer in package.answers}
-        if version == 1 and outcomes & {AnswerOutcome.RETURNED, AnswerOutcome.REFERRED}:
-            blocks.append(_VERSION_1_NOTE)
-        blocks += _statement_blocks(package)
+        blocks += [*_answer_blocks(package), *_statement_blocks(package), *_remark_blocks(package)]
     elif package.call:
         blocks += _call_blocks(package.call)
+    else:
+        blocks += _statement_blocks(package)
     return PrintableReport(
         title=_TITLES[package.kind],
         subtitle=package.title,
@@ -112,22 +110,23 @@ def _cover_rows(package: ExchangePackage, code: str) -> Iterator[list[Value]]:
     yield ["ถึง", "ทุกจังหวัดในกลุ่มจังหวัด" if package.call else _unit_name(package.recipient)]
     yield [
         "ส่งพร้อมหนังสือ",
-        f"ที่ {package.letter_number.removeprefix('ที่').strip()} ลงวันที่ {_STYLE.day(package.letter_date)}",
+        f"{_letter(package.letter_number)} ลงวันที่ {_STYLE.day(package.letter_date)}",
     ]
     if package.edition:
         signer = package.edition.signer
         yield ["แผน", f"ฉบับที่ {package.edition.number}"]
         yield ["ผู้ลงนามเสนอแผน", _describe_official(signer) if signer else "ฉบับนี้ไม่มีการลงนามเสนอแผนในระบบ"]
         yield ["รหัสตรวจสอบเอกสาร", package.edition.source_sha256[:CODE_LENGTH]]
-    elif code:
+    else:
         yield ["รหัสไฟล์", code]
+    if package.states_amounts and not package.call and package.recipient != NATION:
+        yield ["ไฟล์ล่าสุดที่ได้รับจากผู้รับ", "\n".join(map(_describe_receipt, package.received)) or "ยังไม่ได้รับ"]
     yield ["ผู้ออกไฟล์", _describe_official(package.issuer)]
 
 
 def _offer_blocks(package: ExchangePackage) -> Iterator[Block]:
     """Yield a summary table, the withdrawals, and a brief for each current offer."""
     yield Heading("บัญชีโครงการที่เสนอ")
-    requests = {event.uid: _REQUESTS[event.target] for event in package.events if event.act is Act.REPORT}
     layout = parse_layout(_STYLE.layout)
     summary: list[list[Value]] = []
     briefs: list[Block] = []
@@ -135,8 +134,7 @@ def _offer_blocks(package: ExchangePackage) -> Iterator[Block]:
         content = read_file(offer.content.encode())
         (project,) = content.every(Project)
         served_provinces = " ".join(provinces()[code].name_th for code in offer.provinces)
-        name = f"{project.body.name}\n({requests[offer.uid]})" if offer.uid in requests else project.body.name
-        summary.append([number, name, served_provinces, to_fixed_baht(project_budget(content, offer.uid))])
+        summary.append([number, project.body.name, served_provinces, to_fixed_baht(project_budget(content, offer.uid))])
         wording = ContentFormatter(content, _STYLE, _unit_name(package.sender))
         brief = build_brief_sheet(layout, FieldSubject(wording, project.body.name, str(number), [project], project))
         rows = [[topic.text, detail.text] for topic, detail in brief.tables[0].rows]
@@ -146,14 +144,15 @@ def _offer_blocks(package: ExchangePackage) -> Iterator[Block]:
         _NUMBER_COLUMN,
         ReportColumn("โครงการ", 48),
         ReportColumn("จังหวัดที่ได้รับประโยชน์", 24),
-        ReportColumn("งบประมาณ (บาท)", 22),
+        ReportColumn("วงเงินที่เสนอ (บาท)", 22),
     ]
     yield ReportTable(columns, summary) if summary else "จังหวัดไม่มีโครงการที่เสนออยู่ในขณะนี้"
     yield from _statement_blocks(package)
+    yield from _remark_blocks(package)
     yield from briefs
 
 
-def describe_outcome(answer: AnswerEntry) -> str:
+def _describe_outcome(answer: AnswerEntry) -> str:
     """Return an outcome in Thai, with its project, funder or due date."""
     detail = f"ภายในวันที่ {_STYLE.day(answer.due)}" if answer.due else answer.into_name
     return f"{_OUTCOMES[answer.outcome]}\n{detail}".strip()
@@ -163,7 +162,7 @@ def _answer_blocks(package: ExchangePackage) -> Iterator[Block]:
     accepted_uids = {answer.uid for answer in package.answers if answer.into_uid}
     rows: list[list[Value]] = []
     for number, answer in enumerate(package.current_answers, 1):
-        lines = [describe_outcome(answer)]
+        lines = [_describe_outcome(answer)]
         if answer.answered_on:
             lines.append(f"พิจารณาเมื่อ {_STYLE.day(answer.answered_on)}")
         if answer.uid in accepted_uids and not answer.into_uid:
@@ -182,14 +181,42 @@ def _answer_blocks(package: ExchangePackage) -> Iterator[Block]:
 
 
 def _statement_blocks(package: ExchangePackage) -> Iterator[Block]:
+    """Yield what the sender requests for each shared project in each year, and whether a submitted edition does."""
+    if not package.statement:
+        return
+    is_province = package.sender in provinces()
+    rows: list[list[Value]] = []
+    for number, entry in enumerate(package.statement, 1):
+        statement = entry.statement
+        columns = [statement.own or {}, statement.listed] if is_province else [statement.own or {}]
+        source = f"แผนฉบับที่ {entry.edition} ที่ส่งพิจารณาแล้ว" if entry.edition else "ร่างแผน ยังไม่ส่งพิจารณา"
+        project: list[Value] = [number, entry.name, f"{source}\n{_NO_REQUEST.get(entry.requested, '')}".strip()]
+        for year in sorted({year for amounts in columns for year in amounts}) or [NO_YEAR]:
+            label = "ไม่แยกปี" if year == NO_YEAR else str(to_buddhist_year(year))
+            bahts = (to_fixed_baht(amounts.get(year, 0)) for amounts in columns)
+            rows.append([*project, label if any(columns) else "ทุกปี", *bahts])
+            project = ["", "", ""]
+    money_columns = ["ขอจากงบจังหวัด (บาท)", "ระบุเป็นงบกลุ่มจังหวัด (บาท)"] if is_province else ["กลุ่มจังหวัดขอ (บาท)"]
+    headings = [
+        _NUMBER_COLUMN,
+        ReportColumn("โครงการ", 26 if is_province else 38),
+        ReportColumn("ตามแผน", 20 if is_province else 27),
+        ReportColumn("ปี พ.ศ.", 10),
+        *(ReportColumn(heading, 19) for heading in money_columns),
+    ]
+    yield Heading("งบประมาณที่แผนของผู้ส่งขอในปัจจุบัน")
+    yield ReportTable(headings, rows)
+
+
+def _remark_blocks(package: ExchangePackage) -> Iterator[Block]:
     """Yield the withdrawals, and the reasons for leaving a proposal unchanged that no later act has outdated."""
     latest = {event.uid: event for event in package.events if event.act is not Act.REPORT} | package.withdrawals
     names = {answer.uid: answer.name for answer in package.answers}
     names |= {offer.uid: read_file(offer.content.encode()).items[offer.uid].body.name for offer in package.offers}
     rows: list[list[Value]] = [
-        [names.get(uid), f"{_STATEMENTS[event.act]}\nเมื่อวันที่ {_STYLE.day(day_of(event.time))}", event.reason or None]
+        [names.get(uid), f"{_REMARKS[event.act]}\nเมื่อวันที่ {_STYLE.day(day_of(event.time))}", event.reason or None]
         for uid, event in latest.items()
-        if event.act in _STATEMENTS
+        if event.act in _REMARKS
     ]
     if rows:
         yield Heading("เรื่องที่แจ้งเพิ่มเติม")
@@ -205,6 +232,14 @@ def _call_blocks(call: CallEntry) -> Iterator[Block]:
     if issues:
         yield Heading("ประเด็นการพัฒนาของกลุ่มจังหวัด")
         yield ReportTable([ReportColumn("ประเด็นการพัฒนา", 45), ReportColumn("แนวทางการพัฒนา", 55)], issues)
+
+
+def _letter(number: str) -> str:
+    return f"ที่ {number.removeprefix('ที่').strip()}"
+
+
+def _describe_receipt(receipt: ReceiptEntry) -> str:
+    return f"{_TITLES[receipt.kind]} {_letter(receipt.letter_number)} ออกไฟล์เมื่อ {_STYLE.day(day_of(receipt.time))}"
 
 
 def _describe_official(official: Official) -> str:

@@ -26,6 +26,7 @@ from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFr
 from saanphaen.workflows.plans.content.objects.values import YEARS
 from saanphaen.workflows.plans.content.offers.events import (
     ACTS_OF,
+    POSITION_ACTS,
     RETIRED_DISAGREEMENTS,
     Act,
     Disagreement,
@@ -34,6 +35,7 @@ from saanphaen.workflows.plans.content.offers.events import (
     Side,
 )
 from saanphaen.workflows.plans.content.offers.sending import MAX_OFFERS
+from saanphaen.workflows.plans.content.offers.statements import NO_YEAR
 from saanphaen.workflows.plans.models import PackageKind
 from saanphaen.workflows.plans.paper_records.exchange.errors import PackageMalformed, PackageTooNew
 from saanphaen.workflows.plans.paper_records.exchange.package import (
@@ -48,10 +50,12 @@ from saanphaen.workflows.plans.paper_records.exchange.package import (
     ExchangePackage,
     OfferEntry,
     Official,
+    StatementEntry,
     ensure_size,
+    entries_with_content,
 )
 from saanphaen.workflows.plans.paper_records.exchange.reduction import without_local_fields
-from saanphaen.workflows.plans.paper_records.exchange.version_1 import as_version_1
+from saanphaen.workflows.plans.paper_records.exchange.version_1 import fits_version_1
 from saanphaen.workflows.plans.schedule.cycles import plan_key
 from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 
@@ -90,9 +94,8 @@ def decode_package(data: bytes) -> ExchangePackage:
         fields = orjson.loads(data)
         _require(isinstance(fields, dict) and fields.pop("format", None) == FORMAT, "format")
         _ensure_known_version(fields.get("version"), VERSION)
-        for entry in (*fields.get("offers", ()), fields.get("edition") or {}):
-            if "content" in entry:
-                entry["content"] = dumps(entry["content"])
+        for entry in entries_with_content(fields):
+            entry["content"] = dumps(entry["content"])
         return from_plain(ExchangePackage, fields)
 
 
@@ -119,14 +122,17 @@ def _validated(package: ExchangePackage) -> ExchangePackage:
         _require(all(day.year in YEARS for day in (answer.answered_on, answer.due) if day), "answers.due")
     if package.version == 1:
         _require(package.offers == package.current_offers, "offers")
-        _require(as_version_1(package) == package, "version")
+        _require(fits_version_1(package), "version")
     else:
         _check_events(package)
+    _check_statement(package)
+    _check_held_record(package)
     if package.call:
         _check_call(package.call)
-    offers = tuple(_validated_offer(package, offer) for offer in package.offers)
+    offers = tuple(_validated_offer(package.cycle, package.sender, offer) for offer in package.offers)
+    held_offers = tuple(_validated_offer(package.cycle, package.recipient, offer) for offer in package.held_offers)
     edition = _validated_edition(package, package.edition) if package.edition else None
-    return replace(package, offers=offers, edition=edition)
+    return replace(package, offers=offers, held_offers=held_offers, edition=edition)
 
 
 def _check_events(package: ExchangePackage) -> None:
@@ -137,7 +143,51 @@ def _check_events(package: ExchangePackage) -> None:
         _require(event.act in _ACTS_BY_KIND[package.kind], "events.act")
         _check_event(event)
     proposed = {event.key for event in events if event.act in {Act.PROPOSE, Act.REVISE}}
-    _require(proposed == {offer.key for offer in package.offers}, "events.offer")
+    offered = {offer.key for offer in package.offers}
+    # A revision that a restored province has regained can lack its event.
+    _require(proposed <= offered if package.states_amounts else proposed == offered, "events.offer")
+
+
+def _check_statement(package: ExchangePackage) -> None:
+    entries = package.statement
+    additions = entries, package.received, package.is_restored, package.held_offers, package.held_positions
+    _require(package.states_amounts or not any(additions), "version")
+    _require(not (package.call and any(additions)), "statement")
+    uids = {entry.uid for entry in entries}
+    _require(len(uids) == len(entries) <= MAX_OBJECTS, "statement")
+    listed_uids = {offer.uid for offer in package.offers} | {answer.uid for answer in package.answers}
+    _require(not package.states_amounts or listed_uids <= uids, "statement")
+    for entry in entries:
+        _check_statement_entry(entry)
+        _require(package.sender in provinces() or not (entry.listed or entry.agreed), "statement.listed")
+    _require(len({receipt.kind for receipt in package.received}) == len(package.received), "received")
+    for receipt in package.received:
+        _require(len(receipt.letter_number) <= MAX_LETTER_NUMBER_LENGTH, "received.letter_number")
+        with _report_as_malformed("received.at"):
+            _require(receipt.time.tzinfo and receipt.time.year in YEARS, "received.at")
+
+
+def _check_statement_entry(entry: StatementEntry) -> None:
+    identifiers = entry.uid, *filter(None, (entry.basis, entry.last_act))
+    _require(all(map(_IDENTIFIER.fullmatch, identifiers)) and len(entry.name) <= MAX_TEXT, "statement.uid")
+    _require(not entry.own or entry.requested is Requested.OWN, "statement.requested")
+    for amounts in (entry.own, entry.listed, entry.agreed):
+        years = {amount.year for amount in amounts}
+        _require(len(years) == len(amounts) and all(year in YEARS for year in years - {NO_YEAR}), "statement.year")
+        _require(all(amount.satang for amount in amounts), "statement.satang")
+
+
+def _check_held_record(package: ExchangePackage) -> None:
+    offers = package.held_offers
+    positions = package.held_positions
+    _require(package.kind is PackageKind.ANSWERS or not offers, "held_offers")
+    _require(len({offer.reference for offer in offers}) == len(offers) <= MAX_OFFERS, "held_offers")
+    _require(len({event.reference for event in positions}) == len(positions) <= _MAX_EVENTS, "held_positions")
+    for event in positions:
+        _require(event.act in POSITION_ACTS, "held_positions.act")
+        _check_event(event)
+    revisions = {offer.key for offer in offers} | {answer.key for answer in package.answers}
+    _require(all(event.key in revisions for event in positions if event.offer), "held_positions.offer")
 
 
 def _check_event(event: EventEntry) -> None:
@@ -164,11 +214,11 @@ def _check_official(official: Official, part: str) -> None:
     _require(len(official.name + official.capacity) <= MAX_TEXT, part)
 
 
-def _validated_offer(package: ExchangePackage, offer: OfferEntry) -> OfferEntry:
+def _validated_offer(cycle: str, province: str, offer: OfferEntry) -> OfferEntry:
     _require(_IDENTIFIER.fullmatch(offer.reference), "offers.reference")
     _require(0 < len(offer.note.strip()) <= MAX_TEXT, "offers.note")
     _require(set(offer.provinces) <= provinces().keys(), "offers.provinces")
-    content = _parse_content(package, offer.content)
+    content = _parse_content(cycle, province, offer.content)
     _require([item.uid for item in content.parts(None, Body)] == [offer.uid], "offers.uid")
     project = content.items[offer.uid].body
     _require(isinstance(project, Project) and project.name.strip() and not project.request, "offers.content")
@@ -179,15 +229,15 @@ def _validated_edition(package: ExchangePackage, edition: EditionEntry) -> Editi
     _require(_SHA256.fullmatch(edition.hash) and _SHA256.fullmatch(edition.source_sha256), "edition.hash")
     if edition.signer:
         _check_official(edition.signer, "edition.signer")
-    return replace(edition, content=_as_file(_parse_content(package, edition.content)))
+    return replace(edition, content=_as_file(_parse_content(package.cycle, package.sender, edition.content)))
 
 
-def _parse_content(package: ExchangePackage, file: str) -> Content:
+def _parse_content(cycle: str, unit: str, file: str) -> Content:
     with _report_as_malformed("content"):
         fields = orjson.loads(file)
         _ensure_known_version(fields["schema"], SCHEMA)
         frame = from_plain(PlanFrame, fields["frame"])
-        _require((frame.plan, frame.unit) == (plan_key(package.cycle, package.sender), package.sender), "frame")
+        _require((frame.plan, frame.unit) == (plan_key(cycle, unit), unit), "frame")
         _require(frame.first_year in YEARS and 0 < len(frame.years) <= _MAX_PLAN_YEARS, "frame")
         _require(len(fields["objects"]) <= MAX_OBJECTS, "objects")
         items: dict[str, Item[Body]] = {}

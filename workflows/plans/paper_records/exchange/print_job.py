@@ -37,7 +37,6 @@ from saanphaen.workflows.plans.paper_records.exchange.package import ExchangePac
 from saanphaen.workflows.plans.paper_records.exchange.pages import build_package_report
 from saanphaen.workflows.plans.paper_records.exchange.parsing import decode_package
 from saanphaen.workflows.plans.paper_records.exchange.reduction import shareable_content_json
-from saanphaen.workflows.plans.paper_records.exchange.version_1 import as_version_1
 from saanphaen.workflows.plans.seals.sealing import OfficeSeal
 from saanphaen.workflows.plans.seals.statement import EmbeddedData, SealStatement
 from saanphaen.workflows.plans.states import FileRole
@@ -83,10 +82,9 @@ class ExchangePrinter(QueueRunner[PrintOrder]):
             if package.edition:
                 manuscript = self._reduced_manuscript(read, issued)
                 package = replace(package, edition=replace(package.edition, content=manuscript.file.decode()))
-            embedded = as_version_1(package) if issued.version == 1 else package
-        data = EmbeddedData(DATA_NAME, write_package(embedded), description=package.title)
+        data = EmbeddedData(DATA_NAME, write_package(package), description=package.title)
         progress.report(1, _PROGRESS_STEPS)
-        report = build_package_report(package, version=embedded.version, code=file_code(data.body))
+        report = build_package_report(package, code=file_code(data.body))
         pdf = print_report(report, "pdf")
         progress.report(2, _PROGRESS_STEPS)
         if manuscript is not None:
@@ -97,7 +95,8 @@ class ExchangePrinter(QueueRunner[PrintOrder]):
         progress.report(_PROGRESS_STEPS, _PROGRESS_STEPS)
 
         def save(uow: UnitOfWork) -> None:
-            uow.session.execute(update(IssuedFile).filter_by(id=payload.serial).values(pdf=sealed, size=len(sealed)))
+            printed = {"pdf": sealed, "size": len(sealed), "version": package.version}
+            uow.session.execute(update(IssuedFile).filter_by(id=payload.serial).values(printed))
 
         return save
 

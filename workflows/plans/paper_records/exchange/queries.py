@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Sequence
+from typing import Final
 
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.organization.approvals.models import ApprovalFile
+from saanphaen.workflows.organization.approvals.commands import command_of
+from saanphaen.workflows.organization.approvals.models import ApprovalFile, ApprovalRequest
 from saanphaen.workflows.plans.access.edition_access import Reader, find_readable_editions
 from saanphaen.workflows.plans.content.storage.sealing import editions_with_content
 from saanphaen.workflows.plans.data_requests.inputs import external_cluster, external_members
@@ -26,6 +28,11 @@ from saanphaen.workflows.plans.models import (
 from saanphaen.workflows.plans.paper_records.exchange.package import POSITIVE, ExchangePackage
 from saanphaen.workflows.plans.states import PlanLevel
 
+LISTING_KINDS: Final = (PackageKind.OFFERS, PackageKind.ANSWERS)
+"""The kinds of file that list all of their sender's acts."""
+STATING_KINDS: Final = (*LISTING_KINDS, PackageKind.EDITION)
+"""The kinds of file that carry a statement. A call does not, because it goes to every province."""
+
 
 def exchange_partners(session: Session, document: Document, now: dt.datetime) -> list[str]:
     """Return the codes of a province's cluster, or of a cluster's members, that work outside this installation."""
@@ -37,16 +44,6 @@ def exchange_partners(session: Session, document: Document, now: dt.datetime) ->
         return [member.unit for member in external_members(session, cycle, document)]
     cluster = external_cluster(session, document, now)
     return [cluster] if cluster else []
-
-
-def partner_version(session: Session, partner: str) -> int:
-    """Return the version of the format that a partner is known to read, in any cycle.
-
-    It is the newest version that the partner has sent, or the version of the last file for it if that is newer.
-    """
-    received = select(func.max(ReceivedFile.version)).where(ReceivedFile.sender == partner)
-    issued = select(IssuedFile.version).where(IssuedFile.recipient == partner, IssuedFile.kind != PackageKind.CALL)
-    return max(session.scalar(received) or 1, session.scalar(issued.order_by(IssuedFile.id.desc()).limit(1)) or 1)
 
 
 def content_files_by_edition(session: Session, document: Document) -> dict[int, tuple[Edition, PlanFile]]:
@@ -96,6 +93,28 @@ def latest_received(session: Session, document: Document) -> dict[tuple[str, str
     latest = latest.group_by(ReceivedFile.kind, ReceivedFile.sender)
     files = session.scalars(select(ReceivedFile).where(ReceivedFile.id.in_(latest)).order_by(ReceivedFile.id.desc()))
     return {(file.kind, file.sender): file for file in files}
+
+
+def last_issued(session: Session, document: Document, recipient: str, *kinds: str) -> IssuedFile | None:
+    """Return the last file of one of these kinds for a recipient."""
+    files = select(IssuedFile).filter_by(document_id=document.id, recipient=recipient).where(IssuedFile.kind.in_(kinds))
+    return session.scalar(files.order_by(IssuedFile.id.desc()).limit(1))
+
+
+def latest_stating_file(session: Session, document: Document, sender: str) -> ReceivedFile | None:
+    """Return the import that holds a partner's latest statement, which is the one that it issued last."""
+    files = latest_received(session, document).values()
+    stating = (file for file in files if file.sender == sender and file.kind in STATING_KINDS)
+    return max(stating, key=lambda file: (file.issued_at, file.serial), default=None)
+
+
+def received_package(session: Session, file: ReceivedFile) -> ExchangePackage:
+    """Return the data of an import, which its approval request holds."""
+    from saanphaen.workflows.plans.paper_records.exchange.importing import ImportSealedFile
+
+    command = command_of(session.get_one(ApprovalRequest, session.get_one(PaperRecord, file.paper_id).request_id))
+    assert isinstance(command, ImportSealedFile)
+    return command.package
 
 
 def received_pdf(session: Session, file: ReceivedFile) -> ApprovalFile | None:

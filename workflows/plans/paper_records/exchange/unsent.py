@@ -15,19 +15,22 @@ from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 from saanphaen.workflows.plans.access.edition_access import Reader
-from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTS, POSITION_ACTS, Side
-from saanphaen.workflows.plans.content.offers.queries import OfferState
+from saanphaen.workflows.plans.content.offers.events import Side
+from saanphaen.workflows.plans.content.offers.record import Proposal
+from saanphaen.workflows.plans.content.offers.statements import Statement
 from saanphaen.workflows.plans.models import Document, Edition, IssuedFile, PackageKind
 from saanphaen.workflows.plans.paper_records.exchange.calls import call_entry
 from saanphaen.workflows.plans.paper_records.exchange.entries import own_side, shared_proposals
-from saanphaen.workflows.plans.paper_records.exchange.package import AnswerOutcome
+from saanphaen.workflows.plans.paper_records.exchange.package import STATEMENT_VERSION
 from saanphaen.workflows.plans.paper_records.exchange.parsing import decode_package
 from saanphaen.workflows.plans.paper_records.exchange.queries import (
+    LISTING_KINDS,
     exchange_partners,
+    last_issued,
     newest_edition_for,
-    partner_version,
 )
-from saanphaen.workflows.plans.paper_records.exchange.version_1 import is_listed_in, omitted_events
+from saanphaen.workflows.plans.paper_records.exchange.receipts import resend_reason
+from saanphaen.workflows.plans.states import FINAL_STATES
 
 
 def is_outdated(session: Session, document: Document, issued: IssuedFile) -> bool:
@@ -52,14 +55,31 @@ def has_outdated_offers(session: Session, province: Document, letter_number: str
 @once_per_reading
 def unsent_offers(session: Session, document_id: int, now: dt.datetime) -> set[int]:
     """Return the ids of the offers that were made, withdrawn or answered after the last file for their recipient."""
-    return _unsent_offers(session, document_id, now)
+    # In a national installation, all provinces and clusters work online.
+    if served_unit_code(session) == NATION:
+        return set()
+    document = session.get_one(Document, document_id)
+    unsent: set[int] = set()
+    for partner in exchange_partners(session, document, now):
+        unsent |= _changed_since(session, document, partner, last_issued(session, document, partner, *LISTING_KINDS))
+    return unsent
 
 
 def offers_to_send(session: Session, document: Document, now: dt.datetime) -> set[int]:
-    """Return the unsent offers that need a task. A province that has never issued its offers may work on paper."""
-    unsent = _unsent_offers(session, document.id, now)
-    files = select(IssuedFile.id).filter_by(document_id=document.id, kind=PackageKind.OFFERS).limit(1)
-    return unsent if unsent and (own_side(document) is Side.RECEIVER or session.scalar(files)) else set()
+    """Return the offers that need a task: the unsent ones, and all of a partner that is owed a file in any case.
+
+    A province that has never exchanged a file may work on paper.
+    """
+    if served_unit_code(session) == NATION:
+        return set()
+    offers: set[int] = set()
+    for partner in exchange_partners(session, document, now):
+        issued = last_issued(session, document, partner, *LISTING_KINDS)
+        if resend_reason(session, document, partner):
+            offers |= {proposal.current.row.id for proposal in shared_proposals(session, document, partner)}
+        elif issued or own_side(document) is Side.RECEIVER:
+            offers |= _changed_since(session, document, partner, issued)
+    return offers
 
 
 def edition_to_send(session: Session, province: Document, now: dt.datetime) -> Edition | None:
@@ -72,39 +92,47 @@ def edition_to_send(session: Session, province: Document, now: dt.datetime) -> E
     return newest if number and newest and newest.number > number else None
 
 
-def _unsent_offers(session: Session, document_id: int, now: dt.datetime) -> set[int]:
-    # In a national installation, all provinces and clusters work online.
-    if served_unit_code(session) == NATION:
-        return set()
-    document = session.get_one(Document, document_id)
-    files = select(IssuedFile).where(IssuedFile.document_id == document_id, IssuedFile.kind != PackageKind.EDITION)
-    unsent: set[int] = set()
-    for partner in exchange_partners(session, document, now):
-        latest = session.scalar(files.filter_by(recipient=partner).order_by(IssuedFile.id.desc()).limit(1))
-        unsent |= _changed_since(session, document, partner, latest)
-    return unsent
-
-
 def _changed_since(session: Session, document: Document, recipient: str, issued: IssuedFile | None) -> set[int]:
     """Return the current revisions of the proposals about which a new file would say more than `issued`."""
-    package = decode_package(issued.data.encode()) if issued else None
-    version = issued.version if issued else 1
     side = own_side(document)
-    sent = {entry.reference for entry in package.events} if package else set()
-    removed = (
-        {entry.uid for entry in package.current_answers if entry.outcome is AnswerOutcome.GONE} if package else set()
-    )
-    has_upgraded = issued is not None and version == 1 and partner_version(session, recipient) > 1
-    changed = set()
-    for proposal in shared_proposals(session, document, recipient):
-        events = [event for event in proposal.events_of(side) if event.reference not in sent]
-        if version == 1:
-            events = [event for event in events if event.act in (*POSITION_ACTS, *ANSWER_ACTS)]
-            if package and package.version == 1:  # An earlier release stored it without events.
-                events = [event for event in events if not is_listed_in(package, proposal, event)]
-        if has_upgraded:
-            events += omitted_events(proposal, side)
-        is_gone = proposal.current.state is OfferState.GONE
-        if events or (side is Side.RECEIVER and is_gone != (proposal.uid in removed)):
-            changed.add(proposal.current.row.id)
-    return changed
+    proposals = shared_proposals(session, document, recipient)
+    if issued is None:
+        changed = [proposal for proposal in proposals if side is Side.SENDER or proposal.events_of(side)]
+    elif issued.version < STATEMENT_VERSION:  # It lacks the amounts, which a plan that has ended need not make up for.
+        changed = [
+            proposal
+            for proposal in proposals
+            if document.state not in FINAL_STATES or _has_changed_after(proposal, side, issued.issued_at)
+        ]
+    else:
+        package = decode_package(issued.data.encode())
+        edition = last_issued(session, document, recipient, PackageKind.EDITION)
+        # The recipient may or may not have imported a later edition, so both statements must still hold.
+        packages = [package, decode_package(edition.data.encode())] if edition and edition.id > issued.id else [package]
+        statements = [{entry.uid: entry.statement for entry in stating.statement} for stating in packages]
+        sent = {entry.reference for entry in package.events}
+        changed = [
+            proposal
+            for proposal in proposals
+            if any(event.reference and event.reference not in sent for event in proposal.events_of(side))
+            or any(_misleads(proposal, side, stated.get(proposal.uid)) for stated in statements)
+        ]
+    return {proposal.current.row.id for proposal in changed}
+
+
+def _has_changed_after(proposal: Proposal, side: Side, moment: dt.datetime) -> bool:
+    restated_at = proposal.statements[side].changed_at if side in proposal.statements else None
+    return any(at and at > moment for at in (restated_at, *(event.at for event in proposal.events_of(side))))
+
+
+def _misleads(proposal: Proposal, side: Side, sent: Statement | None) -> bool:
+    """Return whether a sent statement shows the partner another position than the present one does.
+
+    Money that a province keeps for itself can change without a file, and so can the edition that requests an amount.
+    """
+    if sent is None:
+        return side is Side.SENDER
+    shown = proposal.with_statement(side, sent)
+    if (shown.requested_by(side), shown.disagreements) != (proposal.requested_by(side), proposal.disagreements):
+        return True
+    return bool(proposal.terms.basis or side is Side.RECEIVER) and shown.comparison != proposal.comparison

@@ -1,4 +1,4 @@
-"""Converts to and from version 1 of the exchange format, which has only current lists and no events."""
+"""Reads version 1 of the exchange format, which has only current lists and no events."""
 
 from __future__ import annotations
 
@@ -18,15 +18,12 @@ from saanphaen.workflows.plans.content.offers.events import (
     new_event,
 )
 from saanphaen.workflows.plans.content.offers.record import Proposal
-from saanphaen.workflows.plans.paper_records.exchange.entries import revision_key
 from saanphaen.workflows.plans.paper_records.exchange.package import (
-    MAX_TEXT,
     AnswerEntry,
     AnswerOutcome,
     ExchangePackage,
 )
 
-_SUBSTITUTES: Final = {AnswerOutcome.RETURNED: AnswerOutcome.OPEN, AnswerOutcome.REFERRED: AnswerOutcome.DECLINED}
 _ACTS: Final = {
     AnswerOutcome.TAKEN: Act.ACCEPT,
     AnswerOutcome.GONE: Act.ACCEPT,
@@ -36,47 +33,13 @@ _ACTS: Final = {
 }
 
 
-def as_version_1(package: ExchangePackage) -> ExchangePackage:
-    """Return what an installation that has not upgraded can import."""
-    answers = tuple(_plain_answer(entry) for entry in package.answers if entry.outcome is not AnswerOutcome.WITHDRAWN)
-    return replace(package, version=1, offers=package.current_offers, answers=answers, events=(), call=None)
-
-
-def _plain_answer(answer: AnswerEntry) -> AnswerEntry:
-    from saanphaen.workflows.plans.paper_records.exchange.pages import describe_outcome
-
-    if substitute := _SUBSTITUTES.get(answer.outcome):
-        reason = f"{describe_outcome(answer)}\n{answer.reason}"[:MAX_TEXT]
-        answer = replace(answer, outcome=substitute, reason=reason, into_name="")
-    return replace(answer, satang=None, answered_on=None, due=None)
-
-
-def is_listed_in(package: ExchangePackage, proposal: Proposal, event: ProposalEvent) -> bool:
-    """Return whether a file without events covers a position or an answer. A deferral may get its event later."""
-    if event.at <= package.issuer.time:
-        return True
-    deferred = (entry.key for entry in package.answers if entry.outcome is AnswerOutcome.KEPT)
-    return event.act == Act.DEFER and revision_key(proposal.revision_of(event).row) in deferred
-
-
-def omitted_events(proposal: Proposal, side: Side) -> list[ProposalEvent]:
-    """Return a side's events that its partner needs and cannot infer from a file of version 1.
-
-    Such a file implies that the cluster funds what it has accepted, and says nothing about the province's funding.
-    The cluster needs the latter only if it has changed or causes a disagreement.
-    """
-    events = [event for event in proposal.events_of(side) if event.act in (Act.KEEP, Act.ACKNOWLEDGE)]
-    reports = [event for event in proposal.events_of(side) if event.act == Act.REPORT]
-    if side is Side.SENDER:
-        needs_report = len(proposal.new_reports(side)) > 1 or bool(proposal.disagreements)
-    else:
-        implied = Requested.OWN if proposal.acceptance and not proposal.is_removed else Requested.ABSENT
-        needs_report = proposal.requested_by(side) is not implied
-        if proposal.answer and proposal.answer.act in (Act.RETURN, Act.REFER):
-            events.append(proposal.answer)
-    if reports and needs_report:
-        events.append(reports[-1])
-    return events
+def fits_version_1(package: ExchangePackage) -> bool:
+    """Return whether a package has none of the fields and outcomes that version 2 added."""
+    return not (package.events or package.call) and all(
+        answer.outcome in (*_ACTS, AnswerOutcome.OPEN)
+        and (answer.satang, answer.answered_on, answer.due) == (None,) * 3
+        for answer in package.answers
+    )
 
 
 def infer_position(proposal: Proposal, listed: Offer | None, at: dt.datetime) -> list[ProposalEvent]:
