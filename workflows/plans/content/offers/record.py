@@ -496,15 +496,16 @@ class Proposal:
         """
         if acknowledgement.basis == self.basis:
             return True
-        if any(stated.changed_at for stated in self.statements.values()):
-            return False
-        if acknowledgement.basis == self.reported_basis:
-            return True
         earlier = replace(self, events=self.events[: self.events.index(acknowledgement)])
         pairs = zip(earlier.latest_acts, self.latest_acts, strict=True)
-        return (
-            acknowledgement.basis == earlier.reported_basis
-            and all(new is old or (new and self.restated.get(new, new) is old) for old, new in pairs)
+        has_same_acts = all(new is old or (new and self.restated.get(new, new) is old) for old, new in pairs)
+        if has_same_acts and acknowledgement.basis == earlier.basis:
+            return True
+        if any(stated.changed_at for stated in self.statements.values()):
+            return False
+        return acknowledgement.basis == self.reported_basis or (
+            has_same_acts
+            and acknowledgement.basis == earlier.reported_basis
             and all(self._confirms_report(side, next(reversed(earlier.new_reports(side)), None)) for side in Side)
         )
 
