@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-import sqlite3
 from contextlib import closing
 from dataclasses import replace
 
@@ -11,6 +10,7 @@ import pytest
 from flask_babel import force_locale
 from sqlalchemy import select
 
+from saanphaen.engine import sqlite3
 from saanphaen.web.plans.exchange.preview import describe_import
 from saanphaen.workflows.plans.content.models import ProposalTask
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
