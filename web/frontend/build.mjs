@@ -105,6 +105,7 @@ const result = await build({
     chapter: "src/css/chapter-editor.css",
     welcome: "src/css/welcome.css",
     workspace: "src/css/workspace.css",
+    edits: "src/css/edits.css",
   },
   outdir: outputDir,
   entryNames: "[name]-[hash]",
@@ -151,6 +152,7 @@ const manifestNames = {
   stepDialog: "step-dialog.js",
   stepEdits: "step-edits.css",
   workspace: "workspace.css",
+  edits: "edits.css",
 };
 for (const [path, output] of Object.entries(result.metafile.outputs)) {
   const file = basename(path);

@@ -233,6 +233,8 @@ def _content_url(message: NotificationMessage) -> str:
     cycle, _separator, unit = _business_key(message).partition("/")
     if message.kind is MessageKind.PLAN_CUT:
         return url_for("projects.index", cycle=cycle, unit=unit)
+    if message.kind is MessageKind.PLAN_UNDO:
+        return url_for("writing.changes" if message.facts["is_planner"] else "writing.index", cycle=cycle, unit=unit)
     if "offer" in message.facts:
         if message.facts["count"] != 1:
             return url_for(
@@ -269,7 +271,8 @@ def _subject_url(message: NotificationMessage) -> str:
         return url_for("cycles.decisions", code=_business_key(message), body=message.facts["body"])
     if message.kind is MessageKind.OPINIONS_WAIT and message.facts["group"] in current_user.actor.groups:
         return _opinion_register_url(message)
-    concerns_content = message.kind is MessageKind.PLAN_CUT or message.facts.keys() & {"part", "about", "offer"}
+    is_edit = message.kind in (MessageKind.PLAN_CUT, MessageKind.PLAN_UNDO)
+    concerns_content = is_edit or message.facts.keys() & {"part", "about", "offer"}
     if concerns_content and message.facts["group"] in current_user.actor.groups:
         return _content_url(message)
     with reading() as read:

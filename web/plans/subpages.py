@@ -121,7 +121,7 @@ SUBPAGES: Final = (
             template="writing/text.html",
         ),
         Subpage("writing.comments", "remarks ข้อสังเกต", template="writing/comments.html"),
-        Subpage("writing.changes", "undo history เลิกทำ", template="writing/changes.html"),
+        Subpage("writing.changes", "undo restore history who changed เลิกทำ กู้คืน ใครแก้", template="writing/changes.html"),
         Subpage(
             "projects.index",
             "add new edit เพิ่มโครงการ delete export Excel ลบ แก้ไข ส่งออก",

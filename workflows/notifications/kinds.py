@@ -65,6 +65,9 @@ class MessageKind(StrEnum):
 
     `plan_cut` has `business_key`, `group`, the `count` of projects and the `name` of the first.
 
+    `plan_undo` has `business_key`, `group`, `by`, the `count` of objects, the `name` of the first, and whether the
+    recipient wrote as a planner (`is_planner`).
+
     `plan_comment` has `business_key`, `group`, `name` and `about` (the name and UID of the commented object), and
     `note` (the comment). Once it is resolved, `result` is `settled`, or `answered` with the answer in `note`.
 
@@ -125,6 +128,7 @@ class MessageKind(StrEnum):
     PLAN_PART = "plan_part"  # an office submitted its part of a plan, or the recipient's part was recalled
     PLAN_OFFER = "plan_offer"  # a province's project offer to its cluster was made, withdrawn or answered
     PLAN_CUT = "plan_cut"  # someone else cut the budget of projects of the recipient's office
+    PLAN_UNDO = "plan_undo"  # someone else undid or overwrote the recipient's change to a plan
     # a comment on plan content was assigned to the recipient, or theirs was resolved
     PLAN_COMMENT = "plan_comment"
     TASK_NOTE = "task_note"  # a comment, question, request for time or answer on a task concerns the recipient
@@ -223,6 +227,7 @@ OFFICE_HOUR_KINDS: Final = frozenset(
         MessageKind.PLAN_OFFER,
         MessageKind.PLAN_COMMENT,
         MessageKind.PLAN_CUT,
+        MessageKind.PLAN_UNDO,
         MessageKind.TASK_NOTE,
         MessageKind.DATA_SUBSCRIPTION,
         MessageKind.BUDGET_EVENT,

@@ -27,7 +27,7 @@ def _ticked_proposals(read: Reading, document_id: int) -> Entry:
         action=_("Withdraw the proposals"),
         name=translated(workspace.document.title),
         url=url_for("proposals.index", document_id=document_id),
-        done=_("Proposals withdrawn: %(count)s. “Undo my changes” restores them.", count=len(uids)),
+        done=_("Proposals withdrawn: %(count)s. You can restore them under “Changes”.", count=len(uids)),
         withdraw=lambda uow, reason: withdraw_proposals(uow, plan_key, uids, reason),
         consequences=[
             _(

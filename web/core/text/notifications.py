@@ -35,6 +35,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.OPINIONS_WAIT: _l("Opinions need your attention"),
     MessageKind.DATA_SUBSCRIPTION: _l("A subscribed dataset has changed or cannot be read"),
     MessageKind.PLAN_CUT: _l("The budget of a project of your office is cut"),
+    MessageKind.PLAN_UNDO: _l("Somebody undoes your change to a plan"),
     MessageKind.TASK_NOTE: _l("A comment, question or request for time on a task concerns you"),
     MessageKind.PLAN_COMMENT: _l("A comment on the content of a plan is for you, or yours is resolved"),
     MessageKind.BUDGET_EVENT: _l("A budget is screened, cut, allotted, carried over or lapses"),

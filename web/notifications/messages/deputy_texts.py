@@ -57,7 +57,9 @@ _ACCOUNT_CHANGE_TEXTS: Final[Mapping[str, LazyString]] = {
         "%(who)s has changed your name in the register. Your earlier actions still show your previous name."
     ),
 }
-_KINDS_WITH_PEOPLE: Final = frozenset({*DELEGATION_KINDS, MessageKind.TASK_NOTE, MessageKind.TAKEN_BACK})
+_KINDS_WITH_PEOPLE: Final = frozenset(
+    {*DELEGATION_KINDS, MessageKind.TASK_NOTE, MessageKind.TAKEN_BACK, MessageKind.PLAN_UNDO}
+)
 # The facts that hold a Thai name which may have a translation.
 _NAME_FACTS: Final = ("step", "end_name", "word", "check", "signed", "basis", "title", "office")
 _TYPED_NAMES: Final = frozenset(
@@ -66,6 +68,7 @@ _TYPED_NAMES: Final = frozenset(
         MessageKind.PLAN_PART,
         MessageKind.PLAN_OFFER,
         MessageKind.PLAN_CUT,
+        MessageKind.PLAN_UNDO,
         MessageKind.BUDGET_EVENT,
         MessageKind.PLAN_COMMENT,
         MessageKind.DATA_SUBSCRIPTION,

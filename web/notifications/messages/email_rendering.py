@@ -346,6 +346,7 @@ def _explain_recipient(read: Reading, message: NotificationMessage) -> str:
         MessageKind.PLAN_OFFER: _("You are receiving this because your office writes this plan, or a part of it."),
         MessageKind.OPINIONS_WAIT: _("You are receiving this because your office writes this plan, or a part of it."),
         MessageKind.PLAN_CUT: _("You are receiving this because your office writes this plan, or a part of it."),
+        MessageKind.PLAN_UNDO: _("You are receiving this because your office writes this plan, or a part of it."),
         MessageKind.TASK_NOTE: _("You are receiving this because you take part in this conversation."),
         MessageKind.PLAN_COMMENT: _("You are receiving this because you wrote this comment or it is assigned to you."),
         MessageKind.DATA_SUBSCRIPTION: _("You are receiving this because you review this dataset for your office."),

@@ -140,6 +140,14 @@ def describe_budget_cut(facts: Mapping[str, object], _unit: str) -> str:
     )
 
 
+def describe_undone_change(facts: Mapping[str, object], _unit: str) -> str:
+    """Say who undid the recipient's change to a plan, and in which object."""
+    values = {"who": text(facts, "by_name") or "–", "name": text(facts, "name") or "–"}
+    if more := (number(facts, "count") or 1) - 1:
+        return str(_("%(who)s has undone your change to “%(name)s” and %(count)s more.", count=more, **values))
+    return str(_("%(who)s has undone your change to “%(name)s”.", **values))
+
+
 def describe_subscription(facts: Mapping[str, object], _unit: str) -> str:
     """Return which subscribed dataset needs the reader's attention."""
     if facts.get("failed"):

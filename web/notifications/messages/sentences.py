@@ -33,6 +33,7 @@ from saanphaen.web.notifications.messages.event_texts import (
     describe_removed_tasks,
     describe_subscription,
     describe_task_note,
+    describe_undone_change,
     describe_waiting_opinions,
     summarize_proposals,
 )
@@ -468,6 +469,7 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.OPINIONS_WAIT: describe_waiting_opinions,
     MessageKind.DATA_SUBSCRIPTION: describe_subscription,
     MessageKind.PLAN_CUT: describe_budget_cut,
+    MessageKind.PLAN_UNDO: describe_undone_change,
     MessageKind.TASK_NOTE: describe_task_note,
     MessageKind.PLAN_COMMENT: describe_content_comment,
     MessageKind.BUDGET_EVENT: describe_budget_event,

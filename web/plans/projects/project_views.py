@@ -143,7 +143,7 @@ def remove(cycle: str, unit: str, uid: str) -> Response:
     except commands.StaleRevision:
         flash_removal_conflict()
         return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=uid), code=303)
-    flash(_("It is removed from the plan. “Undo my changes” brings it back."), "done")
+    flash(_("It is removed from the plan. You can restore it under “Changes”."), "done")
     if project_uid == uid:
         return redirect(url_for("projects.index", cycle=cycle, unit=unit), code=303)
     return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=project_uid), code=303)

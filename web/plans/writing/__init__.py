@@ -6,12 +6,12 @@ from saanphaen.web.core.task_panels.registry import Panels
 from saanphaen.web.plans.writing import (  # noqa: F401
     actions,
     baselines,
+    changes,
     comments,
     content_views,
     editor,
     images,
     member_projects,
-    own_changes,
     presence,
 )
 from saanphaen.web.plans.writing.live import views as live_views  # noqa: F401  # adds its routes

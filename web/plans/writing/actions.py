@@ -125,7 +125,7 @@ def remove(cycle: str, unit: str) -> Response:
     except commands.StaleRevision as stale:
         flash_removal_conflict()
         return _redirect_to_part(cycle, unit, stale.theirs.uid if stale.theirs else uid)
-    flash(_("It is removed from the plan. “Undo my changes” brings it back."), "done")
+    flash(_("It is removed from the plan. You can restore it under “Changes”."), "done")
     return _redirect_to_part(cycle, unit, ReturnTarget().part_uid)
 
 

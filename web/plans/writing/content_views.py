@@ -7,12 +7,14 @@ from functools import partial
 
 from flask import url_for
 from flask_babel import gettext as _
+from flask_login import current_user
 
 from saanphaen.web.core.composition import Reading, current_or_new_reading
 from saanphaen.web.core.navigation import Link
 from saanphaen.web.plans.checks.display import findings_at, kinds_among
 from saanphaen.web.plans.plan_page.header import PlanHeader
 from saanphaen.web.plans.plan_page.overview import find_file
+from saanphaen.web.plans.plan_page.page import may_draft
 from saanphaen.web.plans.plan_page.tabs import count_open_remarks
 from saanphaen.web.plans.working_copy import Workspace, load_workspace
 from saanphaen.web.plans.writing.presence import others_at
@@ -49,13 +51,15 @@ def content_views(
 def _working_copy_views(page: PlanPage, space: Workspace) -> dict[str, Link]:
     url = partial(url_for, cycle=page.summary.cycle, unit=page.summary.unit)
     comment_count = len(others_at(space).comments)
+    is_planner = may_draft(current_user, space.document)
     check_count = len(kinds_among(findings_at(space.whole)))
     return {
         "text": Link(_("Text"), url("writing.index")),
         "remarks": _remarks_view(page),
         "comments": _counted_view(_("Comments on the content"), url("writing.comments"), comment_count),
         "checks": _counted_view(_("Checks"), url("findings.index"), check_count),
-        "changes": _changes_view(page, url("findings.compare_newest")),
+        **({"changes": Link(_("Changes"), url("writing.changes"))} if is_planner else {}),
+        "comparison": _comparison_view(page, url("findings.compare_newest")),
     }
 
 
@@ -65,7 +69,7 @@ def _edition_views(page: PlanPage, file_id: int, check_count: int) -> dict[str, 
         "text": Link(_("Text"), url("plans.content.show", part="text")),
         "remarks": _remarks_view(page),
         "checks": _counted_view(_("Checks"), url("plans.content.show", part="checks"), check_count),
-        "changes": _changes_view(page, url("findings.compare")),
+        "comparison": _comparison_view(page, url("findings.compare")),
     }
 
 
@@ -74,8 +78,8 @@ def _remarks_view(page: PlanPage) -> Link:
     return Link(_("Remarks"), url, count=count_open_remarks(page), is_folded=not page.observations)
 
 
-def _changes_view(page: PlanPage, url: str) -> Link:
-    return Link(_("Changes"), url, is_folded=not page.has_earlier_edition)
+def _comparison_view(page: PlanPage, url: str) -> Link:
+    return Link(_("Compare editions"), url, is_folded=not page.has_earlier_edition)
 
 
 def _counted_view(label: str, url: str, count: int) -> Link:

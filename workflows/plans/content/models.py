@@ -43,6 +43,9 @@ class ContentChange(Base):
         Index("ix_content_change_document_id", "document_id", "id"),  # pages through a plan's changes
         Index("ix_content_change_uid", "document_id", "uid", "id"),  # finds the changes to one object
         Index("ix_content_change_actor", "document_id", "actor", "edition"),  # finds authors, who may not sign
+        Index("ix_content_change_author", "document_id", "actor", "id"),  # pages through one person's changes
+        Index("ix_content_change_author_uid", "document_id", "actor", "uid", "id"),  # the same, for one object
+        Index("ix_content_change_removed_from", "document_id", "removed_from", "uid"),  # finds an object's lost parts
     )
 
     id: Mapped[Key]
@@ -58,6 +61,7 @@ class ContentChange(Base):
     actor: Mapped[Txt]
     capacity: Mapped[Txt]
     at: Mapped[Moment]
+    removed_from: Mapped[Txt | None]  # the uid of a removed object's parent
 
 
 class ContentAssignment(Base):

@@ -38,10 +38,12 @@ from tests.support.product import Product
 from tests.support.web import Browser
 
 COMMENTS, CHANGES, PRESENT = (f"{DESK}/{page}" for page in ("comments", "changes", "present"))
+OWN_STEPS = "//form[@data-step][starts-with(*[@data-author], 'ท่าน')]"
 
 
-def undo(browser: Browser, step: int = 0):
-    (form,) = html.fromstring(browser.get(CHANGES).text).xpath(f"(//form[@data-step])[{step + 1}]")
+def undo(browser: Browser):
+    """Undo the user's own latest change."""
+    form = html.fromstring(browser.get(CHANGES).text).xpath(OWN_STEPS)[0]
     return browser.post(CHANGES, {name: form.fields[name] for name in ("first", "last")})
 
 
@@ -141,8 +143,8 @@ def test_own_changes_are_undone_and_never_silently_over_a_later_one(drafting: Pr
     write(planner, "หนึ่ง 12", "สอง", "สาม")
     write(planner, "หนึ่ง 12", "สาม")
     write(office, "หนึ่ง 12", "สาม 3")
-    assert texts_at(planner.get(CHANGES), "//*[@class='writing-version']") == ["สอง", "–", "หนึ่ง", "หนึ่ง 12"]
-    shown = form_in(planner.get(CHANGES), "/changes")
+    assert [texts_at(planner.get(CHANGES), f"{OWN_STEPS}//{tag}") for tag in ("del", "ins")] == [["สอง"], ["12"]]
+    shown = form_in(planner.get(f"{CHANGES}?person={drafting.holder(WRITERS).actor.id}"), "/changes")
     office.post(CHANGES, shown)
     assert texts_of(drafting, uid) == ["หนึ่ง 12", "สาม 3"], "it is not the office's own"
     assert [tick(lambda: planner.post(CHANGES, shown)).status_code for _twice in "12"] == [303, 303]
@@ -174,10 +176,7 @@ def test_own_changes_are_undone_and_never_silently_over_a_later_one(drafting: Pr
     cluster, theirs = drafting.browser(drafting.holder("cluster_office@NU1").actor.id), PROJECTS.replace("TH-52", "NU1")
     project = cluster.post(theirs, {"name": "ถนน"}).location
     tick(lambda: cluster.post(project, form_in(cluster.get(project), project) | {"output": "5 กม."}))
-    assert texts_at(cluster.get(CHANGES.replace("TH-52", "NU1")), "//*[@class='writing-version']") == [
-        "–",
-        "ผลผลิต: 5 กม.",
-    ]
+    assert texts_at(cluster.get(CHANGES.replace("TH-52", "NU1")), "//del | //ins") == ["ผลผลิต: 5 กม."]
     assert planner.post(CHANGES, {"first": "x", "last": "9" * 30, "answer": "over"}).status_code in (303, 409)
 
 

@@ -59,7 +59,7 @@ TABLES: Final = (
     table(
         "content_change",
         Treatment.BY_LAW,
-        "plain:uid,act,field,capacity data:old,new person:actor",
+        "plain:uid,act,field,capacity,removed_from data:old,new person:actor",
         ("who wrote what in a plan", PUBLIC_TASK, "the unit that makes the plan", ARCHIVED),
     ),
     table(

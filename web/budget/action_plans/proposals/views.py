@@ -83,8 +83,8 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
         return _list_page(document_id, form), form.status
     count = saved.result
     messages = {
-        "withdraw": _("Proposals withdrawn: %(count)s. “Undo my changes” restores them.", count=count),
-        "decline": _("Proposals declined: %(count)s. “Undo my changes” restores them.", count=count),
+        "withdraw": _("Proposals withdrawn: %(count)s. You can restore them under “Changes”.", count=count),
+        "decline": _("Proposals declined: %(count)s. You can restore them under “Changes”.", count=count),
         "return": _("Proposals returned to their offices: %(count)s", count=count),
     }
     confirm_count(count, len(set(form.uids)), messages.get(form.action, _("Projects saved: %(count)s", count=count)))

@@ -276,7 +276,7 @@ def draft_chapters(cycle: str, unit: str) -> Response:
         flash(_("There is nothing new to add to the chapters."), "done")
         return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
     names = ", ".join(chapters.values())
-    flash(_("Added at the end of: %(chapters)s. “Undo my changes” removes it again.", chapters=names), "done")
+    flash(_("Added at the end of: %(chapters)s. You can undo this under “Changes”.", chapters=names), "done")
     return redirect(url_for(".part", cycle=cycle, unit=unit, uid=next(iter(chapters))), code=303)
 
 

@@ -132,7 +132,7 @@ def drop_project(uow: UnitOfWork, plan_key: str, uid: str, *, version: str | Non
 
 
 def undo(uow: UnitOfWork, plan_key: str, step: SavedStep) -> None:
-    """Undo the actor's own `set_amounts` or `drop_project`, unless somebody has changed the same values since."""
+    """Undo a `set_amounts` or `drop_project`, unless somebody has changed the same values since."""
     ensure_may_rank(uow, plan_key, lock=True)
     if content_undo.undo(uow, plan_key, step.first, step.last) is not True:
         raise RankingChanged

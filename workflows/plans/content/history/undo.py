@@ -1,7 +1,8 @@
-"""Undoes a user's own step in a plan's working copy, asking first if later changes conflict with it.
+"""Undoes a step in a plan's working copy, asking first if later changes conflict with it.
 
 A step is a range of change log entries. It is reverted piece by piece, where a piece (change unit) is a field,
-paragraph or yearly amount. An office can undo only within its share, which is the part of the plan assigned to it.
+paragraph or yearly amount. Planners can undo anybody's step. An office can undo only its own, and only within its
+share, which is the part of the plan assigned to it.
 
 Undoing never restores an anonymised name.
 """
@@ -16,7 +17,6 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from saanphaen.engine import Actor
 from saanphaen.workflows.plans.content.history.budgets import (
     budget_of,
     budgets_before,
@@ -29,7 +29,8 @@ from saanphaen.workflows.plans.content.history.change_units import (
     revert_pieces,
     split_into_change_units,
 )
-from saanphaen.workflows.plans.content.history.own_changes import written_by_actor
+from saanphaen.workflows.plans.content.history.edit_steps import UNDO_LABEL, oversees_changes
+from saanphaen.workflows.plans.content.history.undo_notices import notify_authors
 from saanphaen.workflows.plans.content.models import ContentChange
 from saanphaen.workflows.plans.content.objects.codec import to_plain
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
@@ -38,7 +39,14 @@ from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.offers.queries import is_removed_copy_obsolete, offers_to
 from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
-from saanphaen.workflows.plans.content.storage.change_log import Entry, Log, parse_action
+from saanphaen.workflows.plans.content.storage.change_log import (
+    Author,
+    Entry,
+    Log,
+    last_entry_id,
+    parse_action,
+    written_by,
+)
 from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction, WorkingCopy, edit_working_copy_or_share
 
 if TYPE_CHECKING:
@@ -119,14 +127,17 @@ class PartlyUndone:
 def undo(
     uow: UnitOfWork, plan_key: str, first: int, last: int, *, answer: str = ""
 ) -> UndoQuestion | PartlyUndone | bool:
-    """Undo the actor's log entries from `first` to `last`, as a new change.
+    """Undo the log entries from `first` to `last` that the last one's author wrote, as the actor's new change.
 
     Return a `UndoQuestion` if conflicts need an answer, `PartlyUndone` if some objects were skipped, or else whether
     anything was left to undo. Raises the same errors as `edit_working_copy_or_share`.
     """
     with edit_working_copy_or_share(uow, plan_key) as copy:
-        in_step = written_by_actor(copy.document, uow.actor) & ContentChange.id.between(first, last)
-        entries = Log(uow.session, copy.document.id).latest(in_step, most=_MAX_ENTRIES)[::-1]
+        log = Log(uow.session, copy.document.id)
+        author = Author.of(uow.actor.id, uow.actor.capacity)
+        if oversees_changes(uow, copy.document, uow.actor):
+            author = _author_of(uow, copy, last) or author
+        entries = log.latest(written_by(author), ContentChange.id.between(first, last), most=_MAX_ENTRIES)[::-1]
         reversal = Reversal(uow, copy, entries)
         question = UndoQuestion(reversal.conflicts, reversal.does_anything)
         skipped = question.conflicts
@@ -136,6 +147,9 @@ def undo(
         elif reversal.conflicts and answer != question.answer(KEEP_LATER):
             return question
         reversal.carry_out()
+    if copy.has_changes:
+        log.label(last_entry_id(uow.session, copy.document.id), UNDO_LABEL)
+        notify_authors(uow, copy.document, reversal.lost_work)
     return PartlyUndone(skipped) if skipped and reversal.does_anything else reversal.does_anything
 
 
@@ -152,7 +166,8 @@ class Reversal:
         self._overrules = overrules
         self._content = copy.content()
         self.conflicts: list[UndoConflict] = []
-        self._later_actions = _load_later_actions(uow, copy, entries)
+        self._author = _author_of(uow, copy, entries[0].id) if entries else None
+        self._later_actions = _load_later_actions(uow, copy, entries, self._author) if self._author else {}
         self._assignments = (
             assigned_parts(uow, copy.document) if any(entry.act is ChangeAction.ADDED for entry in entries) else {}
         )
@@ -203,6 +218,28 @@ class Reversal:
     def does_anything(self) -> bool:
         """Whether anything is left to undo."""
         return bool(self._to_restore or self._reverted_bodies or self._moves or self._to_remove)
+
+    @property
+    def lost_work(self) -> dict[Author, list[str]]:
+        """The names of the affected objects, for the step's author and for those whose later changes are lost."""
+        items = {**self._content.items, **{uid: item for uid, (item, _before) in self._to_restore.items()}}
+        affected = dict.fromkeys((*self._to_restore, *self._reverted_bodies, *self._moves, *self._to_remove))
+        uids_by_author = {self._author: list(affected)} if self._author else {}
+        for conflict in self.conflicts if self._overrules else ():
+            if conflict.kind not in (ConflictKind.GONE, ConflictKind.ANSWERED):
+                parts = (
+                    self._with_activities(conflict.item.uid) if conflict.budgets and conflict.item else conflict.parts
+                )
+                for uid in (conflict.uid, *(part.uid for part in parts)):
+                    for author, _action in self._later_actions.get(uid, ()):
+                        uids_by_author.setdefault(author, []).append(uid)
+
+        def name_of(item: Item[Body]) -> str:
+            return (items.get(item.parent or "", item) if item.body.kind is Kind.ACTIVITY else item).body.display_name
+
+        return {
+            author: list(dict.fromkeys(name_of(items[uid]) for uid in uids)) for author, uids in uids_by_author.items()
+        }
 
     def carry_out(self) -> None:
         """Write the earlier state to the working copy."""
@@ -304,7 +341,7 @@ class Reversal:
             self.conflicts.append(UndoConflict(ConflictKind.GONE, item.uid, item))
             return
         if moved_by := [
-            person for person, action in self._later_actions.get(item.uid, ()) if action is ChangeAction.MOVED
+            author.person for author, action in self._later_actions.get(item.uid, ()) if action is ChangeAction.MOVED
         ]:
             self.conflicts.append(UndoConflict(ConflictKind.MOVED, item.uid, item, editors=sorted(set(moved_by))))
         if self._overrules or not moved_by:
@@ -362,20 +399,24 @@ class Reversal:
         return uid if other and (other.parent, other.body.kind) == (parent, item.body.kind) else None
 
     def _writers(self, uids: Sequence[str]) -> list[str]:
-        return sorted({person for uid in uids for person, _act in self._later_actions.get(uid, ())})
+        return sorted({author.person for uid in uids for author, _act in self._later_actions.get(uid, ())})
+
+
+def _author_of(uow: UnitOfWork, copy: WorkingCopy, entry_id: int) -> Author | None:
+    query = select(ContentChange.actor, ContentChange.capacity).filter_by(document_id=copy.document.id, id=entry_id)
+    return next((Author.of(*row) for row in uow.session.execute(query)), None)
 
 
 def _load_later_actions(
-    uow: UnitOfWork, copy: WorkingCopy, entries: Sequence[Entry]
-) -> dict[str, list[tuple[str, ChangeAction]]]:
-    """Return each object's editors and actions since a step began, excluding the step itself."""
-    if not entries:
-        return {}
+    uow: UnitOfWork, copy: WorkingCopy, entries: Sequence[Entry], author: Author
+) -> dict[str, list[tuple[Author, ChangeAction]]]:
+    """Return each object's editors and actions since an author's step began, excluding the step itself."""
     log = ContentChange
-    first = uow.session.get_one(log, entries[0].id)
-    in_step = written_by_actor(copy.document, Actor.recorded(first.actor, first.capacity)) & (log.id <= entries[-1].id)
-    query = select(log.uid, log.actor, log.act).where(log.document_id == copy.document.id, log.id > entries[0].id)
-    actions: dict[str, list[tuple[str, ChangeAction]]] = {}
-    for uid, person, action in uow.session.execute(query.where(~in_step, log.uid != "").distinct().limit(_MAX_ENTRIES)):
-        actions.setdefault(uid, []).append((person, parse_action(action)))
+    in_step = written_by(author) & (log.id <= entries[-1].id)
+    query = select(log.uid, log.actor, log.capacity, log.act).where(
+        log.document_id == copy.document.id, log.id > entries[0].id, ~in_step, log.uid != ""
+    )
+    actions: dict[str, list[tuple[Author, ChangeAction]]] = {}
+    for uid, person, capacity, action in uow.session.execute(query.distinct().limit(_MAX_ENTRIES)):
+        actions.setdefault(uid, []).append((Author.of(person, capacity), parse_action(action)))
     return actions

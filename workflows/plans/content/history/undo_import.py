@@ -28,13 +28,14 @@ from saanphaen.workflows.imports.undo import (
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, text
 from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
 from saanphaen.workflows.plans.content.history.undo import ConflictKind, Reversal, UndoConflict
+from saanphaen.workflows.plans.content.history.undo_notices import notify_authors
 from saanphaen.workflows.plans.content.models import ContentChange, ContentComment, Offer
 from saanphaen.workflows.plans.content.objects.rows import item_from_entry, load_plan_frame
 from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.offers.queries import OfferState
 from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
-from saanphaen.workflows.plans.content.storage.change_log import Entry, Log, has_action
+from saanphaen.workflows.plans.content.storage.change_log import Entry, Log, has_action, last_entry_id
 from saanphaen.workflows.plans.content.storage.working_copy import (
     ChangeAction,
     WorkingCopy,
@@ -56,10 +57,9 @@ _LABELS: Final = {ChangeAction.ADDED: ("added", "removed"), ChangeAction.REMOVED
 def recording_content(uow: UnitOfWork, stored: StoredImport, plan_key: str) -> Iterator[None]:
     """Lock a plan, and store in an import the range of log entries that the `with` block writes."""
     document = get_writable_plan_and_share(uow, plan_key, lock=True)[0]
-    newest = select(func.max(ContentChange.id)).where(ContentChange.document_id == document.id)
-    after = uow.session.scalar(newest) or 0
+    after = last_entry_id(uow.session, document.id)
     yield
-    stored.undo = dump(ContentRecord(after, uow.session.scalar(newest) or 0))
+    stored.undo = dump(ContentRecord(after, last_entry_id(uow.session, document.id)))
 
 
 @dataclass(frozen=True, slots=True)
@@ -161,10 +161,12 @@ class UndoContentImport(UndoImport):
             if uid not in added
         }
         with edit_working_copy_or_share(uow, self.target_key(uow.session, stored)) as copy:
+            lost_work = Reversal(uow, copy, entries).lost_work
             for is_manual in (False, True):
                 copy.is_import = not is_manual
                 batch = [entry for entry in entries if ((entry.uid, entry.field) in manual_fields) is is_manual]
                 Reversal(uow, copy, batch, overrules=True).carry_out()
+        notify_authors(uow, copy.document, lost_work)
 
 
 def _import_entries(uow: UnitOfWork, stored: StoredImport) -> list[Entry]:

@@ -5,13 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
-from sqlalchemy import func, select
-
-from saanphaen.workflows.plans.content.models import ContentChange
 from saanphaen.workflows.plans.content.objects.kinds import Body
 from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
-from saanphaen.workflows.plans.content.storage.change_log import Log
+from saanphaen.workflows.plans.content.storage.change_log import Log, last_entry_id
 from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, get_writable_plan_and_share
 
 if TYPE_CHECKING:
@@ -61,5 +58,4 @@ class ProjectBatch:
         return SavedStep(previous_entry + 1, self._last_entry())
 
     def _last_entry(self) -> int:
-        newest = select(func.max(ContentChange.id)).where(ContentChange.document_id == self._document.id)
-        return self._uow.session.scalar(newest) or 0
+        return last_entry_id(self._uow.session, self._document.id)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection, Mapping
 from functools import cached_property
+from itertools import islice
 from typing import Any, Final, NamedTuple
 
 import orjson
@@ -16,14 +17,26 @@ from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER
 from saanphaen.workflows.organization.models import Person
 from saanphaen.workflows.plans.content.models import ContentChange, ContentObject
 from saanphaen.workflows.plans.content.objects.codec import dumps
-from saanphaen.workflows.plans.content.storage.chapter_log import is_shortened, text_changes
+from saanphaen.workflows.plans.content.storage.chapter_log import is_shortened, restore_blocks, text_changes
 from saanphaen.workflows.plans.content.storage.working_copy import IMPORT_SUFFIX, ChangeAction
 
 _ERASED: Final = "erased"
 """The action of an entry without an object. In earlier entries, readers replace its `old` with its `new`."""
 _LABEL: Final = "label"
-"""The action of an entry without an object. Its `new` describes the bulk change that precedes it."""
+"""The action of an entry without an object. Its `new` describes the bulk change or undo that precedes it."""
 _Change: Final = ContentChange
+
+
+class Author(NamedTuple):
+    """A person, and the position in which they wrote."""
+
+    person: str
+    position: str
+
+    @classmethod
+    def of(cls, person: str, capacity: str) -> Author:
+        """Return the author who acted in a capacity, which is a position with an optional "#" suffix."""
+        return cls(person, capacity.partition("#")[0])
 
 
 class Entry(NamedTuple):
@@ -53,6 +66,17 @@ def has_action(action: ChangeAction) -> ColumnElement[bool]:
     return _Change.act.in_((str(action), f"{action}{IMPORT_SUFFIX}"))
 
 
+def written_by(author: Author) -> ColumnElement[bool]:
+    """Return an SQL condition for an author's entries."""
+    under_order = _Change.capacity.startswith(f"{author.position}#", autoescape=True)
+    return (_Change.actor == author.person) & ((_Change.capacity == author.position) | under_order)
+
+
+def last_entry_id(session: Session, document_id: int) -> int:
+    """Return the ID of a plan's latest entry, or 0 if its log is empty."""
+    return session.scalar(select(func.max(_Change.id)).where(_Change.document_id == document_id)) or 0
+
+
 def parse_action(logged: str) -> ChangeAction:
     """Return the action that a value of the `act` column records."""
     return ChangeAction(logged.removesuffix(IMPORT_SUFFIX))
@@ -61,7 +85,13 @@ def parse_action(logged: str) -> ChangeAction:
 class Log:
     """The change log of one plan."""
 
-    def __init__(self, session: Session, document_id: int) -> None:
+    def __init__(self, session: Session, document_id: int, *, replay_limit: int | None = None) -> None:
+        """Open a log. A reader that only shows differences can set `replay_limit`.
+
+        Only that many changes of a chapter are then replayed. Older entries keep their exact difference, but take the
+        blocks and rows that they left unchanged from a later version.
+        """
+        self._replay_limit = replay_limit
         self._session = session
         self._in_plan = _Change.document_id == document_id
         self._document_id = document_id
@@ -90,7 +120,7 @@ class Log:
         return self._restore_blocks(entries)
 
     def label(self, line: int, label: Mapping[str, object]) -> None:
-        """Append a description of the bulk change that has just ended. `line` is the id of its last entry."""
+        """Append a description of the bulk change or undo that has just ended. `line` is the id of its last entry."""
         last_entry = self._session.get_one(_Change, line)
         shared_columns = {
             name: getattr(last_entry, name) for name in ("document_id", "edition", "actor", "capacity", "at")
@@ -109,11 +139,19 @@ class Log:
         entries_by_id = {entry.id: entry for entry in entries}
         earliest = {entry.uid: entry.id for entry in entries if entry.field == "blocks" and is_shortened(entry.old)}
         for uid, earliest_id in earliest.items():
-            for entry_id, old, new in text_changes(self._session, self._document_id, uid, self._parse_value):
+            changes = text_changes(self._session, self._document_id, uid, self._parse_value)
+            entry_id = 0
+            old = None
+            for entry_id, old, new in islice(changes, self._replay_limit):
                 if entry_id in entries_by_id:
                     entries_by_id[entry_id] = entries_by_id[entry_id]._replace(old=old, new=new)
                 if entry_id == earliest_id:
                     break
+            for entry in entries:
+                if (entry.uid, entry.field) == (uid, "blocks") and entry.id < entry_id:
+                    entries_by_id[entry.id] = entry._replace(
+                        old=restore_blocks(entry.old, old), new=restore_blocks(entry.new, old)
+                    )
         return list(entries_by_id.values())
 
     def _parse_value(self, entry_id: int, logged: str | None) -> Any:

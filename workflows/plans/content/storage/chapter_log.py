@@ -47,8 +47,8 @@ def text_changes(
             old = parse(entry_id, stored_old)
             if field:
                 later_blocks = blocks
-                blocks = _restore(old, later_blocks)
-                new = _restore(parse(entry_id, stored_new), later_blocks)
+                blocks = restore_blocks(old, later_blocks)
+                new = restore_blocks(parse(entry_id, stored_new), later_blocks)
                 yield entry_id, blocks, new
             elif old and "body" in old:  # the chapter was removed
                 blocks = old["body"].get("blocks")
@@ -64,13 +64,13 @@ def _shorten(parts: Any, others: Any) -> list[Any]:
     ]
 
 
-def _restore(parts: Any, later: Any) -> list[Any] | None:
+def restore_blocks(parts: Any, later: Any) -> list[Any] | None:
     """Replace each id with the block or row that has this id in the later version."""
     if parts is None:
         return None
     later_by_id = {part["id"]: part for part in later or ()}
     restored = (
-        later_by_id.get(part) if isinstance(part, str) else _convert_table_rows(_restore, part, later_by_id)
+        later_by_id.get(part) if isinstance(part, str) else _convert_table_rows(restore_blocks, part, later_by_id)
         for part in parts
     )
     return [part for part in restored if part]  # a change saved during this read can name a part that is not known yet

@@ -498,4 +498,5 @@ class WorkingCopy:
         self.offer_removals.record_funding(row, field, old, new)
         self._cuts.record_change(row, field, old, new)
         logged_action = f"{action}{IMPORT_SUFFIX}" if self.is_import else str(action)
+        values["removed_from"] = row.parent if action is ChangeAction.REMOVED else None
         self._log.append({"uid": row.uid, "revision": row.revision, "act": logged_action, "field": field, **values})

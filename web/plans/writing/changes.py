@@ -1,4 +1,4 @@
-"""Views that list a user's own changes to a plan's draft and undo them.
+"""Views that list the changes to a plan's draft and undo them.
 
 A step is one change, identified by its `first` and `last` entries in the change log. An obstacle is a later change that
 conflicts with the undo. `share` is the part of the plan that an assigned office may read, and is None for the plan's
@@ -7,10 +7,11 @@ own unit.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Sequence
+from contextlib import suppress
 from http import HTTPStatus
-from typing import Any, Final
+from operator import itemgetter
+from typing import Final
 from urllib.parse import parse_qsl, urlencode
 
 from flask import flash, make_response, redirect, render_template, url_for
@@ -19,93 +20,114 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
+from saanphaen.engine import SYSTEM
 from saanphaen.web.core.composition import Reading, directory, reading, transact
 from saanphaen.web.core.inputs import Code, Parameter, QueryOrAction
 from saanphaen.web.core.pagination import CursorPage, int_cursor
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.text.bulk_changes import bulk_change_title
 from saanphaen.web.core.text.plan_content import KINDS
-from saanphaen.web.plans.editions.block_labels import titled_differences
 from saanphaen.web.plans.editions.object_descriptions import describe_as_lines, name_of
-from saanphaen.web.plans.working_copy import content_edit_url, load_workspace, resolve_plan_access
+from saanphaen.web.plans.working_copy import load_workspace, resolve_plan_access
+from saanphaen.web.plans.writing.edit_rows import describe_steps, differing_text
 from saanphaen.web.plans.writing.inputs import record_id
 from saanphaen.web.plans.writing.presence import office_share
 from saanphaen.web.plans.writing.views import blueprint, visible_plan_key
 from saanphaen.workflows.core.money import format_baht
-from saanphaen.workflows.core.richtext.blocks import Block
 from saanphaen.workflows.core.thai import shortened
 from saanphaen.workflows.plans.content.history import undo as content_undo
 from saanphaen.workflows.plans.content.history.budgets import budget_of
 from saanphaen.workflows.plans.content.history.change_units import body_from_change_units
-from saanphaen.workflows.plans.content.history.own_changes import TouchedObject, own_steps
-from saanphaen.workflows.plans.content.objects.codec import from_plain as read_value
+from saanphaen.workflows.plans.content.history.edit_steps import latest_steps, oversees_changes
+from saanphaen.workflows.plans.content.history.log_search import (
+    ChangeFilter,
+    authors_of,
+    with_present_and_removed_parts,
+)
 from saanphaen.workflows.plans.content.objects.codec import to_plain
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body
-from saanphaen.workflows.plans.content.objects.rows import item_from_entry
-from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan_and_share
+from saanphaen.workflows.plans.editions.lifecycle import plan_behind
+from saanphaen.workflows.plans.errors import PlanClosed
+from saanphaen.workflows.plans.models import Document
 
 _MAX_DIFF_LENGTH: Final = 3_000
 
 
 class ChangeSelection(QueryOrAction):
-    """The object whose changes are listed, and the change to undo."""
+    """The object and the person whose changes are listed, and the change to undo."""
 
     about = Code()
+    person = Code()
     first = Parameter(record_id, default=0)
     last = Parameter(record_id, default=0)
     answer = Code()
     grid = Parameter(str)
 
 
-@dataclass(frozen=True, slots=True)
-class ChangeDescription:
-    """The description of a change to one object: the action, the object, and its old and new text."""
-
-    action: str
-    name: str
-    address: str = ""
-    old: str = ""
-    new: str = ""
-
-
 @blueprint.get("/changes")
 @signed_in
-@describe_route(_l("Your own changes to the content of a plan"), expect.DRAFT_EDITORS)
+@describe_route(_l("The changes to the content of a plan"), expect.DRAFT_EDITORS)
 def changes(cycle: str, unit: str) -> str:
-    """List the user's own changes, newest first. `about` limits them to one object and its parts."""
+    """List the changes, newest first. `about` limits them to one object and its parts, and `person` to one author."""
     actor = current_user.actor
+    selection = ChangeSelection()
     with reading() as read:
-        get_writable_plan_and_share(read, resolve_plan_access(read, cycle, unit)[0].plan_key, actor=actor)
+        key = resolve_plan_access(read, cycle, unit)[0].plan_key
+        may_undo = False
+        with suppress(PlanClosed):
+            get_writable_plan_and_share(read, key, actor=actor)
+            may_undo = True
         space = load_workspace(read, cycle, unit, allow_assigned_parts=True)
-        whole = space.whole
+        document = space.document
         share = office_share(read, space)
-        visible_content = share.visible_content(whole) if share else whole
-        item = visible_content.items.get(ChangeSelection().about)
-        about = [part.uid for part in visible_content.subtree(item.uid)] if item else None
-        steps, earlier = own_steps(
-            read.session, space.document, actor, object_uids=about, before=int_cursor("before") or None
+        visible = share.visible_content(space.whole) if share else space.whole
+        sees_all = oversees_changes(read, document, actor)
+        item = visible.items.get(selection.about)
+        people = _author_choices(read, document) if sees_all else {}
+        only = ChangeFilter(
+            object_uids=with_present_and_removed_parts(read.session, document.id, visible, item.uid) if item else None,
+            person=selection.person if selection.person in people else "",
+            own_of=None if sees_all else actor,
         )
-        described_steps = [
-            (step, [_describe_change(whole, visible_content, touched) for touched in step.touched[:5]])
-            for step in steps
-        ]
+        steps, earlier = latest_steps(read.session, document, only, before=int_cursor("before") or None)
         return render_template(
             "writing/changes.html",
             space=space,
+            plan=plan_behind(read.session, document),
             item=item,
-            steps=described_steps,
-            step_title=bulk_change_title,
+            about=item.uid if item else "",
+            person=only.person,
+            subjects=_subject_choices(visible, item),
+            people=people.items(),
+            sees_all=sees_all,
+            may_undo=may_undo,
+            rows=list(describe_steps(read, steps, space.whole, visible)),
             pagination=CursorPage("before", earlier),
         )
 
 
+def _author_choices(read: Reading, document: Document) -> dict[str, str]:
+    names = directory().names_of(read.session, set(authors_of(read.session, document.id)) - {SYSTEM.id})
+    return dict(sorted(names.items(), key=itemgetter(1)))
+
+
+def _subject_choices(content: Content, chosen: Item[Body] | None) -> list[tuple[str, list[tuple[str, str]]]]:
+    """Return the chapters, issues and projects by kind, and the chosen object if it is of another kind."""
+    groups: dict[Kind, list[tuple[str, str]]] = {Kind.SECTION: [], Kind.ISSUE: [], Kind.PROJECT: []}
+    offered_kinds = set(groups)
+    for item in content.items.values():
+        if item.body.kind in offered_kinds or item is chosen:
+            groups.setdefault(item.body.kind, []).append((item.uid, name_of(item)))
+    return [(str(KINDS[kind]), options) for kind, options in groups.items() if options]
+
+
 @blueprint.post("/changes")
 @signed_in
-@describe_route(_l("Undo my changes"), expect.DRAFT_EDITORS)
+@describe_route(_l("Undo a change to the content of a plan"), expect.DRAFT_EDITORS)
 def undo(cycle: str, unit: str) -> Response:
     """Undo a change. If anybody has made later changes on top of it, ask for confirmation first."""
     key = visible_plan_key(cycle, unit)
@@ -113,12 +135,22 @@ def undo(cycle: str, unit: str) -> Response:
     first = selection.first
     last = selection.last
     result = transact(lambda uow: content_undo.undo(uow, key, first, last, answer=selection.answer))
-    return_url = url_for(".changes", cycle=cycle, unit=unit, about=selection.about or None)
+    return_url = url_for(
+        ".changes", cycle=cycle, unit=unit, about=selection.about or None, person=selection.person or None
+    )
     if isinstance(result, content_undo.UndoQuestion):
         with reading() as read:
             return make_response(
                 _render_undo_question(
-                    read, cycle, unit, result, first=first, last=last, about=selection.about, back=return_url
+                    read,
+                    cycle,
+                    unit,
+                    result,
+                    first=first,
+                    last=last,
+                    about=selection.about,
+                    person=selection.person,
+                    back=return_url,
                 ),
                 HTTPStatus.CONFLICT,
             )
@@ -176,11 +208,10 @@ def _render_undo_question(
 def _current_and_undone_text(content: Content, obstacle: content_undo.UndoConflict) -> Sequence[str]:
     if obstacle.budgets:
         return [_describe_budget(content, side) for side in obstacle.budgets]
-    return (
-        _differing_text(content, obstacle.item.body.kind, obstacle.present, obstacle.undone)
-        if obstacle.item and obstacle.present
-        else ("", "")
-    )
+    if not (obstacle.item and obstacle.present):
+        return "", ""
+    texts = differing_text(content, obstacle.item.body.kind, obstacle.present, obstacle.undone)
+    return [text[:_MAX_DIFF_LENGTH] for text in texts]
 
 
 def _describe_budget(content: Content, bodies: Sequence[Body]) -> str:
@@ -196,36 +227,3 @@ def _describe_budget(content: Content, bodies: Sequence[Body]) -> str:
         lines += describe_as_lines(content, budget)
     title = _("Total (baht)")
     return "\n".join([*lines, f"{title}: {format_baht(total)}"])
-
-
-def _describe_change(whole: Content, visible_content: Content, touched: TouchedObject) -> ChangeDescription:
-    item = visible_content.items.get(touched.uid)
-    url = content_edit_url(whole, touched.uid) if item else ""
-    subject = item or (item_from_entry(touched.snapshot) if touched.snapshot else None)
-    if subject is None:
-        return ChangeDescription(touched.action, _("a part that is no longer here"))
-    name = f"{KINDS[subject.body.kind]}: {name_of(subject)}" if subject.body.name.strip() else name_of(subject)
-    return ChangeDescription(
-        touched.action, name, url, *_differing_text(visible_content, subject.body.kind, touched.old, touched.new)
-    )
-
-
-def _differing_text(content: Content, kind: Kind, old: Mapping[str, Any], new: Mapping[str, Any]) -> tuple[str, str]:
-    """Return the texts of two versions of an object's fields, without the lines and cells that they share."""
-    tables = [
-        key for key in old if key.startswith("blocks/") and all("table" in (side.get(key) or ()) for side in (old, new))
-    ]
-    old_tables = [read_value(Block, old[key]) for key in tables]
-    new_tables = [read_value(Block, new[key]) for key in tables]
-    cells = list(titled_differences(old_tables, new_tables))
-    if cells:
-        old = {key: old[key] for key in old if key not in tables}
-        new = {key: new[key] for key in new if key not in tables}
-    old_lines = describe_as_lines(content, body_from_change_units(kind, old)) if old else []
-    new_lines = describe_as_lines(content, body_from_change_units(kind, new)) if new else []
-    shared_lines = set(old_lines) & set(new_lines)
-    removed = [line for line in old_lines if line not in shared_lines]
-    added = [line for line in new_lines if line not in shared_lines]
-    removed += [f"{title}: {cell.old}" for title, cell in cells if cell.old]
-    added += [f"{title}: {cell.new}" for title, cell in cells if cell.new]
-    return "\n".join(removed)[:_MAX_DIFF_LENGTH], "\n".join(added)[:_MAX_DIFF_LENGTH]
