@@ -169,7 +169,7 @@ lint: saanphaen
 	$(BIN)/python -m saanphaen.web.release.script_checks
 
 .PHONY: soak
-soak: setup system ## run the reliability scenarios R1 to R20 in full, then `make zones` (R=R1,R4 selects, SEED=7 repeats)
+soak: setup system ## run the reliability scenarios R1 to R21 in full, then `make zones` (R=R1,R4 selects, SEED=7 repeats)
 	$(BIN)/python -m tests.soak "$(R)" $(if $(SEED),--seed $(SEED))
 	$(if $(R),,$(MAKE) zones)
 

@@ -1,4 +1,4 @@
-"""`make soak`: the reliability plans R1–R20 in full, one after another, with a table at the end; status 1 when one fails.
+"""`make soak`: the reliability plans R1–R21 in full, one after another, with a table at the end; status 1 when one fails.
 
 `python -m tests.soak R1,R4 --seed 7` runs some, with a seed of one's own; `--short` runs the short forms.
 """

@@ -117,6 +117,18 @@ def test_the_list_of_a_chapter_or_project_includes_its_deleted_parts(database_ur
         assert [replace(item, revision=0) for item in content_of(product).items.values()] == before
 
 
+def test_chapters_that_one_command_removed_return_in_their_order(drafting):
+    plan(drafting, *(Item(uid=uid, body=chapter(uid)) for uid in "abc"), Item(uid="c1", parent="c", body=chapter("c1")))
+    drafting.clock.advance(seconds=5)
+    with drafting.engine.unit_of_work() as uow:
+        for uid in ("a", "b", "c1", "c"):
+            commands.remove(uow, LAMPANG, uid, revision=1)
+    planner = drafting.browser(drafting.holder(WRITERS).actor.id)
+
+    assert planner.post(CHANGES, form_in(planner.get(CHANGES), "/changes")).status_code == 303
+    assert list(content_of(drafting).items) == ["a", "b", "c", "c1"]
+
+
 def log_edits(product, uid, count):
     """Append a planner's edits of a chapter with a table, whose unchanged blocks the log leaves out."""
     actor = product.holder(WRITERS).actor

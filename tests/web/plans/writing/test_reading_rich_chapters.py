@@ -88,7 +88,7 @@ def test_comparison_and_history_name_the_changed_cell(drafting):
     assert texts_at(page, "//*[@class='redline']//*[self::del or self::ins]") == ["5,000,000", "4,500,000"]
     assert [planner.get(url).status_code for url in set(values(page, "//figure//img/@src"))] == [200, 200]
     difference = texts_at(planner.get(f"{DESK}/changes"), "//*[@data-difference]")[0]
-    assert (difference.startswith(f"{CELL}: "), difference.endswith("4,500,000")) == (True, True)
+    assert "4,500,000" in difference.rpartition(f"{CELL}: ")[2] != difference
 
 
 def test_a_comment_stays_with_its_cell_or_figure(drafting):

@@ -39,8 +39,9 @@ class Chapter:
         assert self.save(self.stored, self.stored.replace(old, new)).json["clashes"] == ""
 
     def steps(self):
-        forms = html.fromstring(self.browser.get(f"{DESK}/changes").text).forms
-        return [{name: one.fields[name] for name in ("first", "last")} for one in forms if "first" in one.fields]
+        page = html.fromstring(self.browser.get(f"{DESK}/changes").text)
+        forms = page.xpath("//form[starts-with(*[@data-author], 'ท่าน')]")
+        return [{name: one.fields[name] for name in ("first", "last")} for one in forms]
 
 
 @pytest.fixture

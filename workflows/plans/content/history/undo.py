@@ -179,8 +179,8 @@ class Reversal:
         self._reverted_bodies: dict[str, Body] = {}
         # the former parent and next sibling
         self._moves: dict[str, tuple[str | None, str | None]] = {}
-        for entry in entries:
-            if entry.act is ChangeAction.REMOVED and entry.uid not in self._content.items:
+        for entry in _removals_to_restore(entries):
+            if entry.uid not in self._content.items:
                 self._plan_restore(entry)
         added = {
             entry.uid: item_from_entry(entry.new)
@@ -395,11 +395,23 @@ class Reversal:
 
     def _neighbour(self, item: Item[Body], parent: str | None, uid: str | None) -> str | None:
         """Return `uid`, the object's former next sibling, if it is still below the same parent."""
-        other = self._copy.find(uid) if uid is not None and self._copy.can_edit(uid) else None
-        return uid if other and (other.parent, other.body.kind) == (parent, item.body.kind) else None
+        return uid if uid in self._copy.children_of(parent, item.body.kind) else None
 
     def _writers(self, uids: Sequence[str]) -> list[str]:
         return sorted({author.person for uid in uids for author, _act in self._later_actions.get(uid, ())})
+
+
+def _removals_to_restore(entries: Sequence[Entry]) -> list[Entry]:
+    """Return the entries of removed objects, the last removal first, so that each finds its parent and next sibling.
+
+    A removal logs its object with `before`, and then its descendants without.
+    """
+    removals: list[list[Entry]] = [[]]
+    for entry in (logged for logged in entries if logged.act is ChangeAction.REMOVED):
+        if "before" in entry.old:
+            removals.append([])
+        removals[-1].append(entry)
+    return [entry for removal in reversed(removals) for entry in removal]
 
 
 def _author_of(uow: UnitOfWork, copy: WorkingCopy, entry_id: int) -> Author | None:

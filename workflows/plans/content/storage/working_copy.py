@@ -235,6 +235,10 @@ class WorkingCopy:
             return False
         return True
 
+    def children_of(self, parent: str | None, kind: Kind) -> list[str]:
+        """Return the uids of an object's children of one kind, in order, including those of other offices."""
+        return [child.uid for child in self._children[parent] if child.kind == kind]
+
     def has_parts(self, uid: str | None) -> bool:
         """Return whether an object has children or, for None, whether the plan has any objects."""
         return bool(self._children[uid])
@@ -394,7 +398,7 @@ class WorkingCopy:
         return self._rows[uid]
 
     def _next_sibling_uid(self, row: ContentObject) -> str | None:
-        sibling_uids = [sibling.uid for sibling in self._children[row.parent] if sibling.kind == row.kind]
+        sibling_uids = self.children_of(row.parent, Kind(row.kind))
         return [*sibling_uids, None][sibling_uids.index(row.uid) + 1]
 
     def _attach_to_session(self, row: ContentObject) -> ContentObject:
