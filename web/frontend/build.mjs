@@ -26,7 +26,13 @@ function writeHashed(name, content) {
 }
 
 // The rules of Bootstrap's components that no page uses.
-const UNUSED_RULES = /^\.(?:accordion|breadcrumb|carousel|list-group|modal|navbar|offcanvas|popover|toast|tooltip)\b[^{}]*\{[^{}]*\}/gm;
+const UNUSED_COMPONENTS = [
+  "accordion", "breadcrumb", "btn-close", "btn-group", "btn-outline", "carousel", "form-floating", "form-range",
+  "icon-link", "link-underline", "list-group", "modal", "navbar", "offcanvas", "popover", "spinner", "text-bg",
+  "toast", "tooltip",
+];
+// For example, `.modal-body { padding: 1rem; }` at the start of a line.
+const UNUSED_RULES = new RegExp(String.raw`^\.(?:${UNUSED_COMPONENTS.join("|")})\b[^{}]*\{[^{}]*\}`, "gm");
 
 // Bootstrap selects its dark theme by attribute, which would need a script that runs before the first
 // paint. This plugin moves the dark rules into a media query, so that they follow the system setting.
