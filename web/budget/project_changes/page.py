@@ -130,7 +130,7 @@ class ChangePage:
 def install_panels(panels: Panels) -> None:
     """Show the change on the pages of its tasks."""
     panels.contribute(_change_panel, order=0, details=["comparison"])
-    panels.contribute(_excess_panel, order=0)
+    panels.contribute(_excess_panel, order=0, details=())
     panels.add_subjects(_subjects)
 
 
