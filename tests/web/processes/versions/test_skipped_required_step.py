@@ -36,9 +36,9 @@ def test_the_page_asks_for_the_legal_basis_and_the_history_shows_it(product, pas
     admin = product.browser(FIRST, ADMIN)
 
     def answered(page, field, value):
-        (form,) = html.fromstring(page).xpath(f"//form[@method='get'][.//input[@name='basis:{step}']]")
+        (form,) = html.fromstring(page).xpath(f"//form[.//input[@name='basis:{step}']]")
         form.fields[f"{field}:{step}"] = value
-        return admin.get(address, query_string=form.form_values()).text
+        return admin.post(address, {**dict(form.form_values()), "preview": "1"}, follow_redirects=True).text
 
     refused = answered(admin.get(address).text, "approval", "skip")
     assert f'name="run" value="{run}"' not in " ".join(refused.split())
