@@ -49,6 +49,7 @@ class Books:
                 self.projects[request.target] = [request.target]
         self.lines = [line for letter in self.every(Letter) for line in letter.lines]
         self.released = Counter({release.activity: release.total for release in self.every(Release)})
+        self.withheld = Counter()  # What an activity keeps from lapsing, because a recall may have taken it.
         self.year_ends = []
         for entry in self.every(YearEnd | Reversal):
             self.year_ends = [] if isinstance(entry, Reversal) else self.year_ends + [entry] * entry.is_decision
@@ -237,7 +238,7 @@ class Books:
         lapsed = 0
         if self.year_ends:
             kept = 0 if self.has_expired else self.still_carried(holder)
-            lapsed = self.unpaid(holder) - kept
+            lapsed = self.unpaid(holder) - kept - self.withheld[holder]
             if holder not in self.exceptions:
                 closing = self.closing(holder)
                 amounts["carried"] = min(closing.used - closing.paid, self.unpaid(holder) + max(0, paid - closing.paid))

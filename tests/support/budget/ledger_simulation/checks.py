@@ -23,6 +23,7 @@ _SHARING_PROGRESS = {*LINKABLE, *LINKABLE.values(), *SAME_UID, *SAME_UID.values(
 
 
 def check_year(books, figures, today):
+    _check_withheld(books, figures)
     for activity in books.activities:
         _compare(activity, books.amounts(activity), figures.holders[activity])
     free, unassigned = books.amounts(LEFTOVER), books.amounts(UNASSIGNED)
@@ -41,6 +42,17 @@ def check_year(books, figures, today):
 def _compare(subject, expected, found):
     for name, amount in expected.items():
         assert found[name] == amount, f"The books give '{name}': {subject} has {found[name]} instead of {amount}"
+
+
+def _check_withheld(books, figures):
+    """A recall of more leftover money than was released came from some activity, where it cannot also lapse."""
+    overdraft = -books.holds(LEFTOVER)
+    if books.year_ends and overdraft > 0:
+        for activity in books.activities:
+            books.withheld[activity] = max(
+                0, books.amounts(activity).get("lapsed", 0) - figures.holders[activity]["lapsed"]
+            )
+        assert books.withheld.total() <= overdraft, "No more is kept from lapsing than was recalled in excess"
 
 
 def _check_act(books, figures):
