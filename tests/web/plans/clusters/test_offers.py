@@ -398,16 +398,15 @@ def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(
     assert states == ["open", "late"], "a namesake has its own"
     cluster.answer(first, "taken")
     cluster.ask_for(copy := cluster.content().every(Project)[0].uid, 800_000)
-    resized, both = "//*[@data-resized]", "เสนอ 1,000,000 บาท {}ในแผนของกลุ่มจังหวัด{}เป็น {},000 บาท".format
-    assert [cluster.reads(resized, one) for one in ("", first)] == [[both("ขณะนี้", "", 800)]] * 2
-    assert lampang.reads(resized) == [], "it reads no edition yet"
+    figures = "//*[@data-figure]"
+    assert cluster.reads(figures) == lampang.reads(figures, first) == ["1,000,000", "800,000", "1,000,000"]
     for element, before in cluster.to_the_meeting(lambda: cluster.ask_for(copy, 600_000), monkeypatch):
         waiting = fetch_texts(
             before, f"/tasks/{cluster.product.task(CLUSTER, element).id}", "//*[@data-offers-waiting]"
         )
         assert waiting == ["ข้อเสนอที่รอพิจารณา 1 โครงการ"]
     cluster.ask_for(copy, 500_000)
-    assert [lampang.reads(resized, one) for one in ("", first)] == [[both("", "ฉบับที่ 2 ", 600)]] * 2
+    assert lampang.reads(figures) == ["1,000,000", "500,000", "1,000,000"]
     marks = (
         fetch_texts(cluster.browser, f"/plans/{CLUSTER}?tab=documents", f"//*[@id='edition-{n}']//@data-partners")
         for n in (1, 2)

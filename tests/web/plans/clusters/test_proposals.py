@@ -112,7 +112,7 @@ def test_a_return_and_each_disagreement_give_tasks_that_end_with_their_cause(pro
     assert (tasks(product), lampang.reads("//@data-funding")) == ([], ["sender"])
 
 
-def test_a_cut_is_not_funded_until_the_cluster_accepts_again(product, cluster, lampang):
+def test_accepting_again_keeps_a_cut_unless_the_cluster_gives_it_up(product, cluster, lampang):
     uid = lampang.write(FIRE, "5208", 8, "งบกลุ่มจังหวัด")
     cluster.answer(lampang.offer(uid), "taken")
     cluster.ask_for(cluster.content().every(Project)[0].uid, 6)
@@ -122,10 +122,14 @@ def test_a_cut_is_not_funded_until_the_cluster_accepts_again(product, cluster, l
     assert (disagreements(lampang), cluster.answer(again, "declined")[0]) == ([], 303)
     assert (disagreements(lampang), cluster.content().money()) == (["funded_by_nobody"], {2028: 600})
     cluster.answer(lampang.offer(uid), "taken")
+    assert (disagreements(lampang), cluster.content().money()) == (["funded_by_nobody"], {2028: 600})
+    again = lampang.offer(uid)
+    (checkbox,) = cluster.reads("//*[@data-cut]//@name", again)
+    cluster.answer(again, "taken", **{checkbox: "1"})
     assert (tasks(product), cluster.content().money()) == ([], {2028: 800})
 
 
-def test_a_mark_after_the_signature_settles_the_task_only_while_another_edition_can_come(product, cluster, lampang):
+def test_after_the_provinces_signature_the_cluster_gets_the_task(product, cluster, lampang):
     offer = lampang.offer(lampang.write(FIRE, "5208", 8))
     cluster.answer(offer, "taken")
     with product.engine.unit_of_work() as uow:
@@ -133,11 +137,15 @@ def test_a_mark_after_the_signature_settles_the_task_only_while_another_edition_
         get_document(uow.session, LAMPANG).state = "submitted"
 
     assert lampang.send(f"{lampang.offers}/{offer}/funder?funder=cluster", {})[0] == 303
-    assert (disagreements(lampang), tasks(product)) == (["funded_twice"], [])
+    assert (disagreements(lampang), roles_with_tasks(product)) == (["funded_twice"], ["cluster_office"])
+    assert lampang.reads("//@data-needed-step", offer) == ["return"]
     with product.engine.unit_of_work() as uow:
         uow.session.execute(update(Document).filter_by(plan_key=LAMPANG).values(state="announced"))
     product.engine.run_due()
-    assert roles_with_tasks(product) == PROVINCE
+    assert lampang.reads("//@data-needed-step | //@data-mark", offer) == ["revision"]
+    (button,) = cluster.reads("//form[.//@data-mark]/@action", offer)
+    assert cluster.send(button, {})[0] == 303
+    assert (tasks(product), disagreements(lampang), cluster.content().money()) == ([], [], {})
 
 
 def test_the_action_plan_that_must_not_request_a_shared_project_is_warned(product, cluster, lampang):
