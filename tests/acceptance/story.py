@@ -23,6 +23,7 @@ from saanphaen.workflows.simulation.replay.scenes import ALL_PLAN_FILES
 from tests.support.clock import ManualClock
 from tests.support.participation.answers import answer_all, with_effects
 from tests.support.participation.comment_period import assume_meeting_day_over
+from tests.support.plans.funders import complete_confirming_funders
 from tests.support.speedups.scenario_cache import cached_scenario_step
 
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
@@ -108,7 +109,9 @@ class Story:
         values = dict(variables or {})
         values |= {"outcome": outcome} if outcome else {}
         values |= {"comment": comment} if comment else {}
-        return self.engine.complete(task.id, values, self.actor(task), outcome=outcome, comment=comment)
+        return complete_confirming_funders(
+            self.engine, task.id, values, self.actor(task), outcome=outcome, comment=comment
+        )
 
     def actor(self, task: Task) -> Actor:
         """Return who does a task."""

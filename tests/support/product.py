@@ -28,6 +28,7 @@ from saanphaen.workflows.plans.states import CycleKind
 from saanphaen.workflows.simulation.replay.people import Performer, office_holder, seed_invented_people
 from tests.support.clock import ManualClock
 from tests.support.participation.comment_period import assume_meeting_day_over
+from tests.support.plans.funders import complete_confirming_funders
 from tests.support.speedups.database_cache import fill_once
 from tests.support.speedups.scenario_cache import cached_scenario_step, register_cacheable_engine
 from tests.support.web import Browser, new_browser
@@ -117,7 +118,9 @@ class Product:
         if element in UNIT_DECISION_STEPS:
             FormRenderer(self.engine, site="").print_due()
         values = dict(variables or {}) | ({"outcome": outcome} if outcome else {})
-        return self.engine.complete(task.id, values, self.holder(task.candidate_groups[0]).actor, outcome=outcome)
+        return complete_confirming_funders(
+            self.engine, task.id, values, self.holder(task.candidate_groups[0]).actor, outcome=outcome
+        )
 
     def task(self, key: str, element: str) -> Task:
         """Return an open task of a plan or a cycle."""

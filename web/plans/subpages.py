@@ -142,6 +142,7 @@ SUBPAGES: Final = (
         ),
         Subpage("findings.above", "alignment strategy ความสอดคล้อง ยุทธศาสตร์ชาติ", template="findings/above.html"),
         Subpage("findings.compare_newest", "compare changes เปรียบเทียบ", template="findings/compare.html"),
+        Subpage("findings.funders", "funding source who pays แหล่งงบประมาณ", template="findings/funders.html"),
         Subpage("findings.names", "unmatched spelling ชื่อไม่ตรง", template="findings/names.html"),
         Subpage("previous_plan.show", "lessons learned ถอดบทเรียน", template="evaluation/previous.html"),
         locate=_working_copy,

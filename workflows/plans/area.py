@@ -26,9 +26,10 @@ from saanphaen.workflows.plans.content.assignments.submit_parts import PART_BIND
 from saanphaen.workflows.plans.content.call.intake import follow_structure
 from saanphaen.workflows.plans.content.call.invitations import with_call
 from saanphaen.workflows.plans.content.call.process import INVITATION
+from saanphaen.workflows.plans.content.editing.funder_choices import prepare_new_draft
 from saanphaen.workflows.plans.content.history.undo_import import UndoContentImport
 from saanphaen.workflows.plans.content.history.undo_reference_import import UndoTreeImport
-from saanphaen.workflows.plans.content.linking.offices import follow_register, link_offices
+from saanphaen.workflows.plans.content.linking.offices import link_offices
 from saanphaen.workflows.plans.content.live.draft_hash import follow_release, refresh_draft
 from saanphaen.workflows.plans.content.live.resolving import resolve_rows
 from saanphaen.workflows.plans.content.named_offices import offices_in_plans
@@ -40,7 +41,7 @@ from saanphaen.workflows.plans.content.offers.follow_up import (
     follow_changed_money,
 )
 from saanphaen.workflows.plans.content.offers.sending import detach_offers
-from saanphaen.workflows.plans.content.projects.project_index import seal_and_index
+from saanphaen.workflows.plans.content.projects.shared_picks import seal_with_picks
 from saanphaen.workflows.plans.content.publication.tasks import PUBLICATION_BINDING
 from saanphaen.workflows.plans.content.queries import changed_by
 from saanphaen.workflows.plans.content.storage.removed_offers import MONEY_LISTENER
@@ -174,10 +175,10 @@ AREA: Final = PlanningArea(
         PLAN_AUTHORS.provided_by(partial(authors_among, changed_by=changed_by)),
         OFFICES_IN_PLANS.provided_by(offices_in_plans),
         OFFICE_LISTENER.provided_by(link_offices),
-        DRAFT_LISTENER.provided_by(follow_register),
+        DRAFT_LISTENER.provided_by(prepare_new_draft),
         STRUCTURE_LISTENER.provided_by(follow_structure),
         RELEASE_LISTENER.provided_by(follow_release),
-        FILE_WRITERS.provided_by({FileRole.CONTENT: seal_and_index}),
+        FILE_WRITERS.provided_by({FileRole.CONTENT: seal_with_picks}),
         FILE_REFRESHERS.provided_by({FileRole.CONTENT: refresh_draft}),
         LIVE_BLOCK_RESOLVER.provided_by(resolve_rows),
         CONTENT_PRINTER.provided_by(PrintOrders()),

@@ -35,6 +35,7 @@ from saanphaen.workflows.plans.schedule.cycles import NewCycle
 from saanphaen.workflows.plans.states import CycleKind, FileRole
 from tests.acceptance.story import A_PDF
 from tests.support.clock import ManualClock
+from tests.support.plans.funders import complete_confirming_funders
 from tests.support.speedups.database_cache import fill_once
 from tests.support.web import PASSWORD, new_browser
 
@@ -128,7 +129,9 @@ class LoneOffice:
     def do(self, person, element, outcome=None, **answers):
         """Complete a task online."""
         answers |= {"outcome": outcome} if outcome else {}
-        return self.engine.complete(self.task(element).id, answers, self.actor(person), outcome=outcome)
+        return complete_confirming_funders(
+            self.engine, self.task(element).id, answers, self.actor(person), outcome=outcome
+        )
 
     def rows(self, model, *conditions):
         with self.engine.reading() as read:

@@ -16,3 +16,8 @@ FUNDER_LABELS: Final[Mapping[Funder, LazyString]] = {
     Funder.MINISTRY: _l("Ministries"),
     Funder.OTHER: _l("Other funders"),
 }
+
+
+def funder_label(funder: Funder, level: str) -> str:
+    """Name a funder as a plan of this level sees it."""
+    return str(_l("Own budget") if funder == level else FUNDER_LABELS[funder])

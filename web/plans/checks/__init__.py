@@ -11,6 +11,7 @@ from saanphaen.web.plans.checks import (
     bulk_fixes,  # noqa: F401
     edition_context,  # noqa: F401
     edition_summary,  # noqa: F401
+    funders,  # noqa: F401
     goal_alignment,  # noqa: F401  # add routes
     name_matching,  # noqa: F401
     pinned_remarks,  # noqa: F401

@@ -76,6 +76,7 @@ from saanphaen.workflows.plans.content.offers.events import Disagreement
 from saanphaen.workflows.plans.content.overview import overview_of
 from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
 from saanphaen.workflows.plans.content.queries import count_unreviewed_objects
+from saanphaen.workflows.plans.content.storage.funder_answers import unconfirmed_sources
 from saanphaen.workflows.plans.content.storage.images import filter_damaged_content
 from saanphaen.workflows.plans.content.storage.outdated_books import find_outdated_books
 from saanphaen.workflows.plans.content.storage.sealing import content_files_by_plan, read_content_bytes
@@ -134,6 +135,8 @@ class SubmissionObstacles:
     comments: int = 0  # the number of open comments
     comments_block: bool = False
     comments_url: str = ""
+    unconfirmed_source_count: int = 0  # funding sources whose funder nobody has confirmed
+    funders_url: str = ""
 
 
 class _DecidedContent(NamedTuple):
@@ -208,6 +211,8 @@ def findings_in_the_way(task: Task, number: int | None) -> SubmissionObstacles |
             old_books=find_outdated_books(read.session, file),
             comments=len(open_comments(read.session, document.id)) if comments_block(rules) or not is_sealed else 0,
             comments_block=comments_block(rules),
+            unconfirmed_source_count=0 if is_sealed else len(unconfirmed_sources(read.session, content)),
+            funders_url=url_for("findings.funders", **plan_url_arguments(document.plan_key)),
             comments_url=url_for("writing.comments", **plan_url_arguments(document.plan_key)),
         )
 

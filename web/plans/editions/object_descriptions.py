@@ -21,6 +21,7 @@ from saanphaen.web.core.composition import current_or_new_reading
 from saanphaen.web.core.text.annual_requests import request_facts
 from saanphaen.web.core.text.areas import area_name
 from saanphaen.web.core.text.formatting import number, short_date
+from saanphaen.web.core.text.funders import FUNDER_LABELS
 from saanphaen.web.core.text.plan_content import KINDS, SCHEMES, field_title
 from saanphaen.web.core.text.years import year_label
 from saanphaen.web.plans.editions.baselines import baseline_period
@@ -238,6 +239,7 @@ def _indicator_facts(body: Indicator) -> Iterator[_Fact]:
 
 def _project_facts(body: Project) -> Iterator[_Fact]:
     yield _("Total stated in the list (baht)"), format_baht(body.stated_total)
+    yield _("Funder"), str(FUNDER_LABELS[body.funder]) if body.funder else ""
     yield _("Rationale"), body.reason
     yield _("Objectives"), body.objectives
     yield _("Outputs"), body.output
@@ -288,7 +290,10 @@ def yearly_figures(body: Body) -> Iterator[tuple[str, Mapping[int, tuple[Decimal
     if isinstance(body, Activity):
         sums: defaultdict[str, Counter[int]] = defaultdict(Counter)
         for amount in body.money:
-            sums[_joined(str(_STAGES[amount.stage]), amount.source, amount.expense)][amount.year] += amount.satang
+            funder = str(FUNDER_LABELS[amount.funder]) if amount.funder else ""
+            sums[_joined(str(_STAGES[amount.stage]), amount.source, funder, amount.expense)][amount.year] += (
+                amount.satang
+            )
         for title, by_year in sums.items():
             yield title, {year: (to_baht(satang), format_baht(satang)) for year, satang in sorted(by_year.items())}
 

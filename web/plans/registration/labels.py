@@ -12,6 +12,7 @@ from typing import Final, cast
 from flask_babel import gettext as _
 
 from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.text.funders import FUNDER_LABELS
 from saanphaen.web.core.text.imports.causes import notices
 from saanphaen.web.core.text.imports.spreadsheets import (
     describe_row_location,
@@ -24,6 +25,7 @@ from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.registration.commands import RegisterPlan
 
 _MAX_ROWS_NAMED: Final = 20
@@ -52,6 +54,11 @@ def list_facts(command: RegisterPlan) -> Iterator[tuple[str, str]]:
     for report in command.lists.reports:
         answers = (answer_text(key, value, report.kind) for key, value in report.choices)
         yield list_label(report.kind), "\n".join((report.name, *answers, *notices(report.findings)))
+    if command.funders:
+        yield (
+            _("Confirmed funders"),
+            "\n".join(f"{source}: {FUNDER_LABELS[Funder(funder)]}" for source, funder in command.funders),
+        )
 
 
 def list_label(kind: str) -> str:

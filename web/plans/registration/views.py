@@ -6,6 +6,7 @@ that a second person must confirm.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Final
 
 from flask import Blueprint, render_template
@@ -36,6 +37,7 @@ from saanphaen.web.organization.approvals.forms import (
     show_refusal,
 )
 from saanphaen.web.plans.attachments.personal_data import search_uploaded_book
+from saanphaen.web.plans.checks.funders import FunderChoices
 from saanphaen.web.plans.registration.labels import describe_registration_error, list_label
 from saanphaen.web.plans.registration.page import describe_registration, registration_view
 from saanphaen.web.plans.registration.questions import ListQuestions
@@ -47,8 +49,10 @@ from saanphaen.workflows.imports.errors import QuestionsOpen
 from saanphaen.workflows.organization.approvals.commands import Attachment
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
-from saanphaen.workflows.plans.content.imports.lines import FILE_KINDS
+from saanphaen.workflows.plans.content.imports.lines import FILE_KINDS, ListKind
 from saanphaen.workflows.plans.content.objects.codec import clean_content_text
+from saanphaen.workflows.plans.content.objects.rows import read_file
+from saanphaen.workflows.plans.content.storage.funder_answers import FundingSource, unconfirmed_sources
 from saanphaen.workflows.plans.registration.commands import MAX_LETTER_NUMBER_LENGTH, RegisterPlan
 from saanphaen.workflows.plans.registration.lists import ListFile, read_lists
 from saanphaen.workflows.plans.registration.period import FiscalYearRange
@@ -119,6 +123,9 @@ class RegistrationForm(ApprovalForm):
     )
 
     def __init__(self, read: Reading, earlier: RegisterPlan | None = None) -> None:
+        self.sources: Sequence[FundingSource] = ()  # those of the project list that need an answer
+        self.level = ""
+        self.funders = FunderChoices().chosen
         codes = registrable_units(read, current_user.actor)
         units = sorted(read.session.scalars(select(Unit).where(Unit.code.in_(codes))), key=lambda unit: unit.name_order)
         super().__init__({"unit": units[0].code if len(units) == 1 else RegistrationQuery().unit})
@@ -158,6 +165,13 @@ class RegistrationForm(ApprovalForm):
             else:
                 show_refusal(self, error)
             return None
+        content = read_file(lists.content.encode())
+        self.sources = unconfirmed_sources(read.session, content)
+        self.level = content.frame.level
+        if any(source.key not in self.funders for source in self.sources):
+            project_list = next(file for file in self.files if file.key == ListKind.PROJECTS)
+            project_list.error = _("Say below who pays for each funding source of this list, and send the form again.")
+            return None
         return RegisterPlan(
             unit=self.unit,
             period=period,
@@ -167,6 +181,7 @@ class RegistrationForm(ApprovalForm):
             book=self.book,
             lists=lists,
             supersedes=self.supersedes or "",
+            funders=tuple((source.text, str(self.funders[source.key])) for source in self.sources),
         )
 
     def _fill_in(self, earlier: RegisterPlan) -> None:

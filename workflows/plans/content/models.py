@@ -171,6 +171,33 @@ class SealedAmount(Base):
     copied_key: Mapped[Txt | None]  # the `key` of the amount from which this one was copied
 
 
+class SealedPick(Base):
+    """Links an amount of a sealed action plan to the province's planned amount for which it stands.
+
+    It is recorded at sealing, and cannot be rebuilt from the file. Both keys are like `SealedAmount.key`.
+    """
+
+    __tablename__ = "content_pick"
+
+    sha256: Mapped[Txt] = mapped_column(primary_key=True)
+    key: Mapped[Txt] = mapped_column(primary_key=True)
+    planned_key: Mapped[Txt] = mapped_column(primary_key=True, index=True)
+
+
+class FunderAnswer(Base):
+    """A writer's confirmation of who pays for a funding source of a plan. The latest row applies."""
+
+    __tablename__ = "content_funder_answer"
+
+    id: Mapped[Key]
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)
+    source: Mapped[Txt]  # as typed
+    funder: Mapped[Txt]
+    actor: Mapped[Txt]
+    capacity: Mapped[Txt]
+    at: Mapped[Moment]
+
+
 class DuplicateSearch(LeasedRow):
     """A job that searches for likely duplicates of a plan's projects or offers, with its result."""
 

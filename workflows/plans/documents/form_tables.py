@@ -10,9 +10,12 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby
+from typing import Final
 
+from saanphaen.workflows.plans.content.objects.funders import BUDGET_NAMES, totals_by_funder
 from saanphaen.workflows.plans.content.objects.issue_numbers import without_number
 from saanphaen.workflows.plans.documents.rendering.fields import (
+    BUDGET_IN_PERIOD,
     BUDGET_OUTSIDE_PERIOD,
     FieldSubject,
     build_cell,
@@ -24,6 +27,9 @@ from saanphaen.workflows.plans.documents.rendering.fields import (
 )
 from saanphaen.workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell, Row, Table
 from saanphaen.workflows.plans.documents.rendering.layout import COLUMN, GROUP, TOTAL, Section
+
+_WHOLE_BUDGET: Final = "{งบรวม}"
+_PERIOD: Final = "{ช่วงปี}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,6 +69,8 @@ def build_table(
         _build_total_row(columns, Cell(fill_text(text, total_subject), align="right"), total_subject)
         for (text,) in section.get(TOTAL, ())
     ]
+    if section.get(TOTAL):
+        table_rows += _build_funder_rows(columns, total_subject)
     return Table([column.width for column in columns], _build_header_rows(columns), table_rows)
 
 
@@ -70,8 +78,13 @@ def _build_columns(section: Section, total_subject: FieldSubject, years: Sequenc
     """Yield the columns of a table.
 
     The column for money outside the plan's years, which makes the rows add up, appears only if there is such money.
+    A total that is headed with the plan's period then leaves that money out, and a column after the sums has the whole.
     """
+    whole_sum = None
     for index, (heading, width, text) in enumerate(section[COLUMN]):
+        if whole_sum and not is_sum(text):
+            yield whole_sum
+            whole_sum = None
         if (
             not index
             or BUDGET_OUTSIDE_PERIOD not in extract_field_names(text)
@@ -81,7 +94,25 @@ def _build_columns(section: Section, total_subject: FieldSubject, years: Sequenc
                 above, _separator, column_heading = (
                     fill_text(part.strip(), replace(total_subject, year=year)) for part in heading.rpartition(">")
                 )
-                yield _Column(above, column_heading, int(width), text, year)
+                column = _Column(above, column_heading, int(width), text, year)
+                if text == _WHOLE_BUDGET and _PERIOD in heading and total_subject.formatter.has_money_outside:
+                    is_under_period = _PERIOD in heading.rpartition(">")[0]
+                    whole_sum = replace(column, group_heading="" if is_under_period else above, heading="รวมทั้งสิ้น")
+                    column = replace(column, text=f"{{{BUDGET_IN_PERIOD}}}")
+                yield column
+    if whole_sum:
+        yield whole_sum
+
+
+def _build_funder_rows(columns: Sequence[_Column], total_subject: FieldSubject) -> Iterator[Row]:
+    """Yield a row for each funder's part of a total, unless all of it is the own budget."""
+    formatter = total_subject.formatter
+    funders = totals_by_funder(formatter.content, {project.uid for project in total_subject.projects}).by_funder
+    for funder in funders if len(funders) > 1 else ():
+        projects = [project for project in total_subject.projects if formatter.requested_amounts(project.uid, funder)]
+        subject = replace(total_subject, projects=projects, funder=funder)
+        row = _build_total_row(columns, Cell(BUDGET_NAMES[funder], align="right"), subject)
+        yield [replace(cell, bold=False) for cell in row]
 
 
 def _build_header_rows(columns: Sequence[_Column]) -> list[Row]:

@@ -70,6 +70,9 @@ def validate_or_seal_ranked_list(
     elif outcome not in NOT_APPROVED:
         submit_edition(session, document, _get_edition_with_projects(session, document), event, now)
     elif edition := last_edition(session, document):
+        for error in generated_file_errors(session, files_of(session, edition), ACTION_PLAN_RESOLUTION_STEP):
+            if error.code == "funders_unconfirmed":  # Nothing else keeps the committee from returning a list.
+                raise error
         seal_edition(session, edition, EditionState.SUBMITTED, now=now)
 
 

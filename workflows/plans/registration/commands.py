@@ -26,6 +26,7 @@ from saanphaen.workflows.organization.approvals.models import ApprovalRequest
 from saanphaen.workflows.organization.structure.installation_scope import adopt, adopted_on
 from saanphaen.workflows.organization.units import get_unit
 from saanphaen.workflows.plans.content.linking.offices import LEDGER_LINKER, with_linked_offices
+from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.objects.rows import file_from_rows, read_file
 from saanphaen.workflows.plans.content.publication.tasks import end_settled_task
 from saanphaen.workflows.plans.content.storage.sealing import update_draft_content_file
@@ -71,6 +72,7 @@ class RegisterPlan(Command):
     # The imported projects and indicators.
     lists: Lists = field(default_factory=Lists)
     supersedes: str = ""  # the key of a mistaken registration
+    funders: tuple[tuple[str, str], ...] = ()  # funding sources of the project list, each with its confirmed funder
 
     @override
     def attachments(self) -> Sequence[Attachment]:
@@ -217,6 +219,8 @@ class RegisterPlan(Command):
                     capacity=actor.capacity,
                 )
             )
+        for source, funder in self.funders:
+            working_copy.funder_answers.record(uow, document, source, Funder(funder))
         if self.lists.reports:
             # Mark the changes as coming from an imported list.
             working_copy.is_import = True

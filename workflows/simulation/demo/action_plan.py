@@ -18,11 +18,14 @@ from saanphaen.workflows.budget.action_plans.rules.overrides import override_rul
 from saanphaen.workflows.core.money import MILLION_BAHT
 from saanphaen.workflows.install import units_for_cycle
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.plans.content.editing.funder_choices import confirm_funders
 from saanphaen.workflows.plans.content.objects.annual_values import Evidence, Request
+from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
 from saanphaen.workflows.plans.content.objects.rule_facts import Facts, Works
 from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.funder_answers import unconfirmed_sources
 from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.simulation.demo.data_catalogue import UNIT
@@ -66,6 +69,8 @@ def enter_sample_proposals(uow: UnitOfWork, plan_key: str, proposals: SampleSpec
         for rank, (key, spec) in enumerate(proposals.items(), 1):
             uid = invented_uid(UNIT, key)
             working_copy.change(uid, replace(projects[uid], request=_budget_request(spec, rank)))
+        sources = unconfirmed_sources(uow.session, working_copy.content())
+    confirm_funders(uow, plan_key, {source.key: Funder.MINISTRY for source in sources})
 
 
 def _funded_by(content_object: Item[Body], ministry: str | None) -> Item[Body]:

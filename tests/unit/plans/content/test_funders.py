@@ -1,10 +1,13 @@
 """An amount's funding source says who pays."""
 
+from dataclasses import replace
+
 import orjson
 import pytest
 
 from saanphaen.workflows.budget.action_plans.proposals.copy_projects import _build_proposal, list_candidate_projects
 from saanphaen.workflows.plans.content.annual.requests import requested_amount
+from saanphaen.workflows.plans.content.objects.funder_proposals import needs_answer, proposed_funder, with_funders
 from saanphaen.workflows.plans.content.objects.funders import Funder, funder_of, paid_by, totals_by_funder
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.rows import file_of_items, read_file
@@ -40,6 +43,40 @@ def plan(level, amounts, origin=None, total=None):
 )
 def test_a_source_names_its_funder(source, in_province, in_cluster):
     assert (funder_of(source, "province"), funder_of(source, "cluster")) == (in_province, in_cluster)
+
+
+@pytest.mark.parametrize(
+    ("source", "proposed"),
+    [
+        *((source, "no question") for source in ("", " - ", "งบ จังหวัด", "งบประมาณของจังหวัดน่าน ปี 2571")),
+        *((source, None) for source in ("งบจังหวัดแพร่", "JICA", "สำนักงานจังหวัด", "จังหวัด/กลุ่มจังหวัด")),
+        ("งบกลุ่มจังหวัด", "cluster"),
+        ("งบกระทรวงคมนาคม (สำนักงานขนส่งจังหวัด)", "ministry"),
+        ("งบปกติของสำนักงานเกษตรจังหวัด", "ministry"),
+        ("สำนักนายกรัฐมนตรี", "ministry"),
+        ("เทศบาลเมืองน่าน จังหวัดน่าน", "other"),
+        ("การไฟฟ้าส่วนภูมิภาค", "other"),
+    ],
+)
+def test_only_a_blank_source_or_the_plain_own_budget_needs_no_answer(source, proposed):
+    nan = replace(plan("province", {}).frame, unit="TH-55")
+    assert (proposed_funder(source, "province") if needs_answer(source, nan) else "no question") == proposed
+
+
+def test_a_cluster_is_asked_about_a_provinces_budget_unless_it_has_copied_the_amount():
+    frame = replace(plan("cluster", {}).frame, unit="NU1")
+    assert [needs_answer(source, frame) for source in ("งบกลุ่มจังหวัดภาคเหนือตอนบน 1", "งบจังหวัด")] == [False, True]
+    assert not needs_answer("งบจังหวัดลำปาง", frame, is_copied=True)
+
+
+def test_a_retyped_source_loses_its_funder_and_a_total_without_years_gets_one():
+    frame = plan("province", {}).frame
+    earlier = Activity(money=(Money(year=2028, satang=9, source="สสส.", funder=Funder.OTHER),))
+    retyped = Activity(money=(replace(earlier.money[0], source="งบจังหวัด"),))
+    assert with_funders(frame, Item(uid="a", body=retyped), earlier, {}.get).money[0].funder is None
+    total = Item(uid="p", body=Project(stated_total=9).with_typed_text("source", "JICA"))
+    assert with_funders(frame, total, None, {}.get).funder is Funder.OTHER
+    assert with_funders(frame, total, None, {"JICA": Funder.PROVINCE}.get).funder is None
 
 
 def test_totals_are_split_by_funder_and_a_total_without_years_stands_apart():

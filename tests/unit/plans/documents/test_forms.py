@@ -16,8 +16,8 @@ from openpyxl import load_workbook
 
 from saanphaen.workflows.organization.geography import provinces
 from saanphaen.workflows.plans.content.objects import kinds
-from saanphaen.workflows.plans.content.objects.tree import Item
-from saanphaen.workflows.plans.content.objects.values import Alignment, Kind, Link, Typed
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Alignment, Funder, Kind, Link, Money, Typed
 from saanphaen.workflows.plans.documents.errors import FontRefused, NotPrinted, PrintProblem
 from saanphaen.workflows.plans.documents.forms import Format, fill_forms, render_forms
 from saanphaen.workflows.plans.documents.rendering import pdf
@@ -32,11 +32,33 @@ def test_the_summary_counts_each_project_once_and_its_rows_add_up() -> None:
     whole, issue, rest = fill_forms(FILE, SEALED, DocumentStyle()).summary
 
     assert (whole.form, whole.title[0][-16:]) == ("แบบ จ.๑", "(พ.ศ. ๒๕๗๑–๒๕๗๒)")
-    assert texts(whole.tables[0].head)[1] == ["พ.ศ. ๒๕๗๑", "พ.ศ. ๒๕๗๒", "นอกช่วงแผน", "พ.ศ.\n๒๕๗๑–๒๕๗๒"]
-    assert texts(whole.tables[0].rows)[-1] == ["รวมทั้งสิ้น", "๒", "๑,๐๐๐,๐๐๐.๕๐", "-", "๒,๕๐๐,๐๐๐", "๓,๕๐๐,๐๐๐.๕๐"]
+    assert texts(whole.tables[0].head)[1] == ["พ.ศ. ๒๕๗๑", "พ.ศ. ๒๕๗๒", "พ.ศ.\n๒๕๗๑–๒๕๗๒", "นอกช่วงแผน", "รวมทั้งสิ้น"]
+    assert texts(whole.tables[0].rows)[-1] == [
+        "รวมทั้งสิ้น",
+        "๒",
+        "๑,๐๐๐,๐๐๐.๕๐",
+        "-",
+        "๑,๐๐๐,๐๐๐.๕๐",
+        "๒,๕๐๐,๐๐๐",
+        "๓,๕๐๐,๐๐๐.๕๐",
+    ]
     assert texts(issue.tables[0].rows) == [["ผลผลิตข้าวอินทรีย์เพิ่มขึ้นร้อยละ 6", "ร้อยละ", "๐", "๒.๕", "๖", "๖"]]
     assert texts(issue.tables[1].rows)[1][:7] == ["๑", "ปลูกข้าวอินทรีย์", "-", "-", "N1", "งบจังหวัด", OFFICE]
     assert texts(rest.tables[0].rows)[0][:2] == ["๒", ODD], "typed digits stay"
+
+
+def test_the_summary_and_the_brief_divide_a_total_among_its_funders() -> None:
+    money = (Money(year=2028, satang=500), Money(year=2029, satang=200, source="สสส.", funder=Funder.OTHER))
+    items = [Item(uid="p", body=kinds.Project(name="ถนน")), Item(uid="a", parent="p", body=kinds.Activity(money=money))]
+    forms = fill_forms(as_file(Content(FRAME, items)), DRAFT, DocumentStyle(digits=Digits.ARABIC))
+
+    assert texts(forms.summary[0].tables[0].rows)[-3:] == [
+        ["รวมทั้งสิ้น", "1", "5", "2", "7"],
+        ["งบจังหวัด", "1", "5", "-", "5"],
+        ["แหล่งอื่น", "1", "-", "2", "2"],
+    ]
+    assert texts(forms.summary[1].tables[0].rows)[-1] == ["แหล่งอื่น", "-", "2", "2"]
+    assert dict(texts(forms.briefs[0].tables[0].rows))["9. งบประมาณ"].endswith("งบจังหวัด: 5 บาท\nแหล่งอื่น: 2 บาท")
 
 
 def test_a_brief_has_eleven_rows_in_the_digits_and_money_of_its_version() -> None:
@@ -121,7 +143,7 @@ def test_texts_are_data_in_every_file_and_only_a_draft_is_marked(imprint: Imprin
         assert ("xl/media/image1.png" in excel.namelist()) == (imprint is SEALED)
     book = load_workbook(io.BytesIO(made[Format.XLSX]))
     cells = {one.value: one for page in book for row in page for one in row}
-    assert book["ประเด็น 1"].max_column == 11, "those of the projects: the indicators share them"
+    assert book["ประเด็น 1"].max_column == 12, "those of the projects: the indicators share them"
     assert book["ประเด็น 1"].print_title_rows == "$11:$12"
     assert (cells[ODD].data_type, cells[1_000_000.5].number_format) == ("s", "[$-D00041E]#,##0.00")
     fonts = {one.font.name for text, one in cells.items() if text is not None}

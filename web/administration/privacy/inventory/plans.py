@@ -150,6 +150,13 @@ TABLES: Final = (
     table(
         "content_amount", Treatment.BY_LAW, "plain:sha256,uid,funder,key,copied_key text:source", OFFICIAL_RECORD_TERMS
     ),
+    table("content_pick", Treatment.BY_LAW, "plain:sha256,key,planned_key", OFFICIAL_RECORD_TERMS),
+    table(
+        "content_funder_answer",
+        Treatment.BY_LAW,
+        "plain:funder,capacity text:source person:actor",
+        OFFICIAL_RECORD_TERMS,
+    ),
     table("content_file", Treatment.BY_LAW, "plain:sha256 data:body", OFFICIAL_RECORD_TERMS),
     table("plan_cycle_rules", Treatment.BY_LAW, "person:actor", OFFICIAL_RECORD_TERMS),
     table(

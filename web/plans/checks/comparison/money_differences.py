@@ -1,4 +1,4 @@
-"""Builds tables of the old budget, the new budget and the difference, by project and by year."""
+"""Builds tables of the old budget, the new budget and the difference, by project, year and funder."""
 
 from __future__ import annotations
 
@@ -7,10 +7,16 @@ from typing import Final, NamedTuple
 from flask_babel import gettext as _
 
 from saanphaen.web.core.text.formatting import number
+from saanphaen.web.core.text.funders import funder_label
 from saanphaen.web.core.text.years import year_label
 from saanphaen.web.plans.checks.comparison.changes import OpenedEdition
 from saanphaen.web.plans.editions.object_descriptions import name_of
-from saanphaen.workflows.plans.content.diff.comparison import ObjectChange, has_changed_yearly_amounts, requested_satang
+from saanphaen.workflows.plans.content.diff.comparison import (
+    ObjectChange,
+    has_changed_funders,
+    has_changed_yearly_amounts,
+    requested_satang,
+)
 from saanphaen.workflows.plans.content.diff.file_comparison import ContentComparison
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
@@ -35,7 +41,7 @@ class BudgetChangeRow(NamedTuple):
 
 def by_project(compared: ContentComparison, new: OpenedEdition) -> list[BudgetChangeRow]:
     """Return the projects with the largest budget changes and one row for the rest, if any budget changed."""
-    budget_changes = [change for change in compared.changes if change.satang or _has_other_years(compared, change)]
+    budget_changes = [change for change in compared.changes if change.satang or _describe_move(compared, change)]
     rows = [_row(compared, change, new) for change in budget_changes[:_MAX_PROJECTS]]
     others = len({project.uid for side in (compared.old, compared.new) for project in side.every(Project)}) - len(rows)
     if rows and others:
@@ -47,21 +53,31 @@ def by_project(compared: ContentComparison, new: OpenedEdition) -> list[BudgetCh
     return rows
 
 
-def _has_other_years(compared: ContentComparison, change: ObjectChange) -> bool:
-    is_changed_project = change.act is ChangeAction.CHANGED and isinstance(change.item.body, Project)
-    return is_changed_project and has_changed_yearly_amounts(compared.old, compared.new, change.item.uid)
+def _describe_move(compared: ContentComparison, change: ObjectChange) -> str:
+    """Name a move of a project's money that the difference of its totals does not show."""
+    if change.act is not ChangeAction.CHANGED or not isinstance(change.item.body, Project):
+        return ""
+    if has_changed_funders(compared.old, compared.new, change.item.uid):
+        return str(_("budget moved between funders"))
+    has_other_years = not change.satang and has_changed_yearly_amounts(compared.old, compared.new, change.item.uid)
+    return str(_("budget moved between years")) if has_other_years else ""
 
 
 def _row(compared: ContentComparison, change: ObjectChange, new: OpenedEdition) -> BudgetChangeRow:
     uid = change.item.uid
-    note = "" if change.satang else _("budget moved between years")
     return BudgetChangeRow(
         name_of(change.item),
         requested_satang(compared.old, uid),
         requested_satang(compared.new, uid),
         new.object_url(uid),
-        note,
+        _describe_move(compared, change),
     )
+
+
+def by_funder(compared: ContentComparison) -> list[BudgetChangeRow]:
+    """Return one row for each funder, or no rows if only the own budget changed."""
+    level = compared.new.frame.level
+    return [BudgetChangeRow(funder_label(funder, level), old, new) for funder, old, new in compared.funder_sums]
 
 
 def by_year(compared: ContentComparison) -> list[BudgetChangeRow]:

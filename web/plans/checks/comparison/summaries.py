@@ -14,6 +14,7 @@ from typing import Final
 from flask_babel import gettext as _
 
 from saanphaen.web.core.text.formatting import join_with_and, number
+from saanphaen.web.core.text.funders import funder_label
 from saanphaen.web.core.text.plan_content import KINDS
 from saanphaen.web.plans.editions.object_descriptions import name_of
 from saanphaen.workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
@@ -108,6 +109,14 @@ def _headline(compared: ContentComparison) -> Iterator[str]:
         yield _describe_total(compared)
     elif compared.new_total:
         yield _("The total of the project list stays at %(total)s.", total=describe_amount(compared.new_total))
+    for funder, before, after in compared.funder_sums:
+        if before != after:
+            yield _(
+                "%(funder)s: from %(before)s to %(after)s.",
+                funder=funder_label(funder, compared.new.frame.level),
+                before=describe_amount(before, after),
+                after=describe_amount(after, before),
+            )
     if has_tables:
         yield _("Tables in chapters have changed. Their amounts are not counted in the plan's budget.")
 

@@ -189,6 +189,7 @@ def _edition_context(
         "counts": Counter(change.act for change in compared.changes),
         "proposed": assess_substance(compared, composition().settings),
         "by_project": money_differences.by_project(compared, OpenedEdition(compared.new, file.id)),
+        "by_funder": money_differences.by_funder(compared),
         "by_year": money_differences.by_year(compared),
         "texts": partial(redlines, compared.old, compared.new) if ComparisonQuery().with_texts else None,
     }

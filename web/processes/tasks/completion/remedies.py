@@ -64,6 +64,9 @@ def _remedy_link(error: DomainError) -> Link | None:
             is_single = facts["count"] == 1
             label = _("Open the finding") if is_single else _("Open the findings")
             url = url_for("findings.index", cycle=cycle, unit=unit, about=facts["uid"] if is_single else None)
+        case "funders_unconfirmed":
+            label = _("Confirm the funders")
+            url = url_for("findings.funders", cycle=cycle, unit=unit)
         case "comments_open":
             label = _("Open the comments")
             url = url_for("writing.comments", cycle=cycle, unit=unit)

@@ -32,6 +32,7 @@ from saanphaen.workflows.plans.content.objects.rows import content_from_file
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.offers.merged import find_stray_offer_parts
 from saanphaen.workflows.plans.content.queries import EditionContent, content_file
+from saanphaen.workflows.plans.content.storage.funder_answers import FundersUnconfirmed, unconfirmed_sources
 from saanphaen.workflows.plans.content.storage.images import ensure_images_intact
 from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
 from saanphaen.workflows.plans.editions.required_files import (
@@ -203,6 +204,10 @@ def find_submission_errors(session: Session, file: PlanFile, step: SendingStep) 
     try:
         file_bytes = read_content_bytes(session, file)
         ensure_images_intact(session, file, file_bytes)
+        if session.get_one(Edition, file.edition_id).state == EditionState.DRAFT:
+            draft = content_from_file(file_bytes)
+            if sources := unconfirmed_sources(session, draft):
+                yield FundersUnconfirmed(count=len(sources), plan=draft.frame.plan)
         if any(rule.demand is not Demand.FREE for rule in rules.values()):
             content, findings = check_content_file(session, file, file_bytes)
             if blocking := filter_blocking(findings, rules):

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
 
 from saanphaen.workflows.plans.content.new_plan.copying import shift_years
+from saanphaen.workflows.plans.content.objects.funders import Funder, funded_amounts, satang_of
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
 from saanphaen.workflows.plans.content.objects.tree import Content, ContentNode, Item
 from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
@@ -90,6 +91,13 @@ def has_changed_yearly_amounts(old: Content, new: Content, uid: str) -> bool:
         return False
     before, after = ({year: satang for year, satang in content.money(uid).items() if satang} for content in (old, new))
     return after not in (before, {year + period_shift_years(old, new): satang for year, satang in before.items()})
+
+
+def has_changed_funders(old: Content, new: Content, uid: str) -> bool:
+    """Return whether one funder pays more for a project of both versions, and another less."""
+    before, after = (content.map_projects(funded_amounts)[uid] for content in (old, new))
+    differences = [satang_of(after, funder) - satang_of(before, funder) for funder in Funder]
+    return min(differences) < 0 < max(differences)
 
 
 def _classify_change(

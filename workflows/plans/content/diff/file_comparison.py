@@ -11,10 +11,14 @@ from typing import Final, NamedTuple
 
 from saanphaen.workflows.plans.content.diff.comparison import ObjectChange, changes_between, moved_between
 from saanphaen.workflows.plans.content.objects.kinds import BODIES, Activity, Body
-from saanphaen.workflows.plans.content.objects.rows import RawEntry, item_from_entry, split_entries
-from saanphaen.workflows.plans.content.objects.tree import Content, Item, by_parent, walk
-from saanphaen.workflows.plans.content.objects.values import Kind
-from saanphaen.workflows.plans.content.projects.budget_totals import may_have_omitted_amounts, requested_in_entries
+from saanphaen.workflows.plans.content.objects.rows import FUNDED_KINDS, RawEntry, item_from_entry, split_entries
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame, by_parent, walk
+from saanphaen.workflows.plans.content.objects.values import Funder, Kind
+from saanphaen.workflows.plans.content.projects.budget_totals import (
+    funders_in_entries,
+    may_have_omitted_amounts,
+    requested_in_entries,
+)
 
 _EMPTY_BODIES: Final = {str(kind): body() for kind, body in BODIES.items()}
 
@@ -29,6 +33,7 @@ class ContentComparison(NamedTuple):
     new: Content
     changes: Sequence[ObjectChange]
     years: tuple[Mapping[int, int], Mapping[int, int]]  # satang of the whole plan, before and after
+    funders: tuple[Mapping[Funder, int], Mapping[Funder, int]]  # the same by funder, with the own budget first
 
     @property
     def old_total(self) -> int:
@@ -39,6 +44,13 @@ class ContentComparison(NamedTuple):
     def new_total(self) -> int:
         """The satang that the new version requests over all years."""
         return sum(self.years[1].values())
+
+    @property
+    def funder_sums(self) -> list[tuple[Funder, int, int]]:
+        """Each funder's satang before and after. It is empty if only the own budget has changed."""
+        old, new = self.funders
+        sums = [(funder, old.get(funder, 0), new.get(funder, 0)) for funder in {**new, **old}]
+        return sums if any(before != after for _funder, before, after in sums[1:]) else []
 
 
 def compare_content_files(old: bytes, new: bytes, *, new_content: Content | None = None) -> ContentComparison:
@@ -81,7 +93,13 @@ def compare_content_files(old: bytes, new: bytes, *, new_content: Content | None
     for years, side in zip((before, after), sides, strict=True):
         for activity in side.every(Activity):
             years.update(side.money(activity.uid))
-    return ContentComparison(*sides, changes_between(*sides), (before, after))
+    funders = _by_funder(old_frame, old_segments), _by_funder(new_frame, new_segments)
+    return ContentComparison(*sides, changes_between(*sides), (before, after), funders)
+
+
+def _by_funder(frame: PlanFrame, segments: Mapping[str, RawEntry]) -> Mapping[Funder, int]:
+    entries = [segment.entry() for segment in segments.values() if segment.kind in FUNDED_KINDS]
+    return funders_in_entries(frame, entries).by_funder
 
 
 def read_object_versions(old: bytes, new: bytes, uid: str) -> tuple[Content, Content]:

@@ -77,7 +77,7 @@ def find_drafted_plan(session: Session, frame: PlanFrame) -> Document | None:
 def planned_projects(session: Session, action_plan: Content) -> dict[str, PlannedProject]:
     """Return the planned project of each proposal that has one, by the proposal's uid. The draft takes precedence."""
     planned = {}
-    for source, is_draft in _sources(session, action_plan.frame):
+    for source, is_draft in source_contents(session, action_plan.frame):
         matches = match_proposals(action_plan, source)
         for proposal in action_plan.every(Project):
             if uid := matches.get(proposal.uid):
@@ -108,7 +108,7 @@ def match_proposals(action_plan: Content, source: Content) -> dict[str, str]:
 
 
 @once_per_reading
-def _sources(session: Session, frame: PlanFrame) -> list[tuple[Content, bool]]:
+def source_contents(session: Session, frame: PlanFrame) -> list[tuple[Content, bool]]:
     """Return the newest sealed edition and then the draft, each with whether it is the draft."""
     sources = []
     if edition := source_for_year(session, frame.unit, to_buddhist_year(frame.fiscal_year)):

@@ -43,6 +43,15 @@ _FUNDER_BY_PATTERN: Final = (
 """Unless a source names the plan's own budget, the first pattern that it matches decides."""
 
 
+BUDGET_NAMES: Final = {
+    Funder.PROVINCE: PROVINCE_SOURCE,
+    Funder.CLUSTER: CLUSTER_SOURCE,
+    Funder.MINISTRY: "งบกระทรวง",
+    Funder.OTHER: "แหล่งอื่น",
+}
+"""What official documents call each funder's budget."""
+
+
 class FundedAmount(NamedTuple):
     """An amount that a plan lists for a project."""
 
@@ -60,6 +69,12 @@ class FunderTotals:
 
     by_funder: Mapping[Funder, int]  # the yearly amounts, with the plan's own budget first
     without_year: int  # the totals of projects that have no yearly amounts
+
+    @classmethod
+    def of(cls, frame: PlanFrame, sums: Counter[Funder], without_year: int = 0) -> FunderTotals:
+        """Put the plan's own budget first. Other funders appear only if they have money."""
+        own = Funder(frame.level)
+        return cls({own: sums[own]} | {funder: sums[funder] for funder in Funder if sums[funder]}, without_year)
 
     @property
     def total(self) -> int:
@@ -117,8 +132,7 @@ def satang_of(amounts: Iterable[FundedAmount], *funders: Funder) -> int:
 
 
 def totals_by_funder(content: Content, uids: Collection[str] | None = None) -> FunderTotals:
-    """Sum the amounts of some projects, or of all. Other funders appear only if they have money."""
-    own = Funder(content.frame.level)
+    """Sum the amounts of some projects, or of all."""
     sums: Counter[Funder] = Counter()
     without_year = 0
     for uid, amounts in content.map_projects(funded_amounts).items():
@@ -127,8 +141,7 @@ def totals_by_funder(content: Content, uids: Collection[str] | None = None) -> F
                 without_year += amount.satang
             else:
                 sums[amount.funder] += amount.satang
-    by_funder = {own: sums[own]} | {funder: sums[funder] for funder in Funder if sums[funder]}
-    return FunderTotals(by_funder, without_year)
+    return FunderTotals.of(content.frame, sums, without_year)
 
 
 def source_of_total(body: Body) -> str:

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.plans.content.objects.funders import Funder, funded_amounts, paid_by
+from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE, Funder, funded_amounts, paid_by
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.offers.errors import OfferChanged
@@ -65,6 +65,8 @@ def mark_funder(uow: UnitOfWork, plan_key: str, offer_id: int, funder: Funder) -
         marked = paid_by(items, funder)
         if marked != items and funder is not funder_to_mark(proposal, draft):
             raise OfferChanged(state=proposal.state)
+        if marked != items and funder is Funder.CLUSTER:
+            copy.funder_answers.record(uow, copy.document, CLUSTER_SOURCE, funder)
         for item in marked:
             copy.change(item.uid, item.body)
     return MarkedFunder(is_changed=copy.has_changes, is_for_next_edition=is_signed(copy.document))

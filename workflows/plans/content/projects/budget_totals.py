@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import Counter
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -20,16 +20,17 @@ from saanphaen.workflows.core.richtext.blocks import Block
 from saanphaen.workflows.core.richtext.walk import has_content
 from saanphaen.workflows.plans.content.errors import SealBroken
 from saanphaen.workflows.plans.content.objects.codec import from_plain
-from saanphaen.workflows.plans.content.objects.funders import stated_source
+from saanphaen.workflows.plans.content.objects.funders import Funder, FunderTotals, funder_of, stated_source
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label, numbered_issues
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
 from saanphaen.workflows.plans.content.objects.rows import content_from_file
-from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from saanphaen.workflows.plans.content.objects.values import Kind, Stage
 from saanphaen.workflows.plans.content.projects.amounts import requested_amounts
 from saanphaen.workflows.plans.content.projects.project_issues import issues_of
 from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
 from saanphaen.workflows.plans.models import PlanFile
+from saanphaen.workflows.plans.states import is_action_key
 
 _MAX_CACHED_TOTALS: Final = 2_000
 _YEAR_FIELD_PREFIX: Final = "money."
@@ -47,6 +48,7 @@ class Totals:
     satang: int
     chapters: int
     unreadable_count: int  # the number of amounts that `satang` omits
+    funders: FunderTotals
 
 
 _totals_cache: Final = Cache[str, Totals](_MAX_CACHED_TOTALS)
@@ -68,12 +70,14 @@ def load_file_totals(session: Session, file_id: int, sha256: str) -> Totals | No
     except SealBroken:
         return None
     # Use the raw JSON instead of building objects, because an agenda lists a hundred plans.
-    objects = orjson.loads(file_bytes)["objects"]
+    data = orjson.loads(file_bytes)
+    objects = data["objects"]
     totals = Totals(
         projects=sum(entry["kind"] == Kind.PROJECT for entry in objects),
         satang=requested_in_entries(objects).total(),
         chapters=sum(_is_written(entry["body"]) for entry in objects if entry["kind"] == Kind.SECTION),
         unreadable_count=omitted_amounts_in_file(file_bytes).total(),
+        funders=funders_in_entries(from_plain(PlanFrame, data["frame"]), objects),
     )
     _totals_cache.put(hashlib.sha256(file_bytes).hexdigest(), totals)  # a draft may have changed since it was listed
     return totals
@@ -88,6 +92,25 @@ def requested_in_entries(entries: Iterable[Mapping[str, Any]]) -> Counter[int]:
             if amount["stage"] == requested_stage:
                 years[amount["year"]] += amount["satang"]
     return years
+
+
+def funders_in_entries(frame: PlanFrame, entries: Sequence[Mapping[str, Any]]) -> FunderTotals:
+    """Sum the yearly requests in the entries of a canonical file by funder. An action plan has only its own year."""
+    is_annual = is_action_key(frame.plan)
+    asking_ministries = {entry["uid"] for entry in entries if entry["body"].get("request", {}).get("ministry")}
+    sums: Counter[Funder] = Counter()
+    for entry in entries:
+        for amount in entry["body"].get("money", ()):
+            if amount["stage"] == Stage.ASKED and (amount["year"] == frame.fiscal_year or not is_annual):
+                funder = funder_of(
+                    amount.get("source", ""),
+                    frame.level,
+                    stored=Funder(amount["funder"]) if "funder" in amount else None,
+                    asks_ministry=entry["parent"] in asking_ministries,
+                    is_copied=bool(entry["derived_from"]),
+                )
+                sums[funder] += amount["satang"]
+    return FunderTotals.of(frame, sums)
 
 
 def project_budget(content: Content, uid: str) -> int:

@@ -5,7 +5,7 @@ A plan *lists* an amount, and the sum either *counts* or *omits* it. Amounts are
 The cluster's figure and funder replace a province's copied amount, even if the cluster has changed them or carried the
 copy into a later cycle. The province's amount counts again if the cluster removes that year from its copy, and for a
 reader who may not read the cluster's edition. Filters apply after the counting, so a filter for one province still
-leaves out what its cluster has copied.
+leaves out what its cluster has copied. In action plans, the copy is the cluster's pick of the same planned activity.
 """
 
 from __future__ import annotations
@@ -14,11 +14,12 @@ from collections import Counter
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 from enum import StrEnum
+from typing import Any
 
-from sqlalchemy import ColumnElement, case, func, null, select
+from sqlalchemy import ColumnElement, Select, case, func, null, select, tuple_
 from sqlalchemy.orm import aliased
 
-from saanphaen.workflows.plans.content.models import SealedAmount
+from saanphaen.workflows.plans.content.models import SealedAmount, SealedPick
 from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.projects.project_goals import Goal
 
@@ -38,22 +39,34 @@ def omission_of_amount(cluster_hashes: Collection[str]) -> ColumnElement[str | N
     """
     copy = aliased(SealedAmount)
     copies = select(copy.uid).where(copy.copied_key == SealedAmount.key, copy.sha256.in_(cluster_hashes))
+    own_pick = aliased(SealedPick)
+    cluster_pick = aliased(SealedPick)
+    shared_picks = (
+        select(cluster_pick.sha256, cluster_pick.key)
+        .join(own_pick, own_pick.planned_key == cluster_pick.planned_key)
+        .where(own_pick.sha256 == SealedAmount.sha256, own_pick.key == SealedAmount.key)
+        .where(cluster_pick.sha256.in_(cluster_hashes))
+        .correlate(SealedAmount)
+    )
+    picked = select(copy.uid).where(tuple_(copy.sha256, copy.key).in_(shared_picks))
     marked = aliased(SealedAmount)
     marked_sum = select(func.sum(marked.satang)).where(
         *(getattr(marked, name) == getattr(SealedAmount, name) for name in ("sha256", "uid", "key")),
         marked.funder == Funder.CLUSTER,
     )
-    copied_sum = copies.with_only_columns(func.sum(copy.satang)).where(copy.funder == Funder.CLUSTER)
-    is_top_up = (SealedAmount.funder == Funder.PROVINCE) & (
-        marked_sum.correlate(SealedAmount).scalar_subquery() >= copied_sum.correlate(SealedAmount).scalar_subquery()
-    )
+
+    def unless_top_up(amounts: Select[Any]) -> ColumnElement[str | None]:
+        copied_sum = amounts.with_only_columns(func.sum(copy.satang)).where(copy.funder == Funder.CLUSTER)
+        is_top_up = (SealedAmount.funder == Funder.PROVINCE) & (
+            marked_sum.correlate(SealedAmount).scalar_subquery() >= copied_sum.correlate(SealedAmount).scalar_subquery()
+        )
+        return case((is_top_up, null()), else_=str(Omission.COPIED))
+
     is_of_cluster = SealedAmount.sha256.in_(cluster_hashes)
     other_funder = case((is_of_cluster, str(Funder.PROVINCE)), else_=str(Funder.CLUSTER))
     return case(
-        (
-            ~is_of_cluster & copies.correlate(SealedAmount).exists(),
-            case((is_top_up, null()), else_=str(Omission.COPIED)),
-        ),
+        (~is_of_cluster & copies.correlate(SealedAmount).exists(), unless_top_up(copies)),
+        (~is_of_cluster & shared_picks.exists() & picked.correlate(SealedAmount).exists(), unless_top_up(picked)),
         (SealedAmount.funder == other_funder, str(Omission.OTHER_PLAN)),
     )
 

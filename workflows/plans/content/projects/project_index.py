@@ -104,13 +104,13 @@ def _amount_rows(content: Content, project: Item[Project]) -> Iterator[dict[str,
             "funder": str(amount.funder),
             "source": amount.source.strip(),
             "satang": amount.satang,
-            "key": _amount_key(content.frame.unit, amount.uid, amount.year),
-            "copied_key": _amount_key(origin.unit, origin.uid, amount.year) if origin else None,
+            "key": amount_key(content.frame.unit, amount.uid, amount.year),
+            "copied_key": amount_key(origin.unit, origin.uid, amount.year) if origin else None,
         }
 
 
-def _amount_key(unit: str, uid: str, year: int | None) -> str:
-    """Leave out the cycle, because a later cycle carries both an activity and its copy over with their uids."""
+def amount_key(unit: str, uid: str, year: int | None) -> str:
+    """Identify an amount without its cycle, because a later cycle carries an activity and its copy over by uid."""
     return f"{unit} {uid} {year or ''}"
 
 

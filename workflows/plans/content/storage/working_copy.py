@@ -34,10 +34,12 @@ from saanphaen.workflows.plans.content.errors import (
 from saanphaen.workflows.plans.content.models import ContentChange, ContentObject
 from saanphaen.workflows.plans.content.objects.annual_values import BASIS_UID, Request
 from saanphaen.workflows.plans.content.objects.codec import dumps, to_json, to_plain, validated_body
+from saanphaen.workflows.plans.content.objects.funder_proposals import with_funders
 from saanphaen.workflows.plans.content.objects.kinds import BODIES, Activity, Body, Project
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 from saanphaen.workflows.plans.content.objects.project_names import is_administration_name
 from saanphaen.workflows.plans.content.objects.rows import (
+    FUNDED_KINDS,
     MAX_OBJECTS,
     STORED_ROWS_QUERY,
     StoredRow,
@@ -59,6 +61,7 @@ from saanphaen.workflows.plans.content.ownership.budget_cuts import BudgetCuts
 from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
 from saanphaen.workflows.plans.content.ownership.withdrawals import recalled_uids
 from saanphaen.workflows.plans.content.storage.chapter_log import shorten_blocks
+from saanphaen.workflows.plans.content.storage.funder_answers import FunderAnswers
 from saanphaen.workflows.plans.content.storage.image_uses import image_hashes_in, record_uses
 from saanphaen.workflows.plans.content.storage.removed_offers import MONEY_LISTENER, OfferRemovalTracker
 from saanphaen.workflows.plans.content.storage.sealing import draft_file, update_draft_content_file
@@ -185,6 +188,7 @@ class WorkingCopy:
         self.share = share
         self._allowed_uids = {*share.parts, *share.projects} if share else None
         self.frame = load_plan_frame(uow.session, document)
+        self.funder_answers = FunderAnswers(uow.session, self.frame)
         self._uow = uow
         uow.session.info[WRITES_CONTENT_KEY] = True
         uow.session.flush()
@@ -264,7 +268,11 @@ class WorkingCopy:
             kind=str(item.body.kind),
             revision=1,
             unseen=item.unseen,
-            body=to_json(validated_body(item.body)).decode(),
+            body=to_json(
+                with_funders(
+                    self.frame, replace(item, body=validated_body(item.body)), None, self.funder_answers.funder
+                )
+            ).decode(),
             derived_from=dumps(to_plain(item.derived_from)) if item.derived_from else None,
         )
         self._validate_placement(row, item.parent, before)
@@ -285,7 +293,11 @@ class WorkingCopy:
         if self.share is not None and isinstance(body, Project):
             activities = self.subtree_content(uid).parts(uid, Activity)
             body = self.share.kept_in_share(Item(uid=uid, parent=row.parent, body=body), activities).body
-        body_json = to_json(validated_body(body)).decode()
+        body = validated_body(body)
+        if row.kind in FUNDED_KINDS:
+            stored = item_from_row(row)
+            body = with_funders(self.frame, replace(stored, body=body), stored.body, self.funder_answers.funder)
+        body_json = to_json(body).decode()
         if body_json == row.body:
             return
         self._record_images(row, image_hashes_in(body_json) - image_hashes_in(row.body))

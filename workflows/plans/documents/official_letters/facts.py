@@ -24,7 +24,7 @@ from saanphaen.workflows.organization.positions.capacities import holders_of
 from saanphaen.workflows.organization.positions.titles import position_title, position_titles
 from saanphaen.workflows.plans.consultation.organization_parties import KnownParties
 from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
-from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE, PROVINCE_SOURCE, Funder, totals_by_funder
+from saanphaen.workflows.plans.content.objects.funders import BUDGET_NAMES
 from saanphaen.workflows.plans.content.objects.rows import content_from_file
 from saanphaen.workflows.plans.content.projects.budget_totals import load_file_totals
 from saanphaen.workflows.plans.content.storage.sealing import find_content_file, sealed_bytes
@@ -67,12 +67,6 @@ if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
 
 _MAX_ROWS: Final = 5_000
-_BUDGET_NAMES: Final = {
-    Funder.PROVINCE: PROVINCE_SOURCE,
-    Funder.CLUSTER: CLUSTER_SOURCE,
-    Funder.MINISTRY: "งบกระทรวง",
-    Funder.OTHER: "แหล่งอื่น",
-}
 # The national planning agency.
 _NESDC: Final = "สำนักงานสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ"
 _MINISTRY: Final = "กระทรวงมหาดไทย"  # The Ministry of Interior (มท) forwards circulars under its own numbers.
@@ -200,8 +194,8 @@ def _edition_fields(read: UnitOfWork, context: LetterContext) -> FieldValues:
     unreadable_note = (
         f" (ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {totals.unreadable_count} รายการ)" if totals.unreadable_count else ""
     )
-    by_funder = totals_by_funder(content).by_funder
-    shares = " ".join(f"{_BUDGET_NAMES[funder]} {_baht(satang)}" for funder, satang in by_funder.items())
+    by_funder = totals.funders.by_funder
+    shares = " ".join(f"{BUDGET_NAMES[funder]} {_baht(satang)}" for funder, satang in by_funder.items())
     money = f"{_baht(totals.satang)} ({shares})" if len(by_funder) > 1 else _baht(totals.satang)
     return {**fields, "จำนวนโครงการ": f"{totals.projects:,}", "งบรวม": f"{money}{unreadable_note}"}
 

@@ -17,7 +17,7 @@ from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
 from saanphaen.workflows.plans.content.objects.kinds import Body, Guideline, Programme, Project
 from saanphaen.workflows.plans.content.objects.tree import Item
-from saanphaen.workflows.plans.content.objects.values import Alignment, Horizon, Kind, Part
+from saanphaen.workflows.plans.content.objects.values import Alignment, Funder, Horizon, Kind, Part
 from saanphaen.workflows.plans.content.projects.served_provinces import provinces_served
 from saanphaen.workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell
 from saanphaen.workflows.plans.documents.rendering.wording import (
@@ -37,7 +37,7 @@ _NO_LINK: Final = Alignment(tree="", node="")
 class FieldSubject:
     """The source of field values: the plan, an issue, a group, a project or an indicator.
 
-    A subject can be limited to one year. `formatter` supplies the plan's content and its formatting.
+    A subject can be limited to one year or one funder. `formatter` supplies the plan's content and its formatting.
     """
 
     formatter: ContentFormatter
@@ -47,6 +47,7 @@ class FieldSubject:
     item: Item[Any] = _NO_ITEM
     year: int = 0
     link: Alignment = _NO_LINK
+    funder: Funder | None = None
 
 
 Fields = dict[str, Callable[[FieldSubject], str | Decimal | None]]
@@ -56,7 +57,7 @@ def _sum_requested(subject: FieldSubject, includes_year: Callable[[int], bool]) 
     amounts = [
         satang
         for project in subject.projects
-        for year, satang in subject.formatter.requested_amounts(project.uid).items()
+        for year, satang in subject.formatter.requested_amounts(project.uid, subject.funder).items()
         if includes_year(year)
     ]
     return subject.formatter.style.amount(sum(amounts)) if amounts else None
@@ -102,9 +103,13 @@ PLAN: Final[Fields] = {
 }
 HEADING: Final[Fields] = PLAN | {"ปี": lambda subject: subject.formatter.style.year(subject.year)}
 BUDGET_OUTSIDE_PERIOD: Final = "งบนอกช่วงแผน"
+BUDGET_IN_PERIOD: Final = "งบในช่วงแผน"
 SUMS: Final[Fields] = {
     "จำนวนโครงการ": lambda subject: Decimal(len(subject.projects)),
     "งบรวม": lambda subject: _sum_requested(subject, lambda _year: True),
+    BUDGET_IN_PERIOD: lambda subject: _sum_requested(
+        subject, lambda year: year in subject.formatter.content.frame.years
+    ),
     BUDGET_OUTSIDE_PERIOD: lambda subject: _sum_requested(
         subject, lambda year: year not in subject.formatter.content.frame.years
     ),
@@ -157,7 +162,9 @@ PROJECT: Final[Fields] = GROUP | {
     "ระยะเวลา": lambda subject: subject.formatter.period(subject.item),
     "แหล่งงบ": lambda subject: join_distinct(subject.formatter.sources(subject.item), ", "),
     "งบประมาณของ": lambda subject: subject.formatter.budgets(subject.item),
-    "งบแยกปี": lambda subject: subject.formatter.describe_yearly_amounts(subject.item.uid),
+    "งบแยกปี": lambda subject: "\n".join(
+        (subject.formatter.describe_yearly_amounts(subject.item.uid), *subject.formatter.funder_lines(subject.item.uid))
+    ),
     "รหัส": lambda subject: join_distinct(f"{code.scheme} {code.value}" for code in subject.item.body.codes),
 }
 NEED: Final[Fields] = NAMED | {

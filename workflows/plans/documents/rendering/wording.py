@@ -8,6 +8,7 @@ outlines of national and regional plans. Missing data gives empty text.
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
@@ -18,7 +19,7 @@ from saanphaen.workflows.core.thai import MONTHS
 from saanphaen.workflows.data.periods import is_fiscal
 from saanphaen.workflows.imports.readers.values.areas import PROVINCE, thai_area_name
 from saanphaen.workflows.plans.content.checks.findings import Gap, classify_unparsed_text
-from saanphaen.workflows.plans.content.objects.funders import stated_source
+from saanphaen.workflows.plans.content.objects.funders import BUDGET_NAMES, Funder, funded_amounts, stated_source
 from saanphaen.workflows.plans.content.objects.issue_numbers import without_number
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Programme, Project, Target
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
@@ -89,11 +90,23 @@ class ContentFormatter:
         """Whether money is requested for a year outside the plan's period."""
         return any(year not in self.content.frame.years for year in self.content.money())
 
-    def requested_amounts(self, uid: str) -> Mapping[int, int]:
-        """Return the amount that an object requests, in satang by year."""
+    def requested_amounts(self, uid: str, funder: Funder | None = None) -> Mapping[int, int]:
+        """Return the amount that an object requests, or that a project requests of one funder, in satang by year."""
+        if funder:
+            by_year: Counter[int] = Counter()
+            for amount in self.content.map_projects(funded_amounts)[uid]:
+                if amount.year and amount.funder is funder:
+                    by_year[amount.year] += amount.satang
+            return by_year
         if uid not in self._amounts_cache:
             self._amounts_cache[uid] = self.content.money(uid)
         return self._amounts_cache[uid]
+
+    def funder_lines(self, uid: str) -> list[str]:
+        """Return each funder's part of a project's budget, unless one funder pays all of it."""
+        sums = {funder: sum(self.requested_amounts(uid, funder).values()) for funder in Funder}
+        lines = [f"{BUDGET_NAMES[funder]}: {self._format_amount(satang)}" for funder, satang in sums.items() if satang]
+        return lines if len(lines) > 1 else []
 
     def served_objects(self, project: Item[Project], kind: Kind) -> list[Item[Body] | str]:
         """Return the objects of one kind that a project links to, directly or through one of their descendants.

@@ -21,6 +21,7 @@ ROUTES = {
     "findings.fix_cause": OwnVersion("seen", "test_a_colleagues_edits_are_never_overwritten"),
     "findings.match_names": NoOverwrite("It links only names that are still unmatched."),
     "findings.pin": NoOverwrite("It adds a remark or removes one by its id. Remarks cannot be edited."),
+    "findings.save_funders": OwnVersion("shown-", "test_an_older_page_does_not_replace_a_colleagues_funder"),
     "findings.save_rules": OwnVersion("was:", "test_an_older_page_does_not_replace_a_colleagues_rule"),
     "paper_records.allow_signatures": NoOverwrite(
         "The signer's button states a yes or no, and there is no other value."
