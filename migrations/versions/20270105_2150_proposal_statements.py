@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20270105_2150"
-down_revision = "20270105_1915"
+down_revision = "20270105_2140"
 branch_labels = None
 depends_on = None
 

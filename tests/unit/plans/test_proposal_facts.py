@@ -10,6 +10,7 @@ import pytest
 from saanphaen.workflows.plans.content.models import Offer, ProposalTask
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame
+from saanphaen.workflows.plans.content.offers.earlier_reports import reported_basis
 from saanphaen.workflows.plans.content.offers.events import Act, Side, new_event
 from saanphaen.workflows.plans.content.offers.follow_up import _due_date
 from saanphaen.workflows.plans.content.offers.funding import PlanRequests
@@ -97,6 +98,6 @@ def with_inferred_acceptance(proposal):
 )
 def test_an_explanation_of_inferred_facts_lapses_only_if_they_change(answer, reports, is_open):
     proposal = with_inferred_acceptance(with_reports(proposal_after(Side.SENDER, Act.PROPOSE), Side.SENDER, ["own"]))
-    proposal = with_event(proposal, Side.SENDER, Act.ACKNOWLEDGE, target="funded_twice", basis=proposal.reported_basis)
+    proposal = with_event(proposal, Side.SENDER, Act.ACKNOWLEDGE, target="funded_twice", basis=reported_basis(proposal))
     proposal = with_reports(with_event(proposal, Side.RECEIVER, answer, reference="answer"), Side.RECEIVER, reports)
     assert bool(proposal.open_disagreements(Side.SENDER)) == is_open

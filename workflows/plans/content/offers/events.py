@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import hashlib
 from enum import StrEnum
 from typing import Final
 
@@ -85,3 +86,9 @@ _EMPTY_TEXTS: Final = dict.fromkeys(("reference", "reason", "target", "target_na
 def new_event(offer: Offer, side: Side, act: Act, *, at: dt.datetime, **columns: object) -> ProposalEvent:
     """Return an unsaved event about a revision."""
     return ProposalEvent(offer_id=offer.id, side=side, act=act, at=at, **{**_EMPTY_TEXTS, **columns})
+
+
+def basis_of(*events: ProposalEvent | None) -> str:
+    """Return a hash that identifies some events in both installations."""
+    references = " ".join(event.reference or str(event.id) for event in events if event)
+    return hashlib.sha256(references.encode()).hexdigest()[:32]

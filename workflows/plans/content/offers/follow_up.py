@@ -30,14 +30,13 @@ from saanphaen.workflows.organization.structure.calendar_areas import proposed_d
 from saanphaen.workflows.plans.content.errors import SealBroken
 from saanphaen.workflows.plans.content.models import Offer, ProposalTask
 from saanphaen.workflows.plans.content.offers.errors import OfferChanged
-from saanphaen.workflows.plans.content.offers.events import Act, Requested, Side
+from saanphaen.workflows.plans.content.offers.events import Act, Requested, Side, basis_of
 from saanphaen.workflows.plans.content.offers.funding import PlanRequests
 from saanphaen.workflows.plans.content.offers.later_plans import find_later_plan, is_carried_into
 from saanphaen.workflows.plans.content.offers.permissions import acting_side
 from saanphaen.workflows.plans.content.offers.queries import OfferState, find_offer_holder
 from saanphaen.workflows.plans.content.offers.record import (
     Proposal,
-    basis_of,
     get_proposal,
     holders_in_period,
     load_proposals,

@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.plans.content.models import ContentObject
 from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.offers.earlier_reports import new_reports
 from saanphaen.workflows.plans.content.offers.events import Side
 from saanphaen.workflows.plans.content.offers.record import Proposal
 from saanphaen.workflows.plans.models import Cycle, Document
@@ -44,5 +45,5 @@ def is_carried_into(proposal: Proposal, later: Document) -> bool:
     Settled proposals do not follow that plan, so dropping a finished project causes no disagreement.
     """
     changes = [stated.changed_at for stated in proposal.statements.values()]
-    changes += [report.at for side in Side for report in proposal.new_reports(side)]
+    changes += [report.at for side in Side for report in new_reports(proposal, side)]
     return bool(proposal.disagreements) or any(at and later.opened_at and at >= later.opened_at for at in changes)

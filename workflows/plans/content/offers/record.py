@@ -19,6 +19,7 @@ from sqlalchemy.orm import Session, aliased
 from saanphaen.workflows.organization.geography import cluster_of
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
 from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE, FundedAmount, Funder
+from saanphaen.workflows.plans.content.offers.earlier_reports import is_still_explained, reported_statement
 from saanphaen.workflows.plans.content.offers.events import (
     ACCEPTING_ACTS,
     ANSWER_ACTS,
@@ -27,8 +28,8 @@ from saanphaen.workflows.plans.content.offers.events import (
     Disagreement,
     Requested,
     Scope,
-    Share,
     Side,
+    basis_of,
 )
 from saanphaen.workflows.plans.content.offers.queries import OfferState, OfferWithState, is_from_office, offers_to
 from saanphaen.workflows.plans.content.offers.statements import Comparison, Stated, Statement, Terms, by_year, compare
@@ -368,16 +369,6 @@ class Proposal:
         changed_at = self.statements[side].changed_at if side in self.statements else None
         return replace(self, statements={**self.statements, side: Stated(statement, is_confirmed, changed_at)})
 
-    def new_reports(self, side: Side) -> list[ProposalEvent]:
-        """Return a side's reports, without those that only add a share to a report of release 1.0.0."""
-        reports = [event for event in self.events_of(side) if event.act == Act.REPORT]
-        return [
-            report
-            for previous, report in zip([None, *reports], reports, strict=False)
-            if previous is None
-            or (previous.target, previous.target_name, report.target_name) != (report.target, "", Share.SAME)
-        ]
-
     def requested_by(self, side: Side) -> Requested | None:
         """Return what a side's plan requests, or None if that side has not told."""
         statement = self.statement_of(side)
@@ -475,49 +466,14 @@ class Proposal:
         facts = [basis_of(*self.latest_acts), *(sorted((yearly or {}).items()) for yearly in figures)]
         return hashlib.sha256(repr(facts).encode()).hexdigest()[:32]
 
-    @property
-    def reported_basis(self) -> str:
-        """The `basis` as earlier releases computed it from their reports."""
-        return basis_of(*self.latest_acts, *(report for side in Side for report in self.new_reports(side)[-1:]))
-
     def open_disagreements(self, side: Side) -> list[Disagreement]:
         """Return the disagreements that a side has not acknowledged."""
         explained = {
             event.target
             for event in self.events_of(side)
-            if event.act == Act.ACKNOWLEDGE and self._still_applies(event)
+            if event.act == Act.ACKNOWLEDGE and is_still_explained(self, event)
         }
         return [kind for kind in self.disagreements if kind not in explained]
-
-    def _still_applies(self, acknowledgement: ProposalEvent) -> bool:
-        """Return whether the acknowledged facts stand, although the partner's events may have replaced inferred ones.
-
-        Only the installation that inferred the events can recognise such an acknowledgement.
-        """
-        if acknowledgement.basis == self.basis:
-            return True
-        earlier = replace(self, events=self.events[: self.events.index(acknowledgement)])
-        pairs = zip(earlier.latest_acts, self.latest_acts, strict=True)
-        has_same_acts = all(new is old or (new and self.restated.get(new, new) is old) for old, new in pairs)
-        if has_same_acts and acknowledgement.basis == earlier.basis:
-            return True
-        if any(stated.changed_at for stated in self.statements.values()):
-            return False
-        return acknowledgement.basis == self.reported_basis or (
-            has_same_acts
-            and acknowledgement.basis == earlier.reported_basis
-            and all(self._confirms_report(side, next(reversed(earlier.new_reports(side)), None)) for side in Side)
-        )
-
-    def _confirms_report(self, side: Side, known: ProposalEvent | None) -> bool:
-        """Return whether a side's request is unchanged since a report. Its first report is not a change."""
-        reports = self.new_reports(side)
-        if known is None:
-            return len(reports) <= 1
-        if known in reports:
-            return known is reports[-1]
-        later = {report.target for report in reports if report.at > known.at}
-        return {*later, self.requested_by(side)} == {known.target}
 
 
 @dataclass(frozen=True, slots=True)
@@ -527,22 +483,6 @@ class OpenDisagreement:
     proposal: Proposal
     kind: Disagreement
     side: Side
-
-
-def reported_statement(proposal: Proposal, side: Side) -> Statement | None:
-    """Return what a side's events imply without a statement. The reports of earlier releases tell no amounts."""
-    acceptance = proposal.acceptance
-    if (report := proposal.last(side, Act.REPORT)) is None:
-        has_no_project = proposal.is_from_office if side is Side.SENDER else acceptance is None
-        return Statement(Requested.ABSENT, {}) if has_no_project else None
-    requested = Requested(report.target)
-    is_bare_merge = acceptance is not None and acceptance.scope == Scope.WITHOUT_PARTS and not proposal.is_from_office
-    if side is Side.RECEIVER and is_bare_merge and requested is Requested.OWN:
-        requested = Requested.NOTHING  # The report counted the money of the project that absorbed the offer.
-    share = report.target_name
-    if share and not (acceptance and report.basis == basis_of(acceptance)):
-        share = Share.SAME if side is Side.SENDER else ""
-    return Statement(requested, share=str(share))
 
 
 def with_offered_amounts(session: Session, proposals: Sequence[Proposal]) -> list[Proposal]:
@@ -566,12 +506,6 @@ def _version_1_facts(event: ProposalEvent) -> tuple[object, ...]:
 def ends_acceptance(event: ProposalEvent) -> bool:
     """Return whether an answer reverses every earlier acceptance."""
     return event.act in (Act.DECLINE, Act.REFER) and event.scope != Scope.REVISION_ONLY
-
-
-def basis_of(*events: ProposalEvent | None) -> str:
-    """Return a hash that identifies some events in both installations."""
-    references = " ".join(event.reference or str(event.id) for event in events if event)
-    return hashlib.sha256(references.encode()).hexdigest()[:32]
 
 
 def load_proposals(session: Session, holder: Document, *conditions: ColumnElement[bool]) -> list[Proposal]:

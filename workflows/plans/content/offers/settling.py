@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.plans.content.new_plan.copying import copies_by_origin
-from saanphaen.workflows.plans.content.objects.funders import Funder, paid_by
+from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE, Funder, paid_by
 from saanphaen.workflows.plans.content.objects.kinds import Activity
 from saanphaen.workflows.plans.content.objects.tree import ObjectOrigin
 from saanphaen.workflows.plans.content.offers.copies import add_revision, is_unedited
@@ -130,6 +130,8 @@ def settle(uow: UnitOfWork, plan_key: str, offer_id: int, remedy: Remedy, *, bas
             return Settled(is_changed=False, is_for_next_edition=is_signed(copy.document))
         if remedy not in available or basis not in ("", proposal.basis):
             raise OfferChanged(state=proposal.state)
+        if available[remedy].listed:
+            copy.funder_answers.record(uow, copy.document, CLUSTER_SOURCE, Funder.CLUSTER)
         if side is Side.SENDER:
             _set_province_share(uow.session, copy, proposal, draft.statement(proposal, side), available[remedy])
         else:

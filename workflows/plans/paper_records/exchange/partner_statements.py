@@ -12,9 +12,10 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.offers.earlier_reports import reported_statement
 from saanphaen.workflows.plans.content.offers.events import Requested, Side
 from saanphaen.workflows.plans.content.offers.funding import PlanRequests
-from saanphaen.workflows.plans.content.offers.record import Proposal, reported_statement
+from saanphaen.workflows.plans.content.offers.record import Proposal
 from saanphaen.workflows.plans.content.offers.recording import record_statement
 from saanphaen.workflows.plans.content.offers.statements import Stated, Statement
 from saanphaen.workflows.plans.models import Document

@@ -1,0 +1,77 @@
+"""Reads the reports that earlier releases wrote instead of statements, and the explanations that rest on them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from saanphaen.workflows.plans.content.models import ProposalEvent
+from saanphaen.workflows.plans.content.offers.events import Act, Requested, Scope, Share, Side, basis_of
+from saanphaen.workflows.plans.content.offers.statements import Statement
+
+if TYPE_CHECKING:
+    from saanphaen.workflows.plans.content.offers.record import Proposal
+
+
+def reported_statement(proposal: Proposal, side: Side) -> Statement | None:
+    """Return what a side's events imply without a statement. The reports of earlier releases tell no amounts."""
+    acceptance = proposal.acceptance
+    if (report := proposal.last(side, Act.REPORT)) is None:
+        has_no_project = proposal.is_from_office if side is Side.SENDER else acceptance is None
+        return Statement(Requested.ABSENT, {}) if has_no_project else None
+    requested = Requested(report.target)
+    is_bare_merge = acceptance is not None and acceptance.scope == Scope.WITHOUT_PARTS and not proposal.is_from_office
+    if side is Side.RECEIVER and is_bare_merge and requested is Requested.OWN:
+        requested = Requested.NOTHING  # The report counted the money of the project that absorbed the offer.
+    share = report.target_name
+    if share and not (acceptance and report.basis == basis_of(acceptance)):
+        share = Share.SAME if side is Side.SENDER else ""
+    return Statement(requested, share=str(share))
+
+
+def new_reports(proposal: Proposal, side: Side) -> list[ProposalEvent]:
+    """Return a side's reports, without those that only add a share to a report of release 1.0.0."""
+    reports = [event for event in proposal.events_of(side) if event.act == Act.REPORT]
+    return [
+        report
+        for previous, report in zip([None, *reports], reports, strict=False)
+        if previous is None
+        or (previous.target, previous.target_name, report.target_name) != (report.target, "", Share.SAME)
+    ]
+
+
+def reported_basis(proposal: Proposal) -> str:
+    """Return the `basis` as earlier releases computed it from their reports."""
+    return basis_of(*proposal.latest_acts, *(report for side in Side for report in new_reports(proposal, side)[-1:]))
+
+
+def is_still_explained(proposal: Proposal, acknowledgement: ProposalEvent) -> bool:
+    """Return whether the acknowledged facts stand, although the partner's events may have replaced inferred ones.
+
+    Only the installation that inferred the events can recognise such an acknowledgement.
+    """
+    if acknowledgement.basis == proposal.basis:
+        return True
+    earlier = replace(proposal, events=proposal.events[: proposal.events.index(acknowledgement)])
+    pairs = zip(earlier.latest_acts, proposal.latest_acts, strict=True)
+    has_same_acts = all(new is old or (new and proposal.restated.get(new, new) is old) for old, new in pairs)
+    if has_same_acts and acknowledgement.basis == earlier.basis:
+        return True
+    if any(stated.changed_at for stated in proposal.statements.values()):
+        return False
+    return acknowledgement.basis == reported_basis(proposal) or (
+        has_same_acts
+        and acknowledgement.basis == reported_basis(earlier)
+        and all(_confirms_report(proposal, side, next(reversed(new_reports(earlier, side)), None)) for side in Side)
+    )
+
+
+def _confirms_report(proposal: Proposal, side: Side, known: ProposalEvent | None) -> bool:
+    """Return whether a side's request is unchanged since a report. Its first report is not a change."""
+    reports = new_reports(proposal, side)
+    if known is None:
+        return len(reports) <= 1
+    if known in reports:
+        return known is reports[-1]
+    later = {report.target for report in reports if report.at > known.at}
+    return {*later, proposal.requested_by(side)} == {known.target}
