@@ -582,6 +582,29 @@ def test_a_call_sets_the_dates_and_later_files_show_a_return_and_its_revision_as
         )
 
 
+def test_the_pdf_prints_the_amounts_that_the_file_states_and_the_last_file_received(pair):
+    cluster, lampang = pair
+    uid = lampang.do(add, Project(name="ฝาย"))
+    lampang.do(add, Activity(name="งาน", money=(Money(year=2028, satang=400_000_000),)), uid)
+    lampang.submit("/offers", "/offers", uid=uid, note=NOTE)
+    cluster.receive(lampang.issue(OFFERS))
+    answer(cluster, uid, "taken", "ตามมติ")
+    (activity,) = cluster.content().every(Activity)
+
+    def cut_and_move(uow, key):
+        with edit_working_copy(uow, key) as copy:
+            copy.change(activity.uid, Activity(name="งาน", money=(Money(year=2029, satang=275_000_000),)))
+
+    cluster.do(cut_and_move)
+    pdf = cluster.issue("answers:TH-52:0")
+
+    (stated,) = data_in(pdf)["statement"]
+    assert (stated["own"], "edition" in stated) == ([{"year": 2029, "satang": 275_000_000}], False)
+    assert [text in printed(pdf) for text in ("2572", "2,750,000.00", "0017.2/101")] == [True] * 3
+    assert "The sender's draft requests 2,750,000 baht in 2029." in lampang.receive(pdf)
+    assert texts(lampang.page("/exchange"), "//*[@data-received-by-partner]")
+
+
 def test_a_file_shows_its_size_and_can_be_timestamped_on_its_way(pair):
     cluster, lampang = pair
     lampang.submit("/offers", "/offers", uid=lampang.do(add, Project(name="ฝาย")), note=NOTE)

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.web.administration.restores.finish import finish_restore
+from saanphaen.web.administration.restores.restore import record_recovery
 from saanphaen.workflows.plans.content.offers.events import Side
 
 PROVINCE, CLUSTER = Side.SENDER, Side.RECEIVER
@@ -108,6 +110,7 @@ def test_the_answers_that_a_restored_cluster_has_forgotten_no_longer_count(mail,
     assert "The sender has forgotten: road\nAccepted into the plan · 4 baht" in preview
     assert "File that the sender has forgotten" in preview
     assert (province.positions()["road"][1], province.settled()) == ("open", [])
+    assert "data-forgotten" in province.office.browser("planner").get(f"/plans/{province.key}/offers/1").text
     assert send_what_is_due(mail) == 1
     assert province.positions() == cluster.positions()
     cluster.play("taken", "road")
@@ -166,8 +169,11 @@ def test_nothing_is_settled_after_a_restore_until_the_partner_has_replied(mail):
     offer(mail, "road", 4)
     agree(mail, "road")
 
-    province.restore(province.back_up())
+    office = province.office
+    with office.engine.unit_of_work() as uow:
+        record_recovery(uow, office.settings.data_dir)
 
+    assert finish_restore(office.engine, keep_sessions=office.settings.keep_sessions).exchanges == {office.key: ["NU1"]}
     assert province.settled() == []
     assert send_what_is_due(mail) == 2
     assert_agreed(mail, road=(4, 4, 0))

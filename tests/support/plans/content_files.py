@@ -70,7 +70,12 @@ def as_file(items) -> bytes:
     return rows.file_from_rows(plans.FRAME, written)
 
 
-def example(uid="p1"):
+def documented_example():
     """Return the manual's example."""
-    text = MANUAL.read_text("utf-8").partition("```json")[2].partition("```")[0]
+    return orjson.loads(MANUAL.read_text("utf-8").partition("```json")[2].partition("```")[0])
+
+
+def example(uid="p1"):
+    """Return a file of offers in version 1, which needs no events and no statement."""
+    text = (Path(__file__).parents[2] / "fixtures" / "exchange_version_1.json").read_text("utf-8")
     return orjson.loads(text.replace('"p1"', f'"{uid}"'))

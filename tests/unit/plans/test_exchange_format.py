@@ -15,13 +15,13 @@ from saanphaen.workflows.plans.paper_records.exchange.errors import PackageMalfo
 from saanphaen.workflows.plans.paper_records.exchange.package import write_package
 from saanphaen.workflows.plans.paper_records.exchange.parsing import read_package
 from tests.support.files.hostile_files import pdf
-from tests.support.plans.content_files import example
+from tests.support.plans.content_files import documented_example, example
 
 CONTENT = ("offers", 0, "content")
 
 
 def changed(path, value):
-    data = part = example()
+    data = part = documented_example()
     for key in path[:-1]:
         part = part[key]
     part[path[-1]] = value
@@ -37,7 +37,7 @@ def paths_in(value, path=()):
 
 def test_the_documented_example_survives_reading_and_writing():
     expected = changed((*CONTENT, "objects", 1, "body", "money", 0, "stage"), "asked")
-    assert orjson.loads(write_package(read_package(orjson.dumps(example())))) == orjson.loads(expected)
+    assert orjson.loads(write_package(read_package(orjson.dumps(documented_example())))) == orjson.loads(expected)
 
 
 @pytest.mark.parametrize(
@@ -45,6 +45,14 @@ def test_the_documented_example_survives_reading_and_writing():
     [
         (("version",), 4, PackageTooNew),
         ((*CONTENT, "schema"), 99, PackageTooNew),
+        (("version",), 2, PackageMalformed),
+        (("statement",), [], PackageMalformed),
+        (("statement", 0, "requested"), "absent", PackageMalformed),
+        (("statement", 0, "own", 0, "satang"), -1, PackageMalformed),
+        (("statement", 0, "own", 0, "year"), 99999, PackageMalformed),
+        (("statement", 0, "own"), [{"year": 2028, "satang": 1}] * 2, PackageMalformed),
+        (("received", 0, "at"), "2026-11-24", PackageMalformed),
+        (("held_offers",), example()["offers"], PackageMalformed),
         (("unknown",), 1, PackageMalformed),
         (("kind",), "edition", PackageMalformed),
         (("issuer", "at"), "2026-11-24T02:30:00", PackageMalformed),
@@ -63,7 +71,7 @@ def test_data_that_breaks_the_format_is_refused(path, value, error):
 
 
 def test_any_value_in_any_field_is_either_refused_or_read_consistently():
-    for path in paths_in(example()):
+    for path in paths_in(documented_example()):
         for value in (None, True, -1, 2**63, 1.5, "", "content", [], ["content"], {}, {"content": 1}):
             package = None
             with suppress(PackageMalformed, PackageTooNew):

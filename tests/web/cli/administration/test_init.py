@@ -322,6 +322,7 @@ def test_the_scope_changes_only_when_the_operator_names_one(machine: Machine) ->
     assert ("PostgreSQL is recommended" in national) == machine.url.startswith("sqlite")
     provincial = machine.begin("--serves", "TH-55").stdout
     assert ("Nan (TH-55)" in provincial, "PostgreSQL is recommended" in provincial) == (True, False)
+    assert ["National review needs one shared" in output for output in (national, provincial)] == [False, True]
     assert "Nan (TH-55)" in machine.begin().stdout
     assert "(NU2)" in machine.begin("--serves", "nu2").stdout
     assert machine("scope", "--serves", "TH-99").exit_code == 2

@@ -22,6 +22,7 @@ from saanphaen.workflows.plans.content.offers.answering import joint_outcomes
 from saanphaen.workflows.plans.content.offers.events import Act, Side
 from saanphaen.workflows.plans.content.offers.funding import PlanRequests
 from saanphaen.workflows.plans.content.offers.issues import issues_by_proposal
+from saanphaen.workflows.plans.content.offers.partner_events import forgotten_events
 from saanphaen.workflows.plans.content.offers.queries import OfferWithState, indexed_projects
 from saanphaen.workflows.plans.content.offers.record import Funding, Position, Proposal
 from saanphaen.workflows.plans.content.projects.budget_totals import count_omitted_from_budget, project_budget
@@ -148,10 +149,11 @@ def _own_requests(read: Reading, workspace: Workspace) -> PlanRequests:
 def _record(read: Reading, proposal: Proposal, side: Side) -> dict[str, Any]:
     """Only the people of the reader's own side are named."""
     authors = {event.author for event in proposal.events_of(side) if event.author}
+    forgotten = () if proposal.is_from_office else forgotten_events(read.session, proposal)
     return {
         "proposal": proposal,
         "sides": list(Side),
-        "history": _history(proposal),
+        "history": sorted([*_history(proposal), *forgotten], key=lambda event: event.id),
         "authors": directory().names_of(read.session, authors),
     }
 

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
 from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTS, Act, Scope, Side
 from saanphaen.workflows.plans.content.offers.follow_up import lock_holder, reconcile
 from saanphaen.workflows.plans.content.offers.queries import OfferState
-from saanphaen.workflows.plans.content.offers.record import Position, load_proposals
+from saanphaen.workflows.plans.content.offers.record import Position, Proposal, load_proposals
 from saanphaen.workflows.plans.content.offers.recording import notify_of_changed_share, record_statement
 from saanphaen.workflows.plans.content.offers.statements import Stated
 from saanphaen.workflows.plans.content.storage.offer_notifications import notify_of_offers
@@ -61,6 +64,12 @@ def add_partner_events(
     reconcile(uow, holder)
     _notify_of_import(uow, holder, {event for event in news if event.side == side}, states)
     return added
+
+
+def forgotten_events(session: Session, proposal: Proposal) -> Sequence[ProposalEvent]:
+    """Return the acts that no longer count, because the partner forgot them when it was restored from a backup."""
+    events = select(ProposalEvent).where(ProposalEvent.offer_id.in_([item.row.id for item in proposal.revisions]))
+    return session.scalars(events.where(ProposalEvent.forgotten_in != "", ProposalEvent.act != Act.REPORT)).all()
 
 
 def _notify_of_import(
