@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.plans.content.new_plan.copying import copies_by_origin
-from saanphaen.workflows.plans.content.objects.funders import Funder, paid_by
+from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE, Funder, paid_by
 from saanphaen.workflows.plans.content.objects.kinds import Activity
 from saanphaen.workflows.plans.content.objects.tree import ObjectOrigin
 from saanphaen.workflows.plans.content.offers.copies import add_revision, is_unedited
@@ -131,6 +131,8 @@ def settle(uow: UnitOfWork, plan_key: str, offer_id: int, remedy: Remedy, *, bas
         if remedy not in available or basis not in ("", proposal.basis):
             raise OfferChanged(state=proposal.state)
         if side is Side.SENDER:
+            if available[remedy].listed:
+                copy.funder_answers.record(uow, copy.document, CLUSTER_SOURCE, Funder.CLUSTER)
             _set_province_share(uow.session, copy, proposal, draft.statement(proposal, side), available[remedy])
         else:
             _set_cluster_share(uow.session, copy, proposal, available[remedy].own)
