@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import json
 from contextlib import closing
 
@@ -92,6 +93,11 @@ def _pages_open(product, expected):
     assert _missing(planner, f"{content}/content/compare", documents.AMENDMENT) == []
     assert _missing(planner, f"/plans/{LAMPANG}?tab=documents", *(f"{kind}.pdf" for kind in documents.LETTERS)) == []
     assert _missing(product.app.test_client(), f"/check/{code}", "ลำปาง") == []
+    printed = [path for path in expected["downloads"] if "/papers/" in path or "/letters/" in path]
+    assert printed
+    for path in printed:
+        with planner.get(path) as file:
+            assert "data-recognised" in planner.post("/check", {"file": (io.BytesIO(file.data), "file")}).text, path
 
 
 def _consultation_is_published(product):

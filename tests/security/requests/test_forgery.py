@@ -11,6 +11,7 @@ from itsdangerous import URLSafeTimedSerializer
 from werkzeug.test import TestResponse
 
 from saanphaen.web.core.permissions.access_terms import AccessTarget, Route
+from saanphaen.workflows.plans.documents.models import PrintedFile
 from saanphaen.workflows.plans.models import FileRead
 from tests.support.files.word_files import document, p
 from tests.support.security.permission_requests import form_of
@@ -28,6 +29,7 @@ LEFT_BY_READING: Final = {
 }
 LEFT_BY_FOLLOWING: Final = {("note_notification", "read_at")}  # Route.trace says so on the auditors' page
 LEFT_BY_DOWNLOADING: Final = {("plan_file_read", column.name) for column in FileRead.__table__.columns}
+LEFT_BY_PRINTING: Final = {("paper_printed_file", column.name) for column in PrintedFile.__table__.columns}
 LEFT_BY_ANALYTICS: Final = {
     (name, column.name)
     for name, table in FileRead.metadata.tables.items()
@@ -153,6 +155,8 @@ def test_reading_leaves_the_database_as_it_was(permission_site: PermissionSite, 
     before = permission_site.dump()
 
     answer = permission_site.ask(who.name, method, address)
+    if method == "GET" and "Content-Disposition" in answer.headers:
+        allowed = allowed | LEFT_BY_PRINTING  # the file's hash, which names no reader
     permission_site.product.clock.advance(minutes=-3)
 
     is_there = {line.target for line in route.lines} != {

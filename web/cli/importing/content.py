@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from saanphaen.workflows.plans.content.imports.preview import ListImportProposal
     from saanphaen.workflows.plans.content.queries import EditionContent
     from saanphaen.workflows.plans.documents.errors import NotPrinted
+    from saanphaen.workflows.plans.documents.print_records import PrintSource
 
 
 def _validate_plan_key(_context: click.Context, _parameter: click.Parameter, key: str) -> str:
@@ -255,15 +256,17 @@ def _export_forms(plan: str, edition: int | None, file_format: str) -> bytes:
     from saanphaen.web.cli.context import open_installation, read_settings
     from saanphaen.workflows.plans.content.queries import content_file
     from saanphaen.workflows.plans.documents.forms import Format
+    from saanphaen.workflows.plans.documents.print_records import PrintSource
     from saanphaen.workflows.plans.documents.queries import stored_document_or_manuscript
 
     with open_installation() as engine, engine.reading() as read:
         file = content_file(read, plan, edition)[1]
         site = read_settings().printed_site_url
+        source = PrintSource.of_content(read.session, file)
         document = stored_document_or_manuscript(read.session, file, Format(file_format), site=site, now=read.now)
     if isinstance(document, bytes):
         return document
-    return document.print(Format(file_format), _report_render_error)[0]
+    return _recorded(document.print(Format(file_format), _report_render_error)[0], source)
 
 
 def _export_book(plan: str, edition: int | None, file_format: str) -> bytes:
@@ -273,16 +276,28 @@ def _export_book(plan: str, edition: int | None, file_format: str) -> bytes:
     from saanphaen.workflows.plans.content.queries import content_file
     from saanphaen.workflows.plans.documents.book_jobs import book_manuscript, read_stored_book
     from saanphaen.workflows.plans.documents.forms import BookFormat
+    from saanphaen.workflows.plans.documents.print_records import PrintSource
 
     with open_installation() as engine, engine.reading() as read:
         file = content_file(read, plan, edition)[1]
         site = read_settings().printed_site_url
+        source = PrintSource.of_content(read.session, file)
         manuscript = book_manuscript(read.session, file, site=site, now=read.now)
         stored_book = read_stored_book(read.session, file, BookFormat(file_format)) if manuscript.imprint.code else None
-    return (
-        stored_book
-        or manuscript.print_book(_report_render_error, files=file_store(read_settings()))[0][BookFormat(file_format)]
-    )
+    if stored_book:
+        return stored_book
+    books = manuscript.print_book(_report_render_error, files=file_store(read_settings()))[0]
+    return _recorded(books[BookFormat(file_format)], source)
+
+
+def _recorded(body: bytes, source: PrintSource) -> bytes:
+    """Keep the hash of a file that was printed now, so that `/check` recognises it."""
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.workflows.plans.documents.print_records import record_print
+
+    with open_installation() as engine, engine.unit_of_work() as uow:
+        record_print(uow.session, body, source, uow.now)
+    return body
 
 
 def _report_render_error(version: str, error: NotPrinted) -> None:

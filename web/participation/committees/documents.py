@@ -8,11 +8,11 @@ from flask import Response, abort, render_template
 from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.core.composition import Reading, current_access, reading
-from saanphaen.web.core.http.downloads import download
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import background, signed_in
 from saanphaen.web.plans.attachments.files import log_file_access
+from saanphaen.web.plans.documents.printed_downloads import download_print
 from saanphaen.web.plans.documents.reports import download_report, requested_format
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.participation.committees.agenda import PackJob
@@ -44,7 +44,7 @@ def notice(meeting_id: int) -> Response:
     with printing_turn():
         body = order.print(suffix)[0][suffix]
     name = f"{LETTER_DEFINITIONS[order.facts.kind].name} ครั้งที่ {number}.{suffix}"
-    return download(body, name, MEDIA_TYPES[suffix], ascii_name=f"meeting-notice.{suffix}")
+    return download_print(body, name, MEDIA_TYPES[suffix], ascii_name=f"meeting-notice.{suffix}")
 
 
 @signed_in
@@ -71,7 +71,7 @@ def pack(meeting_id: int) -> Response:
     sha256 = hashlib.sha256(body).hexdigest()
     for document_id in document_ids:
         log_file_access(UnattachedFile(document_id, name, sha256), FileAccessMethod.SAVED, is_continuation=False)
-    return download(body, name, "application/pdf", ascii_name="meeting-pack.pdf")
+    return download_print(body, name, "application/pdf", ascii_name="meeting-pack.pdf")
 
 
 @signed_in

@@ -11,7 +11,6 @@ from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
 from saanphaen.web.core.composition import Reading, composition, reading
-from saanphaen.web.core.http.downloads import download
 from saanphaen.web.core.pagination import int_cursor, offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -26,6 +25,7 @@ from saanphaen.web.participation.invitations.page import (
     participation_chart,
     personal_url,
 )
+from saanphaen.web.plans.documents.printed_downloads import download_print
 from saanphaen.web.plans.documents.reports import download_report
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.participation.invitations.queries import get_invitee, is_link_valid, list_invitees
@@ -73,7 +73,9 @@ def letters(unit: str, round_id: int) -> Response:
         original = build_master_letter(read, meeting.round, settings.printed_site_url)
     with printing_turn():
         body = original.print_for(recipients, online=settings.public_site)
-    return download(body, f"{original.letter.forms.imprint.title}.pdf", "application/pdf", ascii_name="invitations.pdf")
+    return download_print(
+        body, f"{original.letter.forms.imprint.title}.pdf", "application/pdf", ascii_name="invitations.pdf"
+    )
 
 
 @blueprint.get(f"{MEETING_PATH}/sign-in-list")

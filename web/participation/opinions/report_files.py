@@ -17,7 +17,8 @@ from flask import Response, abort, current_app
 
 from saanphaen.engine import Cache
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.http.downloads import download, download_sheet
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.web.plans.documents.printed_downloads import download_print
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.files.kinds import XLSX
 from saanphaen.workflows.core.spreadsheets import ExportSheet, Value, as_workbook
@@ -56,7 +57,7 @@ def report_download(forms: Forms, suffix: str) -> Response | None:
     if content is None:
         return None
     media_type = "application/pdf" if suffix == "pdf" else XLSX
-    return download(content, f"{TITLE}.{suffix}", media_type)
+    return download_print(content, f"{TITLE}.{suffix}", media_type)
 
 
 def _as_sheet(forms: Forms) -> ExportSheet:

@@ -20,6 +20,7 @@ from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.labels import SECTORS
 from saanphaen.web.participation.surveys.blueprint import SURVEY_PATH, blueprint, load_survey, printed_url
 from saanphaen.web.participation.surveys.labels import AUDIENCES, group_tables
+from saanphaen.web.plans.documents.printed_downloads import download_print
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.files.kinds import XLSX
 from saanphaen.workflows.core.spreadsheets import ExportSheet, Value, as_workbook
@@ -50,7 +51,7 @@ def poster(survey_id: int) -> Response:
         scan = _("Scan with LINE or the camera of your telephone")
         notice = Notice(NoticeKind.POSTER, survey.owner.name_th, survey.title, describe_last_day(survey), url, scan)
     with heavy_computation():
-        return download(render_notice(notice, day), f"survey-{survey_id}-poster.pdf", "application/pdf")
+        return download_print(render_notice(notice, day), f"survey-{survey_id}-poster.pdf", "application/pdf")
 
 
 @blueprint.get(f"{SURVEY_PATH}/form.pdf")
@@ -61,7 +62,7 @@ def paper_form(survey_id: int) -> Response:
     with reading() as read, force_locale("th"), heavy_computation():
         survey = load_survey(read, survey_id)[0]
         pdf = printed_form(survey, _paper_questions(survey), day_of(read.now))
-    return download(pdf, f"survey-{survey_id}-form.pdf", "application/pdf")
+    return download_print(pdf, f"survey-{survey_id}-form.pdf", "application/pdf")
 
 
 @blueprint.get(f"{SURVEY_PATH}/form.xlsx")

@@ -19,7 +19,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import composition, reading, transact
 from saanphaen.web.core.forms.confirmations import confirm_outcome
-from saanphaen.web.core.http.downloads import download, download_sheet
+from saanphaen.web.core.http.downloads import download_sheet
 from saanphaen.web.core.inputs import Action, Many, RecordId
 from saanphaen.web.core.pagination import offset_page, page_number
 from saanphaen.web.core.permissions import expect
@@ -34,6 +34,7 @@ from saanphaen.web.participation.surveys.blueprint import (
     redirect_to_survey,
 )
 from saanphaen.web.participation.surveys.exports import describe_last_day
+from saanphaen.web.plans.documents.printed_downloads import download_print
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.spreadsheets import ExportSheet
 from saanphaen.workflows.participation.documents.surveys import printed_slips
@@ -135,7 +136,7 @@ def slips(survey_id: int) -> Response:
             "This link accepts one reply from your organisation."
         )
         pdf = printed_slips(survey, named_links, f"{link_terms} {describe_last_day(survey)}", day_of(read.now))
-    return download(pdf, f"survey-{survey_id}-slips.pdf", "application/pdf")
+    return download_print(pdf, f"survey-{survey_id}-slips.pdf", "application/pdf")
 
 
 def _personal_url(invitee: SurveyInvitee) -> str:

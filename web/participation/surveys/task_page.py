@@ -15,6 +15,7 @@ from saanphaen.web.core.composition import Reading, composition, current_access,
 from saanphaen.web.core.runtime.cpu_slots import heavy_computation
 from saanphaen.web.core.task_panels.registry import Panels
 from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.plans.documents.printed_downloads import REPORT, keep_hash
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.files.kinds import KIND_OF_TYPE, PDF
@@ -102,6 +103,7 @@ def _attach_report(task: Task) -> None:
     try:
         with heavy_computation():
             pdf = print_report(report, "pdf")
+        keep_hash(pdf, REPORT)
         stored = composition().files.put_generated(pdf, KIND_OF_TYPE[PDF])
         transact(
             lambda uow: attach_file(uow, key, stored, name=_REPORT_FILE_NAME, role=FileRole.SURVEY, to_edition=False)

@@ -25,7 +25,7 @@ from saanphaen.web.plans.documents.views import blueprint, serve_document
 from saanphaen.web.plans.plan_page.page import may_draft
 from saanphaen.web.plans.working_copy import plan_url_arguments
 from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
-from saanphaen.workflows.plans.documents.models import StoredLetter
+from saanphaen.workflows.plans.documents.models import PrintKind, StoredLetter
 from saanphaen.workflows.plans.documents.official_letters.context import LetterContext
 from saanphaen.workflows.plans.documents.official_letters.printing import (
     current_version_and_letterhead,
@@ -37,6 +37,7 @@ from saanphaen.workflows.plans.documents.official_letters.printing import (
     may_read_letter,
     resolution_slips_of_task,
 )
+from saanphaen.workflows.plans.documents.print_records import PrintSource
 from saanphaen.workflows.plans.documents.rendering.filled_forms import DRAFT
 from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind, letter_kinds_at_step
 from saanphaen.workflows.plans.editions.generated_minutes import CommitteeMeeting, committee_meetings
@@ -199,7 +200,8 @@ def serve_letter(document: Document, kind: LetterKind, suffix: str, body: bytes,
     if is_draft:
         name = DRAFT + name
     # A letter has no file row, so an unsaved one stands in for the access log.
-    return serve_document(PlanFile(id=0, document_id=document.id), name, suffix, body)
+    source = PrintSource(PrintKind.DRAFT, document.id) if is_draft else None
+    return serve_document(PlanFile(id=0, document_id=document.id), name, suffix, body, source)
 
 
 def _rows(read: Reading, letters: Sequence[LetterContext], prints: Sequence[StoredLetter]) -> list[LetterRow]:

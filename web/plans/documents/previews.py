@@ -15,10 +15,10 @@ from sqlalchemy import select
 from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import Reading, composition, reading
-from saanphaen.web.core.http.downloads import download
 from saanphaen.web.plans.attachments.read_permissions import readable_contents
 from saanphaen.web.plans.documents.letter_page import LETTER_NAMES, readable_letters, serve_letter
 from saanphaen.web.plans.documents.page import FORMATS
+from saanphaen.web.plans.documents.printed_downloads import DRAFT, download_print
 from saanphaen.web.plans.documents.views import serve_document
 from saanphaen.web.plans.plan_page.page import visible_document
 from saanphaen.workflows.plans.documents import form_versions
@@ -69,7 +69,7 @@ def preview(style: DocumentStyle, sample: str, *, plan: str, kind: LetterKind, d
             return _preview_content(style, plan, form)
         with printing_turn():
             body = form_versions.render_sample(style, day, sealed=True, form=form)
-    return download(body, f"sample.{suffix}", MEDIA_TYPES[suffix])
+    return download_print(body, f"sample.{suffix}", MEDIA_TYPES[suffix], source=DRAFT)
 
 
 def _preview_letter(style: DocumentStyle, plan: str, kind: LetterKind, suffix: str) -> Response | str:
@@ -102,4 +102,4 @@ def _preview_content(style: DocumentStyle, plan: str, form: Format | BookFormat)
         else:
             name = form.file_name
             body = preview_manuscript.print_book(lambda _version, _error: None, files=composition().files)[0][form]
-    return serve_document(file, f"ตัวอย่าง {name}", form.suffix, body)
+    return serve_document(file, f"ตัวอย่าง {name}", form.suffix, body, DRAFT)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from flask import Response, abort
 
-from saanphaen.web.core.http.downloads import download
 from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.plans.documents.printed_downloads import download_print
 from saanphaen.workflows.plans.documents.forms import MEDIA_TYPES
 from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
 from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
@@ -38,4 +38,4 @@ def download_report(report: PrintableReport, style: DocumentStyle | None = None)
         body = print_report(report_in_digits(report, style) if style else report, suffix, style)
     name = " ".join(f"{report.title} {report.subtitle}".replace("/", "-").split())
     name = name.encode()[:230].decode(errors="ignore")  # file systems allow 255 bytes
-    return download(body, f"{name}.{suffix}", MEDIA_TYPES[suffix], ascii_name=f"report.{suffix}")
+    return download_print(body, f"{name}.{suffix}", MEDIA_TYPES[suffix], ascii_name=f"report.{suffix}")

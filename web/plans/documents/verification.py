@@ -1,4 +1,4 @@
-"""The public page that checks a document by its printed code, or by the office seal on its file.
+"""The public page that checks a document by its printed code, or by the hash and office seal of its file.
 
 The code is the start of a hash and identifies an edition (version) of a plan. The office seal is a digital signature.
 """
@@ -24,6 +24,7 @@ from saanphaen.web.plans.documents.views import blueprint
 from saanphaen.web.plans.seals import labels as seal_labels
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.plans.documents.print_orders import CODE_LENGTH
+from saanphaen.workflows.plans.documents.printed_files import recognise_file
 from saanphaen.workflows.plans.documents.queries import find_editions_by_code
 from saanphaen.workflows.plans.seals.verification import MAX_PDF_BYTES, check_file
 
@@ -54,17 +55,24 @@ def ask_code() -> Response | tuple[str, int]:
 @takes_files
 @describe_route(_l("Check the office seal"), expect.ANYONE.checked)
 def check_seal() -> tuple[str, int]:
-    """Check the office seal on an uploaded PDF, which is not stored."""
+    """Look an uploaded file up by its hash, and check its office seal. The file is not stored."""
     upload = request.files.get("file")
     if not _VERIFICATION_LOCK.acquire(timeout=_WAIT_SECONDS):
         abort(429)
     try:
         with reading() as read:
-            sealed, refusal = check_file(read.session, upload.read(MAX_PDF_BYTES + 1) if upload else b"", read.now)
-            is_ours = sealed is not None and sealed.is_own and refusal is None
+            body = upload.read(MAX_PDF_BYTES + 1) if upload else b""
+            recognised = recognise_file(read, body) if body else None
+            sealed, refusal = check_file(read.session, body, read.now)
+            if recognised and sealed is None:
+                refusal = None  # The hash proves the file, which needs no seal.
+            found = [recognised.edition] if recognised and recognised.edition else []
+            if sealed and sealed.is_own and not (found or refusal):
+                found = find_editions_by_code(read.session, sealed.statement.edition_hash)
             page = render_template(
                 "papers/check.html",
-                found=find_editions_by_code(read.session, sealed.statement.edition_hash) if sealed and is_ours else (),
+                found=found,
+                recognised=recognised,
                 sealed=sealed,
                 refusal=refusal,
                 refusal_message=user_message(refusal) if refusal else "",
@@ -90,8 +98,11 @@ def largest_checked_file() -> int:
 def check(mark: str) -> tuple[str, int]:
     """Show the plan, edition, state and latest reviewing body of the document with this code."""
     with reading() as read:
-        matches = find_editions_by_code(read.session, canonical(mark).lower())
-        return render_template("papers/check.html", found=matches, entered_code=mark), 200 if matches else 404
+        code = canonical(mark).lower()
+        matches = find_editions_by_code(read.session, code)
+        is_complete = re.fullmatch(f"[0-9a-f]{{{CODE_LENGTH},64}}", code) is not None
+        page = render_template("papers/check.html", found=matches, entered_code=mark, is_complete_code=is_complete)
+        return page, 200 if matches else 404
 
 
 @blueprint.app_template_filter()

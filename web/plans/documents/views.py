@@ -32,6 +32,7 @@ from saanphaen.web.plans.documents.page import (
     load_generated_documents,
     troubles_of,
 )
+from saanphaen.web.plans.documents.printed_downloads import keep_hash
 from saanphaen.web.plans.documents.reports import requested_format
 from saanphaen.web.plans.plan_page.page import may_draft
 from saanphaen.web.plans.plan_page.reason_form import ReasonForm
@@ -56,6 +57,7 @@ from saanphaen.workflows.plans.documents.errors import NotPrinted
 from saanphaen.workflows.plans.documents.forms import MEDIA_TYPES, BookFormat, Format
 from saanphaen.workflows.plans.documents.models import BookPrinting, EarlierBook
 from saanphaen.workflows.plans.documents.print_data import file_name
+from saanphaen.workflows.plans.documents.print_records import PrintSource
 from saanphaen.workflows.plans.documents.queries import stored_document_or_manuscript
 from saanphaen.workflows.plans.documents.render_job import FormRenderer
 from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
@@ -120,6 +122,7 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
         documents = load_generated_documents(read.session, cycle, unit, file_id)
         if documents.state and form not in documents.stored_formats:
             return redirect(documents.url(), code=303)
+        printed_from = PrintSource.of_content(read.session, file)
         try:
             site = composition().settings.printed_site_url
             output = stored_document_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
@@ -136,7 +139,7 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
             # The category "late" is styled as an error.
             flash(describe_rendering_error(error.trouble, error.said, error.line), "late")
             return redirect(documents.url(), code=303)
-    return serve_document(file, name, Format(form).suffix, output)
+    return serve_document(file, name, Format(form).suffix, output, printed_from)
 
 
 def _serve_annual_document(cycle: str, unit: str, file_id: int, annual_document: AnnualDocument) -> Response:
@@ -149,10 +152,11 @@ def _serve_annual_document(cycle: str, unit: str, file_id: int, annual_document:
         if source.annual is None:
             abort(404)
         edition = read.session.get_one(Edition, file.edition_id)
+        printed_from = PrintSource.of_content(read.session, file)
         annual = source.annual.with_replies(read.session, edition, day_of(read.now))
     with printing_turn():
         body, _style = source.print_annual(annual, lambda printer: printer.print(annual_document, suffix, project))
-    return serve_document(file, f"{annual_document.label(document.level)}.{suffix}", suffix, body)
+    return serve_document(file, f"{annual_document.label(document.level)}.{suffix}", suffix, body, printed_from)
 
 
 @blueprint.app_template_global()
@@ -170,6 +174,7 @@ def _serve_book(cycle: str, unit: str, file_id: int, form: BookFormat) -> Respon
     body: bytes | None
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
+        printed_from = PrintSource.of_content(read.session, file)
         try:
             if (copy_id := DocumentQuery().copy_id) is not None:
                 prints = {str(book.id): book for book in _earlier_books(read, file)}
@@ -180,11 +185,15 @@ def _serve_book(cycle: str, unit: str, file_id: int, form: BookFormat) -> Respon
                 )
         except SealBroken:
             body = None
-    return respond_to_damaged_file(file) if body is None else serve_document(file, form.file_name, form.suffix, body)
+    if body is None:
+        return respond_to_damaged_file(file)
+    return serve_document(file, form.file_name, form.suffix, body, printed_from)
 
 
-def serve_document(file: PlanFile, name: str, suffix: str, body: bytes) -> Response:
-    """Send a document generated from a content file, and log the access."""
+def serve_document(file: PlanFile, name: str, suffix: str, body: bytes, source: PrintSource | None) -> Response:
+    """Send a generated document, log the access and keep its hash. A stored letter needs no `source`."""
+    if source is not None:
+        keep_hash(body, source)
     metadata = {"name": name, "media_type": MEDIA_TYPES[suffix], "sha256": hashlib.sha256(body).hexdigest()}
     return serve_verified_bytes(
         PlanFile(id=file.id, document_id=file.document_id, edition_id=file.edition_id, **metadata),

@@ -19,7 +19,6 @@ from flask_login import current_user
 from saanphaen.engine import ConcurrentUpdate, UnitOfWork
 from saanphaen.web.core.composition import Reading, composition, current_or_new_reading, reading, transact, trying
 from saanphaen.web.core.error_pages.user_messages import user_message
-from saanphaen.web.core.http.downloads import download
 from saanphaen.web.core.http.post_redirect_get import keep_page
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.inputs import Code, Parameter, QueryOrAction
@@ -31,6 +30,7 @@ from saanphaen.web.core.permissions.route_guards import background, signed_in
 from saanphaen.web.core.text.exchange_files import incoming_label, outgoing_label, recipient_label
 from saanphaen.web.organization.approvals.forms import send_for_confirmation
 from saanphaen.web.plans.attachments.files import log_file_access
+from saanphaen.web.plans.documents.printed_downloads import download_print
 from saanphaen.web.plans.exchange.forms import ImportForm, IssueForm
 from saanphaen.web.plans.exchange.preview import describe_import, import_choices
 from saanphaen.web.plans.plan_page.page import visible_document
@@ -40,6 +40,8 @@ from saanphaen.workflows.organization.approvals.queries import may_read
 from saanphaen.workflows.organization.approvals.requests import rehearse, submit
 from saanphaen.workflows.plans.access.read_log import FileAccessMethod, UnattachedFile
 from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.documents.models import PrintKind
+from saanphaen.workflows.plans.documents.print_records import PrintSource
 from saanphaen.workflows.plans.editions.lifecycle import get_document, includes_planner_group
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.paper_records.exchange import issuing, queries
@@ -149,9 +151,10 @@ def download_file(cycle: str, unit: str) -> ResponseReturnValue:
         issued = queries.get_issued(read.session, document, FileSelection().serial)
         pdf = issued.pdf
         name = issuing.file_name(document, issued)
+        source = PrintSource(PrintKind.EDITION if issued.edition else PrintKind.REPORT, document.id, issued.edition)
     file = UnattachedFile(document.id, name, hashlib.sha256(pdf).hexdigest())
     log_file_access(file, FileAccessMethod.SAVED, is_continuation=False)
-    return download(pdf, name, PDF)
+    return download_print(pdf, name, PDF, source=source)
 
 
 @blueprint.post("/sent")

@@ -19,6 +19,7 @@ from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
+from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.core.files.store import FileStore
 from saanphaen.workflows.core.jobs import unqueued
 from saanphaen.workflows.core.jobs.leases import Lease, LeasedRunner
@@ -31,8 +32,9 @@ from saanphaen.workflows.plans.content.publication.editions import approved_edit
 from saanphaen.workflows.plans.content.publication.rule import private_pictures_of
 from saanphaen.workflows.plans.documents.book_jobs import ask_for_book, book_manuscript
 from saanphaen.workflows.plans.documents.forms import BookFormat
-from saanphaen.workflows.plans.documents.models import PublicBook
+from saanphaen.workflows.plans.documents.models import PrintKind, PublicBook
 from saanphaen.workflows.plans.documents.print_data import Manuscript
+from saanphaen.workflows.plans.documents.print_records import PrintSource, record_print
 from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
 from saanphaen.workflows.plans.models import Decision, Document, PlanFile, Withholding
 from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
@@ -130,8 +132,13 @@ class PublicBookPrinter(LeasedRunner):
             lambda _version, _error: None, lambda _steps: self._renew(lease), files=self._files, with_word=False
         )
         pdf = files[BookFormat.PDF]
-        # Also queue the office's own, unmasked book.
-        self._finish(lease, lambda uow: ask_for_book(uow, file), pdf=pdf, size=len(pdf), source_sha256=sha256)
+        printed_from = PrintSource(PrintKind.PUBLIC_BOOK, file.document_id, manuscript.imprint.edition)
+
+        def save(uow: UnitOfWork) -> None:
+            record_print(uow.session, pdf, printed_from, uow.now)
+            ask_for_book(uow, file)  # the office's own, unmasked book
+
+        self._finish(lease, save, pdf=pdf, size=len(pdf), source_sha256=sha256)
 
     @override
     def _fail(self, lease: Lease, error: Exception) -> None:

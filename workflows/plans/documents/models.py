@@ -1,7 +1,7 @@
 """The tables for generated documents (`paper_*`): form versions, fonts, letterheads, jobs and output.
 
 A sealed edition has been submitted and is read-only. `actor` is a user's ID, and `capacity` is the position in which
-that user acted.
+that user acted. The hashes of printed files are indexed, because the public check looks a file up by its hash.
 """
 
 from __future__ import annotations
@@ -26,6 +26,16 @@ class PrintState(StrEnum):
     READY = "ready"
     FAILED = "failed"
     WAIVED = "waived"  # The writers let the plan proceed without the documents.
+
+
+class PrintKind(StrEnum):
+    """What a printed file is, as far as its standing depends on that."""
+
+    DRAFT = "draft"  # printed from a working copy or an open task, or as a sample
+    EDITION = "edition"  # printed from a sealed edition
+    PUBLIC_BOOK = "public_book"
+    LETTER = "letter"  # a stored letter of a completed task
+    REPORT = "report"  # any other print, which shows the records of its day
 
 
 class Template(Base, FromRequest):
@@ -110,8 +120,8 @@ class BookPrinting(RenderingJob):
     of_draft: Mapped[bool]
     signature_id: Mapped[int | None] = mapped_column(BIG)  # the decision that its cover states
     content_sha256: Mapped[Txt]
-    pdf_sha256: Mapped[Txt]
-    docx_sha256: Mapped[Txt]
+    pdf_sha256: Mapped[Txt] = mapped_column(index=True)
+    docx_sha256: Mapped[Txt] = mapped_column(index=True)
     pdf: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
     docx: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
 
@@ -128,8 +138,8 @@ class EarlierBook(Base):
 
     id: Mapped[Key]
     file_id: Mapped[Ref] = mapped_column(ForeignKey("plan_file.id"), index=True)
-    pdf_sha256: Mapped[Txt]
-    docx_sha256: Mapped[Txt]
+    pdf_sha256: Mapped[Txt] = mapped_column(index=True)
+    docx_sha256: Mapped[Txt] = mapped_column(index=True)
     pdf: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
     docx: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
     at: Mapped[Moment]  # when it was printed
@@ -167,9 +177,21 @@ class GeneratedDocument(Base):
     file_id: Mapped[Ref] = mapped_column(ForeignKey("paper_printing.file_id"), primary_key=True)
     format: Mapped[Txt] = mapped_column(primary_key=True)
     name: Mapped[Txt]
-    sha256: Mapped[Txt]
+    sha256: Mapped[Txt] = mapped_column(index=True)
     size: Mapped[int]
     body: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
+
+
+class PrintedFile(Base):
+    """The hash of a file that this installation printed. It outlives the file and the draft behind it."""
+
+    __tablename__ = "paper_printed_file"
+
+    sha256: Mapped[Txt] = mapped_column(primary_key=True)
+    kind: Mapped[Txt]  # a `PrintKind`
+    document_id: Mapped[int | None] = mapped_column(BIG)
+    edition: Mapped[int | None]
+    at: Mapped[Moment]
 
 
 class Letterhead(Base):
@@ -211,8 +233,8 @@ class StoredLetter(Base):
     # The version of the forms.
     version: Mapped[Txt]
     letterhead: Mapped[Ref]  # 0 means the default letterhead.
-    pdf_sha256: Mapped[Txt]
-    docx_sha256: Mapped[Txt]
+    pdf_sha256: Mapped[Txt] = mapped_column(index=True)
+    docx_sha256: Mapped[Txt] = mapped_column(index=True)
     pdf: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
     docx: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
     actor: Mapped[Txt]  # The user who requested the print.

@@ -77,12 +77,13 @@ def find_editions_by_code(session: Session, code: str) -> list[VerifiedEdition]:
     starts_with_code = Edition.hash.between(code, code.ljust(64, "f"))  # LIKE would not use the index.
     by_edition_hash = printed.where(PlanFile.edition_id.in_(select(Edition.id).where(starts_with_code)))
     return [
-        _describe_edition(session, file)
+        describe_edition(session, file)
         for file in session.scalars(by_content_hash).all() or session.scalars(by_edition_hash).all()
     ]
 
 
-def _describe_edition(session: Session, file: PlanFile) -> VerifiedEdition:
+def describe_edition(session: Session, file: PlanFile) -> VerifiedEdition:
+    """Return the public facts about the sealed edition that has this content file."""
     document = session.get_one(Document, file.document_id)
     edition = session.get_one(Edition, file.edition_id)
     on_edition = (Decision.document_id == document.id, Decision.edition_number == edition.number, IS_CURRENT_DECISION)

@@ -12,6 +12,7 @@ class SealRefused(DomainError):
 
     code = "document_refused"
     user_message = N_("The document does not have a valid office seal. Ask the sender for the original file.")
+    proves_invalid = False  # whether the seal shows a fault, as opposed to being absent or impossible to check here
 
 
 class DocumentTooLarge(SealRefused):
@@ -48,6 +49,7 @@ class DocumentAltered(SealRefused):
     """The PDF was changed after it was sealed. Ask the sender for the original file."""
 
     code = "document_altered"
+    proves_invalid = True
     user_message = N_("The PDF was changed after it was sealed. Ask the sender for the original file.")
 
 
@@ -55,6 +57,7 @@ class LaterAddition(SealRefused):
     """A visible or broken signature was added after the seal. Ask the sender for the file without it."""
 
     code = "document_later_addition"
+    proves_invalid = True
     user_message = N_("A visible or broken signature was added after the seal. Ask the sender for the file without it.")
 
 
@@ -62,6 +65,7 @@ class AttachmentSwapped(SealRefused):
     """The embedded data was changed after the PDF was sealed. Ask the sender for the original file."""
 
     code = "attachment_swapped"
+    proves_invalid = True
     user_message = N_("The embedded data was changed after sealing. Ask the sender for the original file.")
 
 
@@ -88,6 +92,7 @@ class KeyExpired(SealRefused):
     """The seal's certificate has expired or is not valid yet. Ask the sender to seal with a current key."""
 
     code = "seal_key_expired"
+    proves_invalid = True
     user_message = N_("The seal's certificate has expired or is not valid yet. Ask the sender for a new file.")
 
 
@@ -95,6 +100,7 @@ class KeyWithdrawn(SealRefused):
     """The seal's certificate has been withdrawn. Ask the sender to seal with a new key."""
 
     code = "seal_key_withdrawn"
+    proves_invalid = True
     user_message = N_("The seal's certificate has been withdrawn. Ask the sender to seal with a new key.")
 
 

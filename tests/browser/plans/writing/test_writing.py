@@ -63,6 +63,8 @@ def test_two_see_where_the_other_writes_and_what_a_comment_is_about(
         type_after(desk, 0, " ในปี 2568")
         expect(desk.locator("#blocks > .is-written-in")).to_contain_text("ชุมชน")
         expect(desk.locator("[data-writers]")).to_be_visible()
+        title = desk.locator("#outline a:has([data-writer]) > :first-child")
+        assert title.bounding_box()["width"] > 100, "the colleague's name leaves the title in the outline"
         select_before_caret(desk, "2568")
         desk.click("[data-to-comment]")
         expect(desk.locator("#quote")).to_have_value("2568")

@@ -22,6 +22,7 @@ from tests.support.files.letters import docx_text
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.seals import bring_to_signature, give_key, seal_of, sign_plan
 from tests.support.plans.writing import add_content_object, chapter
+from tests.support.web import new_browser
 from tests.web.plans.seals.conftest import NOW
 
 LETTERS = f"/plans/{LAMPANG}/letters"
@@ -62,6 +63,60 @@ def statement_in(product, pdf):
 
 def print_books(product):
     return BookRenderer(product.engine, site="", seal=seal_of(product)).print_due()
+
+
+def checked(product, body):
+    """Return what the public page says of a file: its kind, whether it was replaced, and its edition's standing."""
+    page = html.fromstring(new_browser(product.app).post("/check", {"file": (io.BytesIO(body), "file")}).text)
+    standing = page.xpath("normalize-space(//*[@data-standing])")
+    assert bool(page.xpath("//*[@data-holds]")) == bool(standing)
+    return page.xpath("string(//@data-recognised)"), bool(page.xpath("//*[@data-replaced]")), standing
+
+
+def test_a_draft_stays_a_draft_after_its_edition_is_signed(drafting):
+    planner = drafting.browser("demo-th52-planner")
+    add_content_object(drafting, chapter("ข้อมูล", "จังหวัดมีฝาย 12 แห่ง"))
+    with drafting.engine.reading() as read:
+        papers = f"/plans/{LAMPANG}/files/{content_file(read, LAMPANG, 1)[1].id}/papers"
+    drafts = [download(planner, f"{papers}/{suffix}") for suffix in ("docx", "xlsx")]
+    bring_to_signature(drafting)
+    drafts.append(download(planner, f"{LETTERS}/submission.docx"))
+    sign_plan(drafting)
+
+    assert [checked(drafting, draft) for draft in drafts] == [("draft", False, "")] * 3
+
+
+def test_unsealed_files_are_recognised_and_superseded_by_a_new_print(drafting, papers):
+    planner = drafting.browser("demo-th52-planner")
+    sign_plan(drafting)
+    print_books(drafting)
+    book, letter = (download(planner, path) for path in (f"{papers}/book-docx", f"{LETTERS}/submission.docx"))
+    kind, is_replaced, in_force = checked(drafting, book)
+    assert (kind, is_replaced, "ลงนามแล้ว" in in_force) == ("edition", False, True)
+    assert checked(drafting, download(planner, f"{papers}/pdf")) == ("edition", False, in_force)
+    assert checked(drafting, letter) == ("letter", False, "")
+    altered = planner.post("/check", {"file": (io.BytesIO(book + b" "), "book.docx")})
+    assert ("data-recognised" in altered.text, "ยืนยันไฟล์นี้ไม่ได้" in altered.text) == (False, True)
+
+    drafting.clock.advance(minutes=1)
+    give_key(drafting)
+    for page, action in ((f"/plans/{LAMPANG}?tab=documents", LETTERS), (papers, f"{papers}/book")):
+        (form,) = html.fromstring(planner.get(page).text).xpath(f"//form[@action='{action}']")
+        planner.post(action, dict(form.fields))
+    print_books(drafting)
+
+    assert checked(drafting, book) == ("edition", True, in_force)
+    assert checked(drafting, download(planner, f"{papers}/book-pdf")) == ("edition", False, in_force)
+    assert checked(drafting, download(planner, f"{LETTERS}/submission.pdf")) == ("letter", False, in_force)
+
+
+def test_a_code_of_another_server_is_not_called_a_typing_mistake(drafting):
+    foreign, short = (drafting.app.test_client().get(f"/check/{code}").text for code in ("a" * 20, "a" * 19))
+
+    assert [("ไม่ได้ออกจากเซิร์ฟเวอร์นี้" in page, "รหัสนี้ไม่ครบถ้วน" in page) for page in (foreign, short)] == [
+        (True, False),
+        (False, True),
+    ]
 
 
 def test_signing_seals_the_letter_and_the_book(drafting, papers, typeset_letters):

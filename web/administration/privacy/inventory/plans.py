@@ -124,6 +124,7 @@ TABLES: Final = (
         ("who changed the official forms", PUBLIC_TASK, "administrators, auditors", ARCHIVED),
     ),
     table("seal_certificate", Treatment.NONE, "plain:fingerprint,unit,pem,subject", NO_PERSONAL_DATA),
+    table("paper_printed_file", Treatment.NONE, "plain:sha256,kind", NO_PERSONAL_DATA),
     table("paper_font", Treatment.NONE, "plain:sha256,family,body", NO_PERSONAL_DATA),
     table(
         "content_offer",

@@ -18,10 +18,10 @@ from saanphaen.web.budget.labels import PARTS, STATUS_TONES, STATUSES
 from saanphaen.web.budget.monitoring.overview.labels import millions, percent
 from saanphaen.web.budget.monitoring.overview.money import MoneySection
 from saanphaen.web.budget.monitoring.overview.sections import MonitoringSection, SummaryLine, delay, report_date
-from saanphaen.web.core.http.downloads import download
 from saanphaen.web.core.inputs import Code, Query
 from saanphaen.web.core.text.formatting import long_date, short_date
 from saanphaen.web.data.labels import area_label
+from saanphaen.web.plans.documents.printed_downloads import download_print
 from saanphaen.web.plans.documents.reports import download_report
 from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown
 from saanphaen.workflows.budget.monitoring.briefing import (
@@ -94,7 +94,7 @@ def download_briefing(briefing: Briefing) -> Response:
         return download_report(_editable_report(briefing))
     with printing_turn():
         body = print_briefing(briefing, suffix)
-    return download(body, f"{briefing.title}.{suffix}", _MEDIA_TYPES[suffix], ascii_name=f"briefing.{suffix}")
+    return download_print(body, f"{briefing.title}.{suffix}", _MEDIA_TYPES[suffix], ascii_name=f"briefing.{suffix}")
 
 
 def _bar(money: BudgetBreakdown) -> dict[str, float]:

@@ -133,7 +133,7 @@ export class Part {
   async failed(response, result) {
     const status = response?.status ?? 0;
     const isOfSession = response?.type === "opaqueredirect" || response?.headers.get("X-Saanphaen-Problem") === "session";
-    if (NETWORK_ERROR_STATUSES.has(status) && !isOfSession) document.dispatchEvent(new Event("htmx:sendError")); // line.js shows the offline notice
+    if (NETWORK_ERROR_STATUSES.has(status) && !isOfSession) this.form.dispatchEvent(new Event("htmx:sendError", { bubbles: true })); // line.js shows the offline notice
     if (isOfSession) await renewToken();
     const isTemporary = isOfSession || status < 400 || status >= 500 || status === 429;
     if (isTemporary) this.saveIn(RETRY_MS);
