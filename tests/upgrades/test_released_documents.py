@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import io
 import json
 from contextlib import closing
 
 import pytest
+import sqlalchemy as sa
 
 from saanphaen.workflows.install import open_engine
 from saanphaen.workflows.participation.opinions.errors import EffectsLost
+from saanphaen.workflows.plans.models import FileRead
 from tests.support.budget.promises import WHY, explain, resolve, sign, submit
 from tests.support.clock import ManualClock
 from tests.support.files.letters import letters_of_all
@@ -33,6 +36,27 @@ def test_documents_open_whole_after_an_upgrade_and_the_plan_goes_on(released, tm
 @on_both_databases(BRIEF)
 def test_the_documents_of_a_recent_release_open_whole(released, tmp_path):
     _open_documents_and_sign(released, tmp_path)
+
+
+@on_both_databases(BRIEF)
+def test_the_log_of_reads_supplies_the_hashes_of_earlier_prints(released):
+    url = released.load("documents")
+    read_of_content = sa.text(
+        "INSERT INTO plan_file_read (document_id, file_id, name, sha256, person_id, capacity, way, at)"
+        " SELECT document_id, id, :name, :sha256, '', '', 'saved', :at FROM plan_file WHERE role = 'content' LIMIT 1"
+    ).bindparams(sa.bindparam("at", type_=FileRead.at.type))
+    reads = {"early": ("แบบ.pdf", 2000), "late": ("แบบ.pdf", 2100), "sample": ("ตัวอย่าง แบบ.pdf", 2100)}
+    database = sa.create_engine(url, poolclass=sa.NullPool)
+    with database.begin() as connection:
+        for sha256, (name, year) in {**reads, "viewed": ("content.json", 2100)}.items():
+            at = dt.datetime(year, 1, 1, tzinfo=dt.UTC)
+            connection.execute(read_of_content, {"name": name, "sha256": sha256, "at": at})
+
+    upgrade_schema(url)
+
+    with database.connect() as connection:
+        kinds = connection.execute(sa.text("SELECT sha256, kind FROM paper_printed_file WHERE length(sha256) < 64"))
+        assert dict(kinds.all()) == {"early": "draft", "late": "edition", "sample": "draft"}
 
 
 def _open_documents_and_sign(released, tmp_path):

@@ -121,6 +121,7 @@ def test_nothing_is_lost_of_what_two_write(prepared: Path, tmp_path: Path, desk:
         desk.route("**/content/*", lambda route: route.abort() if route.request.method == "POST" else route.fallback())
         type_after(desk, 4, "ที่พิมพ์ตอนสายหลุด")
         save(desk, "เก็บไว้ในเครื่องนี้")
+        assert complaints.serious() == []
         desk.once("dialog", lambda question: question.accept())
         desk.goto(f"{address}{DESK}")
         expect(desk.locator("[data-leftovers] textarea")).to_have_value(re.compile("ตอนสายหลุด"))

@@ -80,7 +80,7 @@ def test_a_draft_stays_a_draft_after_its_edition_is_signed(drafting):
         papers = f"/plans/{LAMPANG}/files/{content_file(read, LAMPANG, 1)[1].id}/papers"
     drafts = [download(planner, f"{papers}/{suffix}") for suffix in ("docx", "xlsx")]
     bring_to_signature(drafting)
-    drafts.append(download(planner, f"{LETTERS}/submission.docx"))
+    drafts.append(download(drafting.browser("demo-th52-planner"), f"{LETTERS}/submission.docx"))
     sign_plan(drafting)
 
     assert [checked(drafting, draft) for draft in drafts] == [("draft", False, "")] * 3
