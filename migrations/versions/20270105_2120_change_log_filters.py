@@ -9,7 +9,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20270105_2120"
-down_revision = "20270105_1915"
+down_revision = "20270105_2110"
 branch_labels = None
 depends_on = None
 
