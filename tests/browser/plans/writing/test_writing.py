@@ -63,6 +63,8 @@ def test_two_see_where_the_other_writes_and_what_a_comment_is_about(
         type_after(desk, 0, " ในปี 2568")
         expect(desk.locator("#blocks > .is-written-in")).to_contain_text("ชุมชน")
         expect(desk.locator("[data-writers]")).to_be_visible()
+        title = desk.locator("#outline a:has([data-writer]) > :first-child")
+        assert title.bounding_box()["width"] > 100, "the colleague's name leaves the title in the outline"
         select_before_caret(desk, "2568")
         desk.click("[data-to-comment]")
         expect(desk.locator("#quote")).to_have_value("2568")
@@ -119,6 +121,7 @@ def test_nothing_is_lost_of_what_two_write(prepared: Path, tmp_path: Path, desk:
         desk.route("**/content/*", lambda route: route.abort() if route.request.method == "POST" else route.fallback())
         type_after(desk, 4, "ที่พิมพ์ตอนสายหลุด")
         save(desk, "เก็บไว้ในเครื่องนี้")
+        assert complaints.serious() == []
         desk.once("dialog", lambda question: question.accept())
         desk.goto(f"{address}{DESK}")
         expect(desk.locator("[data-leftovers] textarea")).to_have_value(re.compile("ตอนสายหลุด"))
