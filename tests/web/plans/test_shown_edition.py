@@ -6,6 +6,7 @@ The pages come from the application's routes, so a new one is tested without bei
 from __future__ import annotations
 
 import io
+import re
 import zipfile
 from contextlib import closing
 from dataclasses import replace
@@ -29,6 +30,7 @@ from saanphaen.workflows.plans.states import EditionState, FileRole
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ranking import add_projects
 from tests.support.core.conversions import run_conversion
+from tests.support.plans.live_blocks import live
 from tests.support.plans.paper_records import AGENCY, LoneOffice, ago, decided
 
 SUBMITTED_SATANG = 25_000_000_00
@@ -49,7 +51,7 @@ DRAFT_NOTICE = 'data-shown-version="draft"'
 def submit_development_plan(url, folder, unit):
     office = LoneOffice(url, folder, unit)
     with office.engine.unit_of_work(office.actor("planner")) as uow, edit_working_copy(uow, office.key) as copy:
-        copy.add(Item(uid="chapter", body=Section(name="ฝายของจังหวัด")))
+        copy.add(Item(uid="chapter", body=Section(name="ฝายของจังหวัด", blocks=(live("projects"),))))
         copy.add(Item(uid="issue", body=Issue(name="ฝายและน้ำ")))
         copy.add(Item(uid="weir", body=Project(name="ฝายน้ำล้น")))
         money = (Money(year=copy.frame.fiscal_year, satang=SUBMITTED_SATANG),)
@@ -275,4 +277,7 @@ def test_an_office_reads_its_submitted_part_and_writes_an_open_one_in_the_draft(
     announce(office)
     assert not has_change(read(agency, url))
     assert "ฝายของจังหวัด" in read(agency, url)
+    # The chapter's table of projects is for the planners only.
+    assert re.findall(".{0,80}ฝายน้ำล้น", read(agency, url)) == []
+    assert "ฝายน้ำล้น" in read(office.browser("planner"), url)
     assert has_change(read(agency, f"{url}?draft=1"))

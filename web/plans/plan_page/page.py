@@ -31,6 +31,7 @@ from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.users.current_user import SignedIn
 from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.web.plans.editions.shown_version import named_version
 from saanphaen.web.plans.plan_page.analysis_results import read_analysis_results
 from saanphaen.web.plans.plan_page.default_file_kind import default_file_role
 from saanphaen.web.plans.plan_page.edition_panel import sendings_with_missing_files, was_signature_skipped
@@ -61,7 +62,6 @@ from saanphaen.web.plans.plan_page.tabs import PlanPagePart, plan_page_parts
 from saanphaen.web.plans.plan_page.vacant_positions import build_vacancy_notice
 from saanphaen.web.plans.plan_page.whole_process import plan_process_map
 from saanphaen.web.plans.plan_page.withdrawal_history import cancellation_events, content_withdrawal_events
-from saanphaen.web.plans.shown_version import named_version
 from saanphaen.web.processes.tasks.assignees import (
     describe_awaited_position,
     describe_candidate_positions,
@@ -75,13 +75,13 @@ from saanphaen.workflows.organization.authority import is_head_of
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
 from saanphaen.workflows.plans.access.visibility import sees_document
-from saanphaen.workflows.plans.content.shown_edition import ShownVersion, choose_version
 from saanphaen.workflows.plans.data_requests.agency_files import list_sent_files
 from saanphaen.workflows.plans.documents.official_letters.facts import printed_number
 from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
 from saanphaen.workflows.plans.editions.lifecycle import get_document, includes_planner_group
 from saanphaen.workflows.plans.editions.required_files import ACTION_PLAN_RESOLUTION_STEP, UNIT_DECISION_STEPS
 from saanphaen.workflows.plans.editions.resubmission import is_answering_national_decision
+from saanphaen.workflows.plans.editions.shown_edition import ShownVersion, choose_version
 from saanphaen.workflows.plans.editions.task_edition import editions_for_task
 from saanphaen.workflows.plans.errors import PlanNotFound
 from saanphaen.workflows.plans.handover.file_copies import edition_in_force

@@ -24,6 +24,7 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.text.funders import FUNDER_LABELS
 from saanphaen.web.plans.editions.object_descriptions import describe_object
+from saanphaen.web.plans.editions.shown_version import shows_edition
 from saanphaen.web.plans.projects.amount_questions import AmountQuestion
 from saanphaen.web.plans.projects.blueprint import blueprint
 from saanphaen.web.plans.projects.cluster_offers.page import project_offers_context
@@ -52,7 +53,6 @@ from saanphaen.web.plans.projects.working_copy import (
     load_single_project_workspace,
     require_writable_plan_share,
 )
-from saanphaen.web.plans.shown_version import shows_edition
 from saanphaen.web.plans.working_copy import Workspace
 from saanphaen.web.plans.writing.offices import office_names
 from saanphaen.web.plans.writing.removing import flash_removal_conflict, remove_if_unchanged

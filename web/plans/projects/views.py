@@ -26,13 +26,13 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.text.years import fiscal_year_label, year_label
 from saanphaen.web.plans.checks.display import unresolved_findings
+from saanphaen.web.plans.editions.shown_version import shows_edition
 from saanphaen.web.plans.projects.blueprint import blueprint
 from saanphaen.web.plans.projects.cluster_offers.page import offers_in_cluster_plan
 from saanphaen.web.plans.projects.grid.cells import NAME_LENGTH, ProjectGrid, Refused
 from saanphaen.web.plans.projects.grid.listing import GridQuery, ProjectListing, grid_url
 from saanphaen.web.plans.projects.office_notices import describe_change_by_others, similar_projects_of_other_offices
 from saanphaen.web.plans.projects.working_copy import load_project_workspace
-from saanphaen.web.plans.shown_version import shows_edition
 from saanphaen.web.plans.working_copy import Workspace, ensure_writer, load_workspace
 from saanphaen.web.plans.writing.name_forms import NewObjectForm, SetForm
 from saanphaen.web.plans.writing.offices import AssignmentForm, offered_share, submit_assignment_form

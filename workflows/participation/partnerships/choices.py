@@ -19,7 +19,7 @@ from saanphaen.workflows.participation.opinions import public_queries
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
 from saanphaen.workflows.plans.content.objects.kinds import Issue, Project
 from saanphaen.workflows.plans.content.publication.editions import approved_edition, find_public_content
-from saanphaen.workflows.plans.content.shown_edition import choose_version, load_shown_content
+from saanphaen.workflows.plans.editions.shown_edition import choose_version, load_shown_content
 
 _RECENT: Final = 3  # the number of recent plans and budget years to search
 

@@ -13,8 +13,9 @@ from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.plans.content.live.plan_blocks import PLAN_QUERIES
 from saanphaen.workflows.plans.content.models import ContentChange, ContentObject
-from saanphaen.workflows.plans.content.objects.kinds import Body
+from saanphaen.workflows.plans.content.objects.kinds import Body, Section
 from saanphaen.workflows.plans.content.objects.rows import (
     content_from_file,
     item_from_row,
@@ -101,7 +102,18 @@ def assigned_content(read: UnitOfWork, document: Document, whole: Content, actor
     for item in whole.items.values():
         if share.sees(whole, item.uid) and (item.uid in assigned or item.parent in visible):
             visible[item.uid] = item if item.parent in visible else replace(item, parent=None)
-    return Content(whole.frame, visible.values())
+    return Content(whole.frame, map(_without_plan_figures, visible.values()))
+
+
+def _without_plan_figures(item: Item[Body]) -> Item[Body]:
+    """Empty the tables and charts of a sealed chapter that list the whole plan's projects."""
+    if not isinstance(item.body, Section):
+        return item
+    blocks = tuple(
+        replace(block, table=None, chart=None) if block.live and block.live.query in PLAN_QUERIES else block
+        for block in item.body.blocks
+    )
+    return item if blocks == item.body.blocks else replace(item, body=replace(item.body, blocks=blocks))
 
 
 def edition_content(read: UnitOfWork, plan_key: str, number: int | None = None) -> EditionContent:

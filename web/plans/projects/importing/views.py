@@ -40,6 +40,7 @@ from saanphaen.web.imports import flow, pages
 from saanphaen.web.imports.importer import ImportPage, TableImporter
 from saanphaen.web.plans.attachments.files import log_file_access
 from saanphaen.web.plans.checks.display import kinds_among, unresolved_findings
+from saanphaen.web.plans.editions.shown_version import shows_edition
 from saanphaen.web.plans.projects.blueprint import blueprint
 from saanphaen.web.plans.projects.importing.exports import as_sheets
 from saanphaen.web.plans.projects.importing.plan_importer import PlanImporter
@@ -53,7 +54,6 @@ from saanphaen.web.plans.projects.importing.store import (
     store_list,
 )
 from saanphaen.web.plans.projects.working_copy import load_project_workspace, require_writable_plan_share
-from saanphaen.web.plans.shown_version import shows_edition
 from saanphaen.web.plans.working_copy import plan_url_arguments
 from saanphaen.web.plans.writing.offices import office_names
 from saanphaen.workflows.core.files.kinds import XLSX

@@ -13,12 +13,13 @@ from http import HTTPStatus
 from typing import Any, Final, TypeVar
 from urllib.parse import urlsplit
 
-from flask import Flask, Response, current_app, g, has_request_context, request, session, url_for
+from flask import Response, current_app, g, has_request_context, request, session, url_for
+from flask.sansio.app import App
 from sqlalchemy.orm import Session
 from werkzeug.exceptions import HTTPException
 
 from saanphaen.web.core.inputs import Code, Query
-from saanphaen.workflows.plans.content.shown_edition import ShownVersion, choose_version
+from saanphaen.workflows.plans.editions.shown_edition import ShownVersion, choose_version
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.states import PAST_DRAFTING_STATES
 
@@ -62,7 +63,7 @@ class ShownPlan:
         return url_for(endpoint, **(request.view_args or {}), **kept, draft=int(draft))
 
 
-def install_version_links(app: Flask) -> None:
+def install_version_links(app: App) -> None:
     """Install the hooks that keep a writer in the draft."""
     app.url_defaults(_stay_in_draft)
     app.after_request(_remember_saved_page)
