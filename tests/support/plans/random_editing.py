@@ -218,7 +218,7 @@ class Drafting:
         if person in OFFICES:
             self.shares.check(person, before, self.items)
         self.shares.holders = {uid: holder for uid, holder in self.shares.holders.items() if uid in self.items}
-        has_changed = list(before.values()) != list(self.items.values())
+        has_changed = action.name in ("assign", "hand_in") or list(before.values()) != list(self.items.values())
         self.setting.accepted[f"{action.name} by an office" if person in OFFICES else action.name] += has_changed
 
     def undo_everything(self):

@@ -67,7 +67,9 @@ def command_batches(
         yield batch
 
 
-def latest_matches(session: Session, document_id: int, only: ChangeFilter, before: int | None) -> list[Row[Any]]:
+def latest_matches(
+    session: Session, document_id: int, only: ChangeFilter, before: int | None
+) -> list[Row[int, str, str, dt.datetime]]:
     """Return the ID, author and time of the latest matching entries below the ID `before`."""
     log = ContentChange
     query = select(log.id, log.actor, log.capacity, log.at).where(log.document_id == document_id)
