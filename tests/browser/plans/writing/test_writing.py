@@ -52,6 +52,7 @@ def test_two_see_where_the_other_writes_and_what_a_comment_is_about(
 ) -> None:
     product = open_drafting(prepared, tmp_path)
     uid = add_content_object(product, chapter("สภาพทั่วไป", "ฝุ่นเกินมาตรฐาน 68 วัน", "ชุมชนมีเครื่องมือครบ"))
+    add_content_object(product, chapter("ภูมิประเทศ", "ที่ราบ"), uid)
     two(product, uid)
     complaints = ConsoleErrors(desk)
     with served(product.app) as address:

@@ -73,7 +73,8 @@ def checked(product, body):
     return page.xpath("string(//@data-recognised)"), bool(page.xpath("//*[@data-replaced]")), standing
 
 
-def test_a_draft_stays_a_draft_after_its_edition_is_signed(drafting):
+def test_a_draft_stays_a_draft_after_its_edition_is_signed(drafting, monkeypatch):
+    monkeypatch.setattr(print_data, "render_forms", lambda *given: repr(given).encode())  # quick, but not all alike
     planner = drafting.browser("demo-th52-planner")
     add_content_object(drafting, chapter("ข้อมูล", "จังหวัดมีฝาย 12 แห่ง"))
     with drafting.engine.reading() as read:
@@ -113,7 +114,7 @@ def test_unsealed_files_are_recognised_and_superseded_by_a_new_print(drafting, p
 def test_a_code_of_another_server_is_not_called_a_typing_mistake(drafting):
     foreign, short = (drafting.app.test_client().get(f"/check/{code}").text for code in ("a" * 20, "a" * 19))
 
-    assert [("ไม่ได้ออกจากเซิร์ฟเวอร์นี้" in page, "รหัสนี้ไม่ครบถ้วน" in page) for page in (foreign, short)] == [
+    assert [("ไม่ได้ออกจากเครื่องแม่ข่ายนี้" in page, "รหัสนี้ไม่ครบถ้วน" in page) for page in (foreign, short)] == [
         (True, False),
         (False, True),
     ]
