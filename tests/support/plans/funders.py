@@ -9,8 +9,8 @@ from saanphaen.workflows.plans.content.storage.funder_answers import FundersUnco
 def confirm_proposed_funders(engine, plan_key):
     """Confirm the funders under which the draft's money already counts, which leaves its content as it is."""
     with engine.unit_of_work() as uow:
-        sources = unconfirmed_sources(uow.session, working_copy(uow, plan_key))
-        confirm_funders(uow, plan_key, {source.key: source.proposed or Funder.OTHER for source in sources})
+        if sources := unconfirmed_sources(uow.session, working_copy(uow, plan_key)):
+            confirm_funders(uow, plan_key, {source.key: source.proposed or Funder.OTHER for source in sources})
 
 
 def complete_confirming_funders(engine, *arguments, **options):

@@ -35,7 +35,7 @@ from saanphaen.workflows.plans.schedule.cycles import NewCycle
 from saanphaen.workflows.plans.states import CycleKind, FileRole
 from tests.acceptance.story import A_PDF
 from tests.support.clock import ManualClock
-from tests.support.plans.funders import complete_confirming_funders
+from tests.support.plans.funders import complete_confirming_funders, confirm_proposed_funders
 from tests.support.speedups.database_cache import fill_once
 from tests.support.web import PASSWORD, new_browser
 
@@ -170,6 +170,7 @@ class LoneOffice:
         return RecordEarlierWork(self.key, tuple(stages), edition_hash)
 
     def start_after(self, stage):
+        confirm_proposed_funders(self.engine, self.key)
         self.confirm(self.submit(self.earlier_work(stage)))
 
     def decisions(self, *reported, number="นร 1112/ว 77", dated=ADOPTED, fix_by=None):
