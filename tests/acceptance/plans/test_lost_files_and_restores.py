@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import pytest
+from sqlalchemy import select
 
 from saanphaen.web.administration.restores.finish import finish_restore
 from saanphaen.web.administration.restores.restore import record_recovery
+from saanphaen.workflows.plans.content.models import ProposalTask
 from saanphaen.workflows.plans.content.offers.events import Side
 
 PROVINCE, CLUSTER = Side.SENDER, Side.RECEIVER
@@ -72,6 +74,21 @@ def test_a_cut_travels_and_a_lost_file_brings_the_task_back(mail):
     province.play("raise", "road", 3)
     assert send_what_is_due(mail) == 1
     assert_agreed(mail, road=(3, 3, 0))
+
+
+def test_a_reason_for_sending_no_file_ends_with_the_next_cut(mail):
+    cluster = mail.planners[CLUSTER]
+    offer(mail, "road", 4)
+    cluster.play("taken", "road")
+    with cluster.office.engine.reading() as read:
+        unsent = read.session.scalars(select(ProposalTask).filter_by(kind="unsent")).one().run
+    (task,) = (task for task in cluster.office.engine.tasks() if task.instance_id == unsent)
+    cluster.office.engine.complete(task.id, {"reason": "แจ้งทางหนังสือแล้ว"}, cluster.actor)
+    assert "unsent" not in cluster.tasks()
+
+    cluster.play("cut", "road", 3)
+
+    assert "unsent" in cluster.tasks()
 
 
 def test_a_file_that_only_crossed_needs_no_copy_once_the_partner_names_it(mail):

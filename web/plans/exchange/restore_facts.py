@@ -40,7 +40,7 @@ def restore_facts(found: FileChanges) -> Iterator[tuple[str, str]]:
         if change.regained:
             regained = _("The import puts it back into this plan's record of offers.")
             yield _("This system has forgotten"), _acts(found, change, change.regained, regained)
-    if delivery.shows_restore or found.has_forgotten_acts:
+    if found.needs_new_files:
         advice = _("After the import, send the other office a new file and import its reply. You get a task for this.")
         yield _("How to agree again"), advice
     elif missed := delivery.missed:

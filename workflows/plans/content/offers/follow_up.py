@@ -392,12 +392,15 @@ def _start_task(uow: UnitOfWork, task: ProposalTask, plan: Document, due: dt.dat
     FOLLOW_UP_BINDING.start(uow, task, plan.unit, subject, variables, displayed_unit=task.unit)
 
 
+def has_changed_since(proposal: Proposal, side: Side, moment: dt.datetime) -> bool:
+    """Return whether a side has acted, or has changed what it requests, after a moment."""
+    restated_at = proposal.statements[side].changed_at if side in proposal.statements else None
+    return any(at and at > moment for at in (restated_at, *(event.at for event in proposal.events_of(side))))
+
+
 def _has_acted_since(task: ProposalTask, listed: Sequence[Proposal], moment: dt.datetime) -> bool:
-    return any(
-        event.at > moment and proposal.unit_of(Side(event.side)) == task.unit
-        for proposal in listed
-        for event in proposal.events
-    )
+    sides = ((proposal, side) for proposal in listed for side in Side if proposal.unit_of(side) == task.unit)
+    return any(has_changed_since(proposal, side, moment) for proposal, side in sides)
 
 
 def _due_date(task: ProposalTask, listed: Sequence[Proposal], today: dt.date) -> dt.date | None:

@@ -104,6 +104,11 @@ class FileChanges:
         self.changes = [change for change in changes if change.events or change.stated or change.forgotten]
 
     @property
+    def needs_new_files(self) -> bool:
+        """Whether a restore of either side leaves the two with shared projects to agree on again."""
+        return self.has_forgotten_acts or (self.delivery.shows_restore and bool(self._proposals))
+
+    @property
     def has_forgotten_acts(self) -> bool:
         """Whether either side had forgotten acts of its own."""
         return any(change.forgotten or change.regained for change in self.changes)
@@ -147,7 +152,7 @@ class FileChanges:
             if event.offer_id in saved:
                 event.offer_id = saved[event.offer_id].id
         self._retire_forgotten_events(uow.session)
-        store_delivery(uow, self._plan, self._package.sender, self.delivery, has_forgotten=self.has_forgotten_acts)
+        store_delivery(uow, self._plan, self._package.sender, self.delivery, needs_new_files=self.needs_new_files)
         statements = {change.after.key: change.stated for change in self.changes if change.stated}
         add_partner_events(uow, self._plan, events, statements)
         return new_offers

@@ -6,6 +6,7 @@ issue too. After a lost file or a restore of either side, a plan owes its partne
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
@@ -88,23 +89,23 @@ def find_delivery(session: Session, plan: Document, package: ExchangePackage) ->
             delivery.forgotten.append(file)
         elif file is last_listing and file.issued_at < package.issuer.time:
             delivery.missed = file
-    received_kinds = {file.kind for file in delivery.received}
-    delivery.unknown = [
-        receipt
-        for receipt in named.values()
-        # A later file of offers or answers has already told the partner where this installation stands.
-        if receipt.kind not in received_kinds and not (last_listing and last_listing.issued_at > receipt.time)
-    ]
+    delivery.unknown = [receipt for receipt in named.values() if _is_unknown(receipt, issued)]
     return delivery
 
 
-def store_delivery(uow: UnitOfWork, plan: Document, partner: str, delivery: Delivery, *, has_forgotten: bool) -> None:
-    """Record what an import has shown. `has_forgotten` says that one side's record lacks acts of its own."""
+def _is_unknown(receipt: ReceiptEntry, issued: Sequence[IssuedFile]) -> bool:
+    """Return whether this installation has forgotten a file, and has not yet told the partner where it stands."""
+    successors = (file for file in issued if file.kind in (receipt.kind, *LISTING_KINDS))
+    return all((file.issued_at, file.id) < (receipt.time, receipt.serial) for file in successors)
+
+
+def store_delivery(uow: UnitOfWork, plan: Document, partner: str, delivery: Delivery, *, needs_new_files: bool) -> None:
+    """Record what an import has shown. `needs_new_files` says that it has revealed a restore."""
     for file in delivery.received:
         file.is_received = True
     for file in delivery.forgotten:
         file.is_received = False
-    if has_forgotten or delivery.shows_restore:
+    if needs_new_files:
         _owe_file(uow, plan, partner, ResendReason.RESTORE)
     elif delivery.missed and resend_reason(uow.session, plan, partner) is ResendReason.NONE:
         _owe_file(uow, plan, partner, ResendReason.MISSED)

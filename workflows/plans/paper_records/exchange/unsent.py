@@ -16,6 +16,7 @@ from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 from saanphaen.workflows.plans.access.edition_access import Reader
 from saanphaen.workflows.plans.content.offers.events import Side
+from saanphaen.workflows.plans.content.offers.follow_up import has_changed_since
 from saanphaen.workflows.plans.content.offers.record import Proposal
 from saanphaen.workflows.plans.content.offers.statements import Statement
 from saanphaen.workflows.plans.models import Document, Edition, IssuedFile, PackageKind
@@ -68,7 +69,7 @@ def unsent_offers(session: Session, document_id: int, now: dt.datetime) -> set[i
 def offers_to_send(session: Session, document: Document, now: dt.datetime) -> set[int]:
     """Return the offers that need a task: the unsent ones, and all of a partner that is owed a file in any case.
 
-    A province that has never exchanged a file may work on paper.
+    A province that has never issued its offers may work on paper.
     """
     if served_unit_code(session) == NATION:
         return set()
@@ -102,7 +103,7 @@ def _changed_since(session: Session, document: Document, recipient: str, issued:
         changed = [
             proposal
             for proposal in proposals
-            if document.state not in FINAL_STATES or _has_changed_after(proposal, side, issued.issued_at)
+            if document.state not in FINAL_STATES or has_changed_since(proposal, side, issued.issued_at)
         ]
     else:
         package = decode_package(issued.data.encode())
@@ -118,11 +119,6 @@ def _changed_since(session: Session, document: Document, recipient: str, issued:
             or any(_misleads(proposal, side, stated.get(proposal.uid)) for stated in statements)
         ]
     return {proposal.current.row.id for proposal in changed}
-
-
-def _has_changed_after(proposal: Proposal, side: Side, moment: dt.datetime) -> bool:
-    restated_at = proposal.statements[side].changed_at if side in proposal.statements else None
-    return any(at and at > moment for at in (restated_at, *(event.at for event in proposal.events_of(side))))
 
 
 def _misleads(proposal: Proposal, side: Side, sent: Statement | None) -> bool:
