@@ -209,7 +209,7 @@ def test_later_files_update_and_withdraw_offers_and_late_ones_are_an_addendum(in
     cluster.office.do("planner", "settle_addendum", "accept")
     assert cluster.offer_states().count("open") == 3
     assert "an offer that this plan does not have" in lampang.receive(cluster.issue("answers:TH-52:0"))
-    assert lampang.office.rows(Offer) == []
+    assert [(offer.uid, offer.state) for offer in lampang.office.rows(Offer)] == [("project-c", "taken")]
 
     cluster.receive(lampang.seal(offers_file(7, "a2", "d")))
     assert [row.projects for row in cluster.office.rows(ClusterInput)] == ["a", "a", "d", ""]
@@ -265,7 +265,7 @@ def test_refusals_name_their_cause_and_change_nothing(pair):
         "another office": lampang.seal(empty | {"recipient": "NU2"}),
         "FY2572-REV": lampang.seal(empty | {"cycle": "FY2572-REV"}),
         "Check who sent it": lampang.seal(empty | {"sender": "TH-50"}),
-        "newer data format": lampang.seal(empty | {"version": 3}),
+        "newer data format": lampang.seal(empty | {"version": 4}),
         "The invalid part is “serial”": lampang.seal(empty | {"serial": "first"}),
         "dated in the future": lampang.seal(empty | {"issuer": tomorrow}),
     }.items():

@@ -118,6 +118,7 @@ def test_the_answers_that_a_restored_cluster_has_forgotten_no_longer_count(mail,
     offer(mail, "road", 4)
     backup = cluster.back_up()
     agree(mail, "road")
+    mail.tell(CLUSTER)
     offer(mail, "weir", 9)
     cluster.restore(backup, is_noted=is_noted)
     assert ("unsent" in cluster.tasks()) == is_noted
@@ -126,6 +127,7 @@ def test_the_answers_that_a_restored_cluster_has_forgotten_no_longer_count(mail,
 
     assert "The sender has forgotten: road\nAccepted into the plan · 4 baht" in preview
     assert "File that the sender has forgotten" in preview
+    assert "File that the sender lacks" in preview
     assert (province.positions()["road"][1], province.settled()) == ("open", [])
     assert "data-forgotten" in province.office.browser("planner").get(f"/plans/{province.key}/offers/1").text
     assert send_what_is_due(mail) == 1

@@ -32,6 +32,10 @@ def restore_facts(found: FileChanges) -> Iterator[tuple[str, str]]:
         yield _("Restored from a backup"), _("The sender's system was restored from a backup.")
     for file in delivery.forgotten:
         yield _("File that the sender has forgotten"), _file(file.kind, file.letter_number, file.issued_at)
+    if missed := delivery.missed:
+        advice = _("It was lost or is still on its way. You get a task to send a new file.")
+        lines = _file(missed.kind, missed.letter_number, missed.issued_at), "" if found.needs_new_files else advice
+        yield _("File that the sender lacks"), "\n".join(filter(None, lines))
     for receipt in delivery.unknown:
         yield _("File that this system has forgotten"), _file(receipt.kind, receipt.letter_number, receipt.time)
     for change in found.changes:
@@ -43,9 +47,6 @@ def restore_facts(found: FileChanges) -> Iterator[tuple[str, str]]:
     if found.needs_new_files:
         advice = _("After the import, send the other office a new file and import its reply. You get a task for this.")
         yield _("How to agree again"), advice
-    elif missed := delivery.missed:
-        advice = _("It was lost or is still on its way. You get a task to send a new file.")
-        yield _("File that the sender lacks"), f"{_file(missed.kind, missed.letter_number, missed.issued_at)}\n{advice}"
 
 
 def _acts(found: FileChanges, change: ProposalChange, events: list[ProposalEvent], consequence: str) -> str:

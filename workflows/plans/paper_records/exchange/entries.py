@@ -62,8 +62,24 @@ def revision_key(offer: Offer) -> RevisionKey:
 
 
 def offer_entries(session: Session, proposals: Sequence[Proposal]) -> tuple[OfferEntry, ...]:
-    """Return the revisions that a province has proposed, the earliest first."""
+    """Return the revisions that a province has proposed, the earliest first.
+
+    A revision that a restored province has regained without its event comes before those that it proposed itself.
+    """
+    positions = (event for proposal in proposals for event in proposal.events if event.act in POSITION_ACTS)
+    proposed_ids = {event.offer_id for event in positions}
     rows = (revision.row for proposal in proposals for revision in proposal.revisions if revision.row.sent_by)
+    return _offer_entries(session, sorted(rows, key=lambda row: (row.id in proposed_ids, row.id)))
+
+
+def held_offer_entries(session: Session, proposals: Sequence[Proposal]) -> tuple[OfferEntry, ...]:
+    """Return the province's revisions to which the events in a cluster's file refer."""
+    referred_ids = {event.offer_id for proposal in proposals for event in proposal.events if event.reference}
+    rows = (revision.row for proposal in proposals for revision in proposal.revisions)
+    return _offer_entries(session, [row for row in rows if row.sent_by and row.id in referred_ids])
+
+
+def _offer_entries(session: Session, rows: Sequence[Offer]) -> tuple[OfferEntry, ...]:
     return tuple(
         OfferEntry(
             reference=revision_key(offer).reference,
@@ -73,7 +89,7 @@ def offer_entries(session: Session, proposals: Sequence[Proposal]) -> tuple[Offe
             provinces=tuple(offer.provinces.split()),
             content=shareable_content_json(session, offered_content(session, offer)),
         )
-        for offer in sorted(rows, key=lambda row: row.id)
+        for offer in rows
     )
 
 

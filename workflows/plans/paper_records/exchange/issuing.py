@@ -38,6 +38,7 @@ from saanphaen.workflows.plans.paper_records.exchange.calls import call_entry, c
 from saanphaen.workflows.plans.paper_records.exchange.entries import (
     answer_entries,
     event_entries,
+    held_offer_entries,
     offer_entries,
     own_side,
     shared_proposals,
@@ -215,7 +216,7 @@ def _build_package(uow: UnitOfWork, document: Document, issued: IssuedFile) -> E
     return replace(
         package,
         answers=answer_entries(uow.session, proposals),
-        held_offers=offer_entries(uow.session, proposals),
+        held_offers=held_offer_entries(uow.session, proposals),
         held_positions=tuple(entry for entry in event_entries(proposals, Side.SENDER) if entry.act in POSITION_ACTS),
     )
 
