@@ -125,7 +125,6 @@ TABLE_LABELS: Final[dict[str, LazyString]] = {
     "content_file": _l("Content of editions that were submitted"),
     "plan_cycle_rules": _l("Criteria adopted for a cycle"),
     "content_funder_answer": _l("Confirmed funders of funding sources"),
-    "content_pick": _l("Planned activities that submitted action plans request"),
     "content_finding_rule": _l("Findings that block a step"),
     "plan_pin": _l("Remarks that were pinned to parts of a plan"),
     "plan_delivery": _l("Decisions that are being delivered"),

@@ -151,7 +151,7 @@ TABLES: Final = (
     table(
         "content_amount", Treatment.BY_LAW, "plain:sha256,uid,funder,key,copied_key text:source", OFFICIAL_RECORD_TERMS
     ),
-    table("content_pick", Treatment.BY_LAW, "plain:sha256,key,planned_key", OFFICIAL_RECORD_TERMS),
+    table("content_pick", Treatment.NONE, "plain:sha256,key,planned_key", NO_PERSONAL_DATA),
     table(
         "content_funder_answer",
         Treatment.BY_LAW,
