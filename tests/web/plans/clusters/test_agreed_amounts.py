@@ -116,7 +116,7 @@ def test_a_move_is_notified_and_counted_once_and_the_adopted_amount_is_the_agree
     offer, _uid, copy = accept(cluster, lampang)
     for activity in cluster.content().parts(copy, Activity):
         type_in_grid(cluster, activity.uid, {2028: 0, 2030: activity.body.money[0].satang // 100})
-    assert "2571: 300 → 0 · 2573: 500 → 800" in lampang.told()
+    assert "พ.ศ. 2571: 300 → 0 · พ.ศ. 2573: 500 → 800" in lampang.told()
     assert national_total(cluster, lampang) == 800
 
     press(lampang, offer, "adopt")

@@ -216,7 +216,7 @@ def _merged_and_declined(cluster: PlanDrafters, lamphun: PlanDrafters, offer: in
         left = fetch_texts(
             cluster.browser, cluster.browser.post(address, unticked).location, "//*[@data-left]//*[self::a or self::li]"
         )
-        assert left == [FIRE, "งานที่แก้ (2,000,000 บาท)"]
+        assert left == [FIRE, "งานที่แก้"], "the edited text stays, without its money"
         assert (cluster.reads("//*[@data-left]//li", offer), cluster.strays()) == (left[1:], 1)
         assert cluster.reads("//*[@data-again]/../input/@value", offer) == ["merged"], "it would replace what stays"
     cluster.answer(offer, "taken")
@@ -370,7 +370,9 @@ def test_a_cluster_pays_nothing_twice_unwarned_and_provinces_hear_what_leaves_it
     assert lines == ["declined", "taken"]
     cluster.answer(second, "merged", into=kept)
     assert CYCLE in Command(database_url, tmp_path)("content", "diff", f"{CLUSTER}@1", CLUSTER).output
-    cluster.ask_for(kept, 4_000, at=1)
+    edited = cluster.content().parts(kept, Activity)[1]
+    with cluster.product.engine.unit_of_work(cluster.actor) as uow:
+        commands.change(uow, CLUSTER, edited.uid, replace(edited.body, name="งานที่แก้"), revision=edited.revision)
     cluster.answer(second, "declined")
     assert "left_of_offer" in Command(database_url, tmp_path)("content", "show", CLUSTER, "--json").output
 

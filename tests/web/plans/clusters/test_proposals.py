@@ -329,7 +329,7 @@ def test_a_declined_merge_is_funded_until_the_cluster_accepts_its_host_without_i
     assert (lampang.reads("//@data-funding", proposal), cluster.content().money()) == (["nobody"], {2028: 500})
 
 
-def test_a_withdrawal_tells_tasks_of_one_name_apart(product, cluster, lampang):
+def test_a_withdrawal_names_the_task_that_ends_and_the_one_that_opens(product, cluster, lampang):
     offer = lampang.offer(lampang.write(FIRE, "5208", 65, "งบกลุ่มจังหวัด"))
     returned = {
         "outcome": "returned",
@@ -341,7 +341,7 @@ def test_a_withdrawal_tells_tasks_of_one_name_apart(product, cluster, lampang):
 
     (changes,) = fetch_texts(lampang.browser, f"/take-back/cluster_offer/{offer}", "//*[@data-consequences]")
 
-    assert (changes.count("ที่สองฝ่ายยังไม่ตรงกัน แผน"), changes.count("ที่ส่งกลับให้แก้ไข แผน")) == (1, 1)
+    assert (changes.count("หาข้อยุติข้อเสนอโครงการ"), changes.count("แก้ไขข้อเสนอที่ส่งกลับ")) == (1, 1)
 
 
 @pytest.mark.parametrize("database_url", ["sqlite"], indirect=True)  # Only SQLite's statements are traced.

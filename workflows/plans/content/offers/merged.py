@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 import orjson
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.plans.content.models import ContentChange, Offer
@@ -130,7 +130,11 @@ def _load_change_times(
         return {}
     uids = {part.uid for into in {offer.row.into for offer in merged} for part in content.subtree(into)[1:]}
     conditions = ContentChange.document_id == merged[0].row.document_id, ContentChange.uid.in_(uids)
-    query = select(ContentChange.uid, ContentChange.at).where(*conditions, ContentChange.at <= last_merge)
+    # An answer empties the amounts of an edited part that it leaves behind, which does not make the part its own.
+    empties_money = (ContentChange.field == "money") & func.coalesce(ContentChange.new, "").in_(("", "[]", "null"))
+    query = select(ContentChange.uid, ContentChange.at).where(
+        *conditions, ContentChange.at <= last_merge, ~empties_money
+    )
     change_times: dict[str, list[dt.datetime]] = {}
     for uid, changed_at in session.execute(query.where(ContentChange.act != ChangeAction.MOVED)):
         change_times.setdefault(uid, []).append(changed_at)
