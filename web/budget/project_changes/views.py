@@ -192,7 +192,7 @@ def lower_compensation(change_id: int) -> ResponseReturnValue:
     confirm_outcome(
         transact(lambda uow: commands.lower_compensation(uow, change_id)),
         _("The compensation is lowered. The money that this frees is leftover money."),
-        otherwise=_("Nothing was lowered. Only transferred money that is neither owed nor used can be taken back."),
+        otherwise=_("Nothing was lowered. Only transferred money that is neither owed nor used can be withdrawn."),
     )
     return redirect(url_for(".show", change_id=change_id), code=303)
 
