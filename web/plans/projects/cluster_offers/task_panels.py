@@ -89,7 +89,8 @@ def disagreement_slots(read: Reading, task: Task) -> Contribution | None:
     else:
         proposals = list(proposals_in_period(read.session, plan))
     links_by_kind: dict[str, list[tuple[Proposal, str]]] = {}
-    for proposal, side in proposals:
+    # Each warning goes before the earlier ones, so the open disagreements lead.
+    for proposal, side in sorted(proposals, key=lambda pair: bool(pair[0].open_disagreements(pair[1]))):
         for kind in _warnings_for_signer(plan, proposal, side):
             links_by_kind.setdefault(kind, []).append((proposal, proposal_url(proposal, side)))
     return Contribution("projects/slots/disagreements.html", {"kinds": links_by_kind}) if links_by_kind else None

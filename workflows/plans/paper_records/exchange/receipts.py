@@ -77,10 +77,12 @@ def find_delivery(session: Session, plan: Document, package: ExchangePackage) ->
         return delivery
     files = select(IssuedFile).filter_by(document_id=plan.id, recipient=package.sender).order_by(IssuedFile.id)
     issued = session.scalars(files).all()
-    named = {receipt.kind: receipt for receipt in package.received if receipt.kind in STATING_KINDS}
+    named: dict[str, ReceiptEntry] = {
+        receipt.kind: receipt for receipt in package.received if receipt.kind in STATING_KINDS
+    }
     last_listing = next((file for file in reversed(issued) if file.kind in LISTING_KINDS), None)
     for file in issued:
-        receipt = named.get(PackageKind(file.kind))
+        receipt = named.get(file.kind)
         if receipt and (receipt.time, receipt.serial) == (file.issued_at, file.id):
             delivery.received.append(file)
         elif receipt and (receipt.time, receipt.serial) > (file.issued_at, file.id):
