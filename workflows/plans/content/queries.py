@@ -110,7 +110,7 @@ def _without_plan_figures(item: Item[Body]) -> Item[Body]:
     if not isinstance(item.body, Section):
         return item
     blocks = tuple(
-        replace(block, table=None, chart=None) if block.live and block.live.query in PLAN_QUERIES else block
+        replace(block, table=None, chart="") if block.live and block.live.query in PLAN_QUERIES else block
         for block in item.body.blocks
     )
     return item if blocks == item.body.blocks else replace(item, body=replace(item.body, blocks=blocks))
