@@ -15,7 +15,7 @@ def upgrade() -> None:
     op.create_table(
         "content_funder_answer",
         sa.Column("id", sa.BigInteger().with_variant(sa.Integer(), "sqlite"), nullable=False),
-        sa.Column("document_id", sa.BigInteger(), nullable=False),
+        sa.Column("document_id", sa.BigInteger().with_variant(sa.Integer(), "sqlite"), nullable=False),
         *(sa.Column(name, sa.Text(), nullable=False) for name in ("source", "funder", "actor", "capacity")),
         sa.Column("at", sa.DateTime(timezone=True), nullable=False),
         sa.PrimaryKeyConstraint("id", name="pk_content_funder_answer"),
