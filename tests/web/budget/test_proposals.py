@@ -371,7 +371,7 @@ def return_weir(office):
     return office.engine.tasks(process_id="plan-part")[0]
 
 
-@pytest.mark.parametrize("step", ["close_collection", "rank", "committee_resolution"])
+@pytest.mark.parametrize("step", ["close_collection", "rank", "committee_resolution", "sign_submission"])
 def test_closing_the_call_or_sending_the_list_ends_a_return_and_keeps_its_revision(office, step):
     do(office, propose_from_plan, ["weir"])
     office.play_to(step)
@@ -379,7 +379,7 @@ def test_closing_the_call_or_sending_the_list_ends_a_return_and_keeps_its_revisi
     agency = office.browser("agency")
     assert agency.post(url(office), {"uid": "weir", "change": "part_1"}).status_code == 303
     revised = request(office)
-    if step != "committee_resolution":
+    if step in ("close_collection", "rank"):
         page = office.browser("planner").get(f"/tasks/{office.task(step).id}")
         assert WEIR in found(page, "//*[@data-open-returns]")[0].text_content()
 

@@ -25,7 +25,7 @@ from saanphaen.workflows.plans.content.ownership.assigned_parts import (
 from saanphaen.workflows.plans.content.ownership.notifications import notify_about_part
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
 from saanphaen.workflows.plans.editions.lifecycle import get_document
-from saanphaen.workflows.plans.editions.required_files import RANKED_LIST_STEPS
+from saanphaen.workflows.plans.editions.required_files import RANKED_LIST_STEPS, SIGN_SUBMISSION_STEP
 from saanphaen.workflows.plans.handover.ranked_list_sealing import NOT_APPROVED
 from saanphaen.workflows.plans.models import Document, PlanStep
 from saanphaen.workflows.plans.states import StepState
@@ -33,8 +33,10 @@ from saanphaen.workflows.plans.states import StepState
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
 
-CLOSING_STEP_IDS: Final = frozenset({"close_collection", *(step.element_id for step in RANKED_LIST_STEPS)})
-"""The steps of an action plan that close its call, send its list to the committee, or seal that list."""
+CLOSING_STEP_IDS: Final = frozenset(
+    {"close_collection", SIGN_SUBMISSION_STEP, *(step.element_id for step in RANKED_LIST_STEPS)}
+)
+"""The steps of an action plan that close its call, send its list to the committee, seal it, or sign and submit it."""
 _REASON: Final = "ปิดรับข้อเสนอหรือส่งบัญชีโครงการแล้ว ส่วนที่แก้ไขและบันทึกไว้ยังอยู่ในบัญชี"
 
 
