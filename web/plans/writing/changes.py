@@ -39,7 +39,7 @@ from saanphaen.workflows.core.thai import shortened
 from saanphaen.workflows.plans.content.history import undo as content_undo
 from saanphaen.workflows.plans.content.history.budgets import budget_of
 from saanphaen.workflows.plans.content.history.change_units import body_from_change_units
-from saanphaen.workflows.plans.content.history.edit_steps import latest_steps, oversees_changes
+from saanphaen.workflows.plans.content.history.edit_steps import latest_steps, oversees_changes, removed_objects
 from saanphaen.workflows.plans.content.history.log_search import (
     ChangeFilter,
     authors_of,
@@ -94,6 +94,7 @@ def changes(cycle: str, unit: str) -> str:
             own_of=None if sees_all else actor,
         )
         steps, earlier = latest_steps(read.session, document, only, before=int_cursor("before") or None)
+        removed = removed_objects(read.session, document, steps, space.whole) if sees_all else {}
         return render_template(
             "writing/changes.html",
             space=space,
@@ -105,7 +106,7 @@ def changes(cycle: str, unit: str) -> str:
             people=people.items(),
             sees_all=sees_all,
             may_undo=may_undo,
-            rows=list(describe_steps(read, steps, space.whole, visible)),
+            rows=list(describe_steps(read, steps, space.whole, visible, removed)),
             pagination=CursorPage("before", earlier),
         )
 

@@ -22,9 +22,9 @@ from saanphaen.workflows.plans.content.diff.word_diff import Edit, inline_diff
 from saanphaen.workflows.plans.content.history.change_units import body_from_change_units
 from saanphaen.workflows.plans.content.history.edit_steps import EditStep, TouchedObject
 from saanphaen.workflows.plans.content.objects.codec import from_plain as read_value
-from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.kinds import Body, Project
 from saanphaen.workflows.plans.content.objects.rows import item_from_entry
-from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.ownership.budget_cuts import asked_by_year
 
@@ -65,8 +65,10 @@ class EditRow:
     more: int  # the number of further objects
 
 
-def describe_steps(read: Reading, steps: Sequence[EditStep], whole: Content, visible: Content) -> Iterator[EditRow]:
-    """Describe steps for a user who may see the part `visible` of a plan."""
+def describe_steps(
+    read: Reading, steps: Sequence[EditStep], whole: Content, visible: Content, removed: Mapping[str, Item[Body]]
+) -> Iterator[EditRow]:
+    """Describe steps for a user who may see the part `visible` of a plan, and the objects in `removed`."""
     names = directory().names_then(read.session, {step.author.person for step in steps})
     titles = directory().group_titles(
         read.session, {step.author.position for step in steps if "@" in step.author.position}
@@ -89,15 +91,17 @@ def describe_steps(read: Reading, steps: Sequence[EditStep], whole: Content, vis
             author=known_names.get(step.author.person) or names.shown(step.author.person, step.at),
             position=titles.get(step.author.position, ""),
             title=bulk_change_title(step.label) if step.label and not step.is_undo else "",
-            changes=[_describe_change(whole, visible, step, change) for change in shown],
+            changes=[_describe_change(whole, visible, removed, step, change) for change in shown],
             more=step.object_count - len(counted),
         )
 
 
-def _describe_change(whole: Content, visible: Content, step: EditStep, change: TouchedObject) -> ChangeDescription:
+def _describe_change(
+    whole: Content, visible: Content, removed: Mapping[str, Item[Body]], step: EditStep, change: TouchedObject
+) -> ChangeDescription:
     item = visible.items.get(change.uid)
     logged = item_from_entry(change.snapshot) if change.snapshot else None
-    subject = logged or item
+    subject = logged or item or removed.get(change.uid)
     if subject is None:
         return ChangeDescription(change.action, _("a part that is no longer here"))
     name = f"{KINDS[subject.body.kind]}: {name_of(subject)}" if subject.body.name.strip() else name_of(subject)

@@ -117,6 +117,21 @@ def test_the_list_of_a_chapter_or_project_includes_its_deleted_parts(database_ur
         assert [replace(item, revision=0) for item in content_of(product).items.values()] == before
 
 
+def test_a_planner_still_reads_the_edits_of_a_part_that_was_deleted(drafting):
+    plan(
+        drafting, Item(uid="one", body=chapter("บทแรก")), Item(uid="inner", parent="one", body=chapter("ย่อย", "ข้าว 1"))
+    )
+    planner, office = two(drafting, "one")
+    drafting.clock.advance(seconds=5)
+    save_object_form(office, "inner", {"lines": "ข้าว 2"})
+    drafting.clock.advance(seconds=5)
+    with drafting.engine.unit_of_work(drafting.holder(AGRI).actor) as uow:
+        commands.remove(uow, LAMPANG, "inner", revision=2)
+
+    assert differences(planner) == differences(planner, "about=one") == ["1", "2"]
+    assert "ย่อย" in texts_at(planner.get(CHANGES), "//*[@data-step]")[1]
+
+
 def test_chapters_that_one_command_removed_return_in_their_order(drafting):
     plan(drafting, *(Item(uid=uid, body=chapter(uid)) for uid in "abc"), Item(uid="c1", parent="c", body=chapter("c1")))
     drafting.clock.advance(seconds=5)

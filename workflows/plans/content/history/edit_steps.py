@@ -19,6 +19,9 @@ from saanphaen.workflows.plans.content.history.change_units import ChangeUnits, 
 from saanphaen.workflows.plans.content.history.log_search import ChangeFilter, command_batches, latest_matches
 from saanphaen.workflows.plans.content.models import ContentChange
 from saanphaen.workflows.plans.content.objects.annual_values import BASIS_UID
+from saanphaen.workflows.plans.content.objects.kinds import Body
+from saanphaen.workflows.plans.content.objects.rows import item_from_entry
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.storage.change_log import Author, Entry, Log
 from saanphaen.workflows.plans.content.storage.working_copy import POLICY, ChangeAction
 from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
@@ -130,6 +133,16 @@ def latest_steps(
         if len(steps) >= _ENOUGH_STEPS or command_count >= _MAX_COMMANDS or object_count >= _MAX_OBJECTS:
             break
     return steps, before if steps and latest_matches(session, document.id, only, before) else None
+
+
+def removed_objects(
+    session: Session, document: Document, steps: Sequence[EditStep], content: Content
+) -> dict[str, Item[Body]]:
+    """Return the objects that these steps edited and that have since been removed, as they were when removed."""
+    uids = {change.uid for step in steps for change in step.touched if not change.snapshot} - content.items.keys()
+    log = Log(session, document.id)
+    last_entries = (entry for uid in uids for entry in log.latest(ContentChange.uid == uid, most=1))
+    return {entry.uid: item_from_entry(entry.old) for entry in last_entries if entry.act is ChangeAction.REMOVED}
 
 
 def _summarize_entries(entries: Sequence[Entry]) -> list[TouchedObject]:
