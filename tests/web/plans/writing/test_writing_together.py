@@ -17,7 +17,7 @@ from saanphaen.workflows.plans.content.editing.comments import CommentsOpen
 from saanphaen.workflows.plans.content.history.point_in_time import content_file_at
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, Section
 from saanphaen.workflows.plans.content.objects.tree import Item
-from saanphaen.workflows.plans.content.objects.values import Money, Party
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Money, Party
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from tests.support.imports.project_lists import upload
 from tests.support.pages.page_text import texts_at
@@ -205,11 +205,12 @@ def test_undoing_brings_back_no_name_that_was_anonymised_since(database_url: str
 def test_an_offices_workbook_comes_back_as_new_changed_unchanged_and_in_conflict(drafting: Product) -> None:
     led, names = (Party(name="เกษตร", unit="TH-52-AGRI"),), ("ฝาย", "อ่าง", "บ่อ", "ลำไย")
     money = (Money(year=2028, satang=10**7),)
+    links = (Link(kind=Kind.ISSUE, uid="i"),)
     plan(
         drafting,
         Item(uid="i", body=Issue(name="น้ำ")),
         Item(uid="g", parent="i", body=Guideline(name="เก็บน้ำ")),
-        *(Item(uid=f"p{at}", body=Project(name=name, parties=led)) for at, name in enumerate(names)),
+        *(Item(uid=f"p{at}", body=Project(name=name, parties=led, links=links)) for at, name in enumerate(names)),
         *(Item(uid=f"a{at}", parent=f"p{at}", body=Activity(name="งาน", money=money)) for at in range(4)),
         Item(uid="x", body=Project(name="ถนนลับ")),
     )
