@@ -23,6 +23,7 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import public
 from saanphaen.web.core.runtime.cpu_slots import heavy_computation
+from saanphaen.web.plans.documents.printed_downloads import REPORT, keep_hash
 from saanphaen.web.public import labels
 from saanphaen.web.public.blueprint import blueprint, cacheable_response, full_address
 from saanphaen.web.public.outline import outline_of
@@ -83,9 +84,10 @@ def notice(unit: str, sheet: str) -> Response:
     except NotPrinted:
         log.exception("notice_not_printed")
         abort(503)
-    return cacheable_response(
-        Response(rendered, mimetype="image/png" if kind is NoticeKind.PREVIEW else "application/pdf")
-    )
+    if kind is NoticeKind.PREVIEW:
+        return cacheable_response(Response(rendered, mimetype="image/png"))
+    keep_hash(rendered, REPORT)
+    return cacheable_response(Response(rendered, mimetype="application/pdf"))
 
 
 def _build_notice(read: Reading, code: str, kind: NoticeKind) -> Notice:

@@ -25,6 +25,7 @@ from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.objects.values import Answer, Money, Place
 from saanphaen.workflows.plans.content.storage.working_copy import derive_uid as made_uid
+from saanphaen.workflows.plans.documents.printed_files import recognise_file
 from saanphaen.workflows.plans.models import Opinion, SkippedPlanStep
 from saanphaen.workflows.plans.states import FileRole, OpinionState
 from tests.benchmarks.application.public import first_view, publish_sample_plans
@@ -252,6 +253,8 @@ def test_posters_are_one_page_and_nobody_makes_the_server_set_many(hearing, monk
     for sheet, own in (("poster", "หอประชุม"), ("summary", "4 ล้านบาท")):
         made = get(hearing, f"{HOME}/share/{sheet}.pdf").data
         assert b"/Count 1" in made
+        with hearing.engine.reading() as reading:
+            assert recognise_file(reading, made).kind == "report"
         text = bare_text_of(made)
         assert [one for one in (own, "12 มีนาคม 2569", "#panic()", SITE + HOME) if bare(one) not in text] == []
     assert get(hearing, f"{HOME}/share/poster.pdf?anew=1").status_code == 200

@@ -200,7 +200,7 @@ def serve_letter(document: Document, kind: LetterKind, suffix: str, body: bytes,
     if is_draft:
         name = DRAFT + name
     # A letter has no file row, so an unsaved one stands in for the access log.
-    source = PrintSource(PrintKind.DRAFT, document.id) if is_draft else None
+    source = PrintSource(PrintKind.DRAFT if is_draft else PrintKind.REPORT, document.id)
     return serve_document(PlanFile(id=0, document_id=document.id), name, suffix, body, source)
 
 

@@ -190,10 +190,9 @@ def _serve_book(cycle: str, unit: str, file_id: int, form: BookFormat) -> Respon
     return serve_document(file, form.file_name, form.suffix, body, printed_from)
 
 
-def serve_document(file: PlanFile, name: str, suffix: str, body: bytes, source: PrintSource | None) -> Response:
-    """Send a generated document, log the access and keep its hash. A stored letter needs no `source`."""
-    if source is not None:
-        keep_hash(body, source)
+def serve_document(file: PlanFile, name: str, suffix: str, body: bytes, source: PrintSource) -> Response:
+    """Send a generated document, log the access and keep its hash."""
+    keep_hash(body, source)
     metadata = {"name": name, "media_type": MEDIA_TYPES[suffix], "sha256": hashlib.sha256(body).hexdigest()}
     return serve_verified_bytes(
         PlanFile(id=file.id, document_id=file.document_id, edition_id=file.edition_id, **metadata),

@@ -25,6 +25,7 @@ from saanphaen.workflows.plans.documents.models import BookPrinting, GeneratedDo
 from saanphaen.workflows.plans.documents.print_data import Manuscript, load_manuscript
 from saanphaen.workflows.plans.documents.print_orders import CODE_LENGTH, list_generated_documents
 from saanphaen.workflows.plans.editions.edition_status import EditionVerdict, signature_on, verdicts_by_edition
+from saanphaen.workflows.plans.editions.legal_force import LegalForce, legal_force
 from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
 from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Edition, PlanFile
 
@@ -38,6 +39,7 @@ class VerifiedEdition:
     document: Document
     edition: Edition
     verdict: EditionVerdict
+    force: LegalForce
     # The body that decided on the edition last. Only users who can see the plan learn the outcome.
     body: str | None
     signature: Decision | None  # The signature, or the record that signing was skipped.
@@ -102,6 +104,7 @@ def describe_edition(session: Session, file: PlanFile) -> VerifiedEdition:
         document=document,
         edition=edition,
         verdict=verdicts_by_edition(session, document, [edition])[edition.number],
+        force=legal_force(session, document, edition.number),
         body=last_decision.body if last_decision else None,
         paper_id=last_decision.paper_id if last_decision else None,
         signature=signature_on(session, document, edition.number),

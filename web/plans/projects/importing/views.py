@@ -26,7 +26,6 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import NotAuthorized, UnitOfWork
 from saanphaen.web.core.composition import Reading, current_or_new_reading, reading
-from saanphaen.web.core.http.downloads import download
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.inputs import Action, Button, ByKey, Code, Many, Parameter, QueryOrAction
 from saanphaen.web.core.pagination import offset_page
@@ -40,6 +39,7 @@ from saanphaen.web.imports import flow, pages
 from saanphaen.web.imports.importer import ImportPage, TableImporter
 from saanphaen.web.plans.attachments.files import log_file_access
 from saanphaen.web.plans.checks.display import kinds_among, unresolved_findings
+from saanphaen.web.plans.documents.printed_downloads import download_print
 from saanphaen.web.plans.editions.shown_version import shows_edition
 from saanphaen.web.plans.projects.blueprint import blueprint
 from saanphaen.web.plans.projects.importing.exports import as_sheets
@@ -329,7 +329,8 @@ def list_export(cycle: str, unit: str) -> Response:
         offices = [office.reads.office.name] if office else office_names(read, space.document.unit)
         sheets = as_sheets(build_export_sheets(space.content, only=readable_uids, offices=offices))
         draft_mark = f" (ร่างฉบับที่ {space.version.number})" if space.version.is_unsent_draft else ""
-        return download(as_workbook(sheets), f"{space.document.title}{draft_mark}.xlsx", XLSX)
+        name = f"{space.document.title}{draft_mark}.xlsx"
+    return download_print(as_workbook(sheets), name, XLSX)
 
 
 def _save_preview_answers(uow: UnitOfWork, stored: StoredImport, listed: ParsedList, review: ListReview) -> None:
