@@ -9,6 +9,9 @@ from saanphaen.web.administration.restores.finish import finish_restore
 from saanphaen.web.administration.restores.restore import record_recovery
 from saanphaen.workflows.plans.content.models import ProposalTask
 from saanphaen.workflows.plans.content.offers.events import Side
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from tests.support.plans.submitted_content import submit_content
 
 PROVINCE, CLUSTER = Side.SENDER, Side.RECEIVER
 with_any_restore = pytest.mark.parametrize("is_noted", [True, False], ids=["command", "snapshot"])
@@ -196,3 +199,16 @@ def test_nothing_is_settled_after_a_restore_until_the_partner_has_replied(mail):
     assert province.settled() == []
     assert send_what_is_due(mail) == 2
     assert_agreed(mail, road=(4, 4, 0))
+
+
+def test_a_province_that_has_submitted_since_its_last_file_passes_a_cut_back_to_the_cluster(mail):
+    province, cluster = mail.planners.values()
+    offer(mail, "road", 4)
+    agree(mail, "road")
+    with province.office.engine.unit_of_work() as uow:
+        submit_content(uow, province.key, working_copy(uow, province.key).items.values())
+        get_document(uow.session, province.key).state = "submitted"
+    cluster.play("cut", "road", 3)
+
+    assert send_what_is_due(mail) == 2
+    assert (list(province.tasks()), list(cluster.tasks())) == ([], ["disagreement"])

@@ -11,11 +11,12 @@ from saanphaen.workflows.plans.content.models import Offer, ProposalTask
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame
 from saanphaen.workflows.plans.content.offers.earlier_reports import reported_basis
-from saanphaen.workflows.plans.content.offers.events import Act, Side, new_event
+from saanphaen.workflows.plans.content.offers.events import Act, Requested, Side, new_event
 from saanphaen.workflows.plans.content.offers.follow_up import _due_date
 from saanphaen.workflows.plans.content.offers.funding import PlanRequests
 from saanphaen.workflows.plans.content.offers.queries import OfferState, OfferWithState
 from saanphaen.workflows.plans.content.offers.record import Proposal
+from saanphaen.workflows.plans.content.offers.statements import Statement
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.paper_records.exchange.package import AnswerEntry, AnswerOutcome
 from saanphaen.workflows.plans.paper_records.exchange.version_1 import infer_answer
@@ -101,3 +102,12 @@ def test_an_explanation_of_inferred_facts_lapses_only_if_they_change(answer, rep
     proposal = with_event(proposal, Side.SENDER, Act.ACKNOWLEDGE, target="funded_twice", basis=reported_basis(proposal))
     proposal = with_reports(with_event(proposal, Side.RECEIVER, answer, reference="answer"), Side.RECEIVER, reports)
     assert bool(proposal.open_disagreements(Side.SENDER)) == is_open
+
+
+@pytest.mark.parametrize(("is_deferred", "kinds"), [(False, []), (True, ["funded_by_nobody"])])
+def test_money_that_relies_on_an_unanswered_or_deferred_offer_is_not_settled(is_deferred, kinds):
+    proposal = proposal_after(Side.SENDER, Act.PROPOSE)
+    proposal = proposal.with_statement(Side.SENDER, Statement(Requested.NOTHING, {}, {2028: 500}))
+    if is_deferred:
+        proposal = with_event(proposal, Side.RECEIVER, Act.DEFER, reference="answer")
+    assert (proposal.is_settled, proposal.disagreements) == (False, kinds)

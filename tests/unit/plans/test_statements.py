@@ -30,6 +30,7 @@ def stating(own, listed=None, **fields):
         (Terms(OFFERED), OFFERED, {}, {}, OFFERED, ()),
         (Terms(OFFERED), {}, OFFERED, {}, OFFERED, (UNFUNDED,)),
         (Terms(OFFERED, is_declined=True), OFFERED, {}, {2030: 6}, OFFERED, (TWICE,)),
+        (Terms({}), {}, {}, OFFERED, {}, (ABOVE,)),
         (Terms({}, is_pending=True), {}, OFFERED, {}, OFFERED, ()),
     ],
 )

@@ -1,5 +1,6 @@
 from collections import Counter
 from contextlib import closing
+from dataclasses import replace
 
 import pytest
 from sqlalchemy import select
@@ -14,7 +15,9 @@ from saanphaen.workflows.plans.content.projects.cell_edits import CellEdit, grid
 from saanphaen.workflows.plans.content.projects.national_totals import omission_of_amount
 from saanphaen.workflows.plans.content.projects.project_index import index_once
 from saanphaen.workflows.plans.content.storage.sealing import store_sealed
+from saanphaen.workflows.plans.editions.lifecycle import get_document
 from tests.support.plans.offers import CLUSTER, FIRE, LAMPANG, ROAD, PlanDrafters
+from tests.support.plans.submitted_content import submit_content
 from tests.support.product import Product
 
 FIGURES = "//*[@data-figure]"
@@ -180,16 +183,81 @@ def test_an_explained_disagreement_is_not_settled(cluster, lampang):
 
 
 @pytest.mark.parametrize(("remover", "remedy", "baht"), [("province", "adopt", 600), ("cluster", "match", 800)])
-def test_a_button_brings_back_a_project_that_its_side_has_removed(product, cluster, lampang, *, remover, remedy, baht):
+def test_a_button_brings_back_a_project_that_its_side_has_removed(cluster, lampang, *, remover, remedy, baht):
     offer, uid, copy = accept(cluster, lampang)
     press(lampang, offer, "cluster")
     type_in_grid(cluster, copy, {2028: 600})
     side, removed = (lampang, uid) if remover == "province" else (cluster, copy)
-    revision = side.content().items[removed].revision
-    with product.engine.unit_of_work(side.actor) as uow:
-        commands.remove(uow, side.key, removed, revision=revision, with_parts=True)
+    remove(side, removed)
 
     press(side, offer, remedy)
 
     assert (requested(cluster), lampang.content().money(), requested(lampang)) == ({2028: baht}, {2028: baht * 100}, {})
     assert cluster.reads("//@data-group") == ["settled"]
+
+
+def remove(side, uid):
+    revision = side.content().items[uid].revision
+    with side.product.engine.unit_of_work(side.actor) as uow:
+        commands.remove(uow, side.key, uid, revision=revision, with_parts=True)
+
+
+def change_project(side, uid, **fields):
+    project = side.content().items[uid]
+    with side.product.engine.unit_of_work(side.actor) as uow:
+        commands.change(uow, side.key, uid, replace(project.body, **fields), revision=project.revision)
+
+
+@pytest.mark.parametrize(("cut", "gives_up", "baht"), [(0, False, 0), (0, True, 800), (600, True, 800)])
+def test_accepting_a_revision_keeps_even_a_cut_to_zero(cluster, lampang, *, cut, gives_up, baht):
+    uid = lampang.write(FIRE, "5208", 800)
+    change_project(lampang, uid, stated_total=80_000)
+    cluster.answer(lampang.offer(uid), "taken")
+    copy = cluster.content().every(Project)[0].uid
+    type_in_grid(cluster, copy, {2028: cut})
+    change_project(lampang, uid, name=ROAD)
+    revision = lampang.offer(uid)
+    (checkbox,) = cluster.reads("//*[@data-cut]//@name", revision)
+
+    assert cluster.answer(revision, "taken", **{checkbox: "1"} if gives_up else {})[0] == 303
+
+    assert sum(requested(cluster).values()) == baht
+    assert not cut or cluster.content().items[copy].body.stated_total == baht * 100
+
+
+def test_the_cluster_gets_the_task_if_the_province_withdraws_and_drops_a_project(product, cluster, lampang):
+    offer, uid, _copy = accept(cluster, lampang)
+    lampang.withdraw(offer)
+    remove(lampang, uid)
+    assert (cluster.reads(FIGURES), task_holders(product)) == (["0", "800", "0"], ["NU1"])
+    press(cluster, offer, "release")
+    assert (requested(cluster), task_holders(product)) == ({}, [])
+
+
+def test_marking_keeps_the_amount_of_a_revision_that_awaits_its_answer(product, cluster, lampang):
+    _offer, uid, _copy = accept(cluster, lampang)
+    type_in_grid(lampang, uid, {2028: 1_600})
+    revision = lampang.offer(uid)
+    press(lampang, revision, "cluster")
+    assert (lampang.content().money(), task_holders(product)) == ({2028: 160_000}, [])
+    cluster.answer(revision, "taken")
+    assert (requested(cluster), lampang.reads("//@data-group")) == ({2028: 1_600}, ["settled"])
+
+
+def test_a_move_back_to_the_offered_year_is_notified(cluster, lampang):
+    offer, _uid, copy = accept(cluster, lampang)
+    type_in_grid(cluster, copy, {2028: 0, 2030: 800})
+    press(lampang, offer, "adopt")
+    type_in_grid(cluster, copy, {2028: 800, 2030: 0})
+    assert "พ.ศ. 2571: 0 → 800 · พ.ศ. 2573: 800 → 0" in lampang.told()
+
+
+def test_a_submitted_province_gets_the_task_if_the_clusters_draft_is_cancelled(product, cluster, lampang):
+    offer, _uid, _copy = accept(cluster, lampang)
+    press(lampang, offer, "cluster")
+    with product.engine.unit_of_work() as uow:
+        submit_content(uow, LAMPANG, lampang.content().items.values())
+        get_document(uow.session, LAMPANG).state = "submitted"
+        get_document(uow.session, CLUSTER).state = "cancelled"
+    product.engine.run_due()
+    assert (task_holders(product), lampang.reads("//@data-settler", offer)) == (["TH-52"], [])

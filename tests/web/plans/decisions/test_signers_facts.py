@@ -68,3 +68,17 @@ def test_the_announcement_shows_disagreements_and_the_plan_is_not_in_force_befor
 
     planner.post("/preferences/language", {"language": "en"})
     assert "not yet in force" in planner.get("/search?q=แผนพัฒนาจังหวัดน่าน").text
+
+
+def test_the_signer_sees_money_that_relies_on_an_unanswered_offer(database_url, tmp_path):
+    with closing(LoneOffice(database_url, tmp_path)) as office:
+        with office.engine.unit_of_work(office.actor("planner")) as uow:
+            uid = add(uow, office.key, Project(name="กาแฟคุณภาพ")).item.uid
+            money = (Money(year=2028, satang=50_000, source="งบกลุ่มจังหวัด"),)
+            add(uow, office.key, Activity(name="อบรม", money=money), parent=uid)
+            offer_projects(uow, office.key, [uid], note="ตลาดร่วม")
+        office.start_after("submission")
+        office.receive(decided("cabinet", "approve"))
+        page = office.browser("planner").get(f"/tasks/{office.task('announce').id}")
+        (warning,) = texts(page, "//*[@data-open-disagreements]")
+    assert ("กาแฟคุณภาพ" in warning, "500" in warning) == (True, True)

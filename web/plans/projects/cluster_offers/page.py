@@ -37,7 +37,7 @@ from saanphaen.workflows.plans.content.new_plan.copying import copies_by_origin
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.offers.answering import possible_outcomes
 from saanphaen.workflows.plans.content.offers.events import Side
-from saanphaen.workflows.plans.content.offers.follow_up import is_settled_in_draft
+from saanphaen.workflows.plans.content.offers.follow_up import is_settled_in_draft, settling_sides
 from saanphaen.workflows.plans.content.offers.funding import PlanRequests
 from saanphaen.workflows.plans.content.offers.merged import (
     parts_from_offers,
@@ -64,6 +64,7 @@ from saanphaen.workflows.plans.content.offers.queries import (
 from saanphaen.workflows.plans.content.offers.record import Position, Proposal, load_proposals
 from saanphaen.workflows.plans.content.offers.sending import changed_since_offered, member_provinces
 from saanphaen.workflows.plans.content.offers.settling import plan_to_settle, remedies
+from saanphaen.workflows.plans.content.offers.shares import has_cut
 from saanphaen.workflows.plans.content.projects.budget_totals import count_omitted_from_budget, project_budget
 from saanphaen.workflows.plans.content.projects.summaries import ProjectSummary, summary_of
 from saanphaen.workflows.plans.content.similarity.across_plans import Proximity
@@ -238,6 +239,7 @@ def single_offer_context(
         **_merged_offers_context(read, proposal.holder, [proposal]),
         **_remedies_context(read, workspace, [proposal], side),
         "is_settled_in_draft": bool(proposal.disagreements) and is_settled_in_draft(read.session, proposal, side),
+        "is_settler": side in settling_sides(read.session, proposal),
         "proposal": proposal,
         "linked": _linked_proposal(read, proposal),
         "offered": offered,
@@ -257,7 +259,8 @@ def single_offer_context(
             "duplicates": None,
             "left": (),
         }
-    context |= {"has_changed": False, "may_revise": False}
+    keeps_cut = offered.state not in ACCEPTED_OFFER_STATES and has_cut(workspace.content, proposal)
+    context |= {"has_changed": False, "may_revise": False, "keeps_cut": keeps_cut}
     outcomes = possible_outcomes(proposal) if may_speak and workspace.may_write else []
     return context | _answer_form_context(read, workspace, offered, offer_content) | {"outcomes": outcomes}
 

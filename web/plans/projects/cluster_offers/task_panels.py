@@ -104,6 +104,8 @@ def _warnings_for_signer(plan: Document, proposal: Proposal, side: Side) -> list
         return []
     if proposal.disagreements:
         return [str(GROUP_LABELS["explained"])]
+    if proposal.comparison.is_suspended:
+        return [str(GROUP_LABELS["returned" if proposal.open_return else "waiting"])]
     if not proposal.is_settled:
         return [] if proposal.is_awaiting_first_answer else [str(GROUP_LABELS["unconfirmed"])]
     cluster = proposal.statement_of(Side.RECEIVER)

@@ -175,6 +175,14 @@ def is_settled_in_draft(session: Session, proposal: Proposal, side: Side) -> boo
     return not proposal.with_statement(side, draft.statement(proposal, side)).disagreements
 
 
+def settling_sides(session: Session, proposal: Proposal) -> list[Side]:
+    """Return the sides that are to settle a proposal. A plan that was cancelled or rejected leaves it to the other."""
+    sides = proposal.settlers
+    plans = (find_document(session, proposal.plan_key_of(side)) for side in sides)
+    is_abandoned = bool(sides) and all(plan and plan.state in _ABANDONED_STATES for plan in plans)
+    return list(Side) if is_abandoned else sides
+
+
 def acknowledge(uow: UnitOfWork, plan_key: str, offer_id: int, reason: str, *, basis: str = "") -> None:
     """Record why the actor's side leaves a proposal's disagreements as they are. The plan may have ended.
 
@@ -300,7 +308,7 @@ def _open_work(
             work.setdefault((holder.unit, TaskKind.UNSENT), []).append((proposal, own_side))
         if proposal.open_return and not (proposal.is_from_office and proposal.holder.state in FINAL_STATES):
             work.setdefault((proposal.sender, TaskKind.RETURNED), []).append((proposal, Side.SENDER))
-        for side in proposal.settlers:
+        for side in settling_sides(session, proposal):
             # A cluster's task stays while its signed edition lacks the money, because a province may rely on it.
             if proposal.open_disagreements(side) and not (
                 side is Side.SENDER and is_settled_in_draft(session, proposal, side)

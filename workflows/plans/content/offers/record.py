@@ -398,12 +398,12 @@ class Proposal:
         acceptance = self.acceptance
         is_standing = self.position is not Position.WITHDRAWN
         is_taken_on = is_standing and acceptance is not None and acceptance.scope == Scope.WHOLE
-        is_reconsidered = self.is_requested_by_cluster and self.is_undecided and self.state is not OfferState.KEPT
+        is_considered = self.is_awaiting_first_answer or (self.is_requested_by_cluster and self.is_undecided)
         return Terms(
             offered=by_year(self.offered_amounts, Funder.PROVINCE, Funder.CLUSTER) if is_standing else {},
             basis=basis_of(acceptance) if is_taken_on else "",
             is_declined=acceptance is None and self.last(Side.RECEIVER, *ACCEPTING_ACTS) is not None,
-            is_pending=self.is_awaiting_first_answer or is_reconsidered,
+            is_pending=is_considered and self.state is not OfferState.KEPT,
         )
 
     @cached_property
@@ -426,7 +426,8 @@ class Proposal:
     @property
     def is_settled(self) -> bool:
         """Whether both sides' amounts are known and confirmed, and add up to what was agreed."""
-        return self.comparison.is_known and self.is_confirmed and not self.disagreements
+        comparison = self.comparison
+        return comparison.is_known and self.is_confirmed and not (comparison.disagreements or comparison.is_suspended)
 
     @property
     def settlers(self) -> list[Side]:

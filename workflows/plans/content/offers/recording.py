@@ -47,10 +47,11 @@ def record_statement(
 def notify_of_changed_share(uow: UnitOfWork, before: Proposal, after: Proposal, province: Document) -> None:
     """Tell a province that its cluster has cut, raised or moved what it accepted. A removal has its own notice."""
     old, new = before.comparison.cluster, after.comparison.cluster
-    offered = after.terms.offered
+    sender = before.statement_of(Side.SENDER)
+    agreed = sender.agreed if sender and sender.agreed and sender.basis == after.terms.basis else after.terms.offered
     is_in_plan = after.terms.basis and after.requested_by(Side.RECEIVER) is not Requested.ABSENT
-    if is_in_plan and new is not None and new not in (old, offered):
-        was = old or offered
+    if is_in_plan and new is not None and new not in (old, agreed):
+        was = old or agreed
         changes = [[year, was.get(year, 0), new.get(year, 0)] for year in sorted({*was, *new})]
         notify_of_offers(
             uow.session, province, [after.current.row], now=uow.now, fate=OfferFate.RESIZED, amounts=changes

@@ -72,10 +72,12 @@ def remedies(proposal: Proposal, side: Side, draft: PlanRequests) -> dict[Remedy
     if side is Side.SENDER:
         return _province_remedies(drafted, statement)
     acceptance = proposal.acceptance
-    has_lost_host = (
-        acceptance is not None and acceptance.act == Act.MERGE and acceptance.target not in draft.content.items
+    # A merged offer's money needs the project that absorbed it, and activities of its own.
+    has_years = any(amount.year for amount in proposal.offered_amounts)
+    can_request = (
+        acceptance is None or acceptance.act != Act.MERGE or (has_years and acceptance.target in draft.content.items)
     )
-    return _cluster_remedies(drafted, statement, can_request=not has_lost_host) if drafted.disagreements else {}
+    return _cluster_remedies(drafted, statement, can_request=can_request) if drafted.disagreements else {}
 
 
 def _province_remedies(proposal: Proposal, statement: Statement) -> dict[Remedy, Settlement]:
@@ -89,8 +91,10 @@ def _province_remedies(proposal: Proposal, statement: Statement) -> dict[Remedy,
         return {Remedy.MARK_PROVINCE: Settlement(own, {})} if own and (is_unfunded or relies_on_cluster) else {}
     if not comparison.disagreements:
         return {}
-    if planned == of_cluster:
-        return {Remedy.MARK_CLUSTER: Settlement({}, of_cluster)}
+    if comparison.cluster is None and Disagreement.NOT_FUNDED in comparison.disagreements:
+        return {}  # An earlier release has told of a cut, but not of its amount.
+    if planned == of_cluster or terms.is_pending:  # The cluster's answer to a revision will decide on the amounts.
+        return {Remedy.MARK_CLUSTER: Settlement({}, planned)}
     rest = Settlement(excess(comparison.agreed, of_cluster), of_cluster)
     can_fund_rest = rest.own and NO_YEAR not in rest.own and not excess(of_cluster, comparison.agreed)
     return ({Remedy.FUND_REST: rest} if can_fund_rest else {}) | {Remedy.ADOPT: Settlement({}, of_cluster)}

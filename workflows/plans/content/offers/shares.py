@@ -80,18 +80,50 @@ def share_of(level: str, activities: Activities, funders: Collection[Funder]) ->
     )
 
 
-def keep_cut(copy: WorkingCopy, proposal: Proposal, earlier: Activities, revised: Sequence[FundedAmount]) -> None:
-    """Apply to a revision that was just copied what the cluster had changed in its `earlier` activities.
+def changed_share(content: Content, proposal: Proposal) -> Yearly | None:
+    """Return what a cluster has made of the amounts that it accepted, or None if it has not changed them.
+
+    A cut to zero is a change. Removing the project, or all of its copied activities, is not.
+    """
+    offered = proposal.terms.offered
+    if not (proposal.terms.basis and offered):
+        return None
+    activities = copied_activities(content, proposal)
+    share = share_of(content.frame.level, activities, (Funder.CLUSTER,))
+    if NO_YEAR in offered and not share:
+        own_copy = copies_by_origin(content).get(proposal.key)
+        if not (own_copy and isinstance(own_copy.body, Project)):
+            return None
+        share = added({NO_YEAR: own_copy.body.stated_total or 0})
+    elif not activities:
+        return None
+    return None if share == offered else share
+
+
+def keep_cut(
+    copy: WorkingCopy, before: Content, proposal: Proposal, revised: Sequence[FundedAmount], *, is_given_up: bool
+) -> None:
+    """Apply to a revision that was just copied what the cluster had changed `before`, unless it gives that up.
 
     A year that the province has not revised stays as the cluster had it. A revised year takes the new amount, unless
     the cluster had cut it to less. The total rises by no more than the province has added.
     """
-    level, cluster = copy.frame.level, (Funder.CLUSTER,)
-    offered = proposal.terms.offered
-    kept = share_of(level, earlier, cluster)
-    if not (kept and offered) or kept == offered:
+    if (kept := changed_share(before, proposal)) is None:
         return
     new = by_year(revised, Funder.PROVINCE, Funder.CLUSTER)
+    activities = copied_activities(copy.content(), proposal)
+    if not is_given_up:
+        activities = _with_unrevised_years(activities, copied_activities(before, proposal), proposal, revised)
+    own_copy = copies_by_origin(copy.content()).get(proposal.key)
+    total_uid = own_copy.uid if own_copy and NO_YEAR in new else ""
+    if total_uid or (activities and not is_given_up):
+        target = new if is_given_up else _revised_share(proposal.terms.offered, kept, new)
+        set_share(copy, total_uid, activities, {Funder.CLUSTER: target})
+    if own_copy and own_copy.uid in before.items and not total_uid:
+        _follow_stated_total(copy, before, own_copy.uid)
+
+
+def _revised_share(offered: Yearly, kept: Yearly, new: Yearly) -> Yearly:
     target = {}
     for year in sorted({*offered, *kept, *new}):
         was, has, asks = (amounts.get(year, 0) for amounts in (offered, kept, new))
@@ -99,15 +131,23 @@ def keep_cut(copy: WorkingCopy, proposal: Proposal, earlier: Activities, revised
     limit = sum(kept.values()) + max(0, sum(new.values()) - sum(offered.values()))
     if sum(target.values()) > limit and sum(kept.values()) < sum(offered.values()):
         target = dict(zip(target, _split(limit, list(target.values())), strict=True))
-    unrevised = {year for year in target if _lines(revised, year) == _lines(proposal.offered_amounts, year)}
+    return added(target)
+
+
+def _with_unrevised_years(
+    activities: Activities, earlier: Activities, proposal: Proposal, revised: Sequence[FundedAmount]
+) -> list[Item[Activity]]:
+    """Give each activity the cluster's `earlier` amounts of the years that the province has not revised."""
+    years = {amount.year for amount in (*revised, *proposal.offered_amounts) if amount.year}
+    revised_years = {year for year in years if _lines(revised, year) != _lines(proposal.offered_amounts, year)}
     earlier_by_origin = {activity.derived_from.uid: activity for activity in earlier if activity.derived_from}
-    activities = []
-    for activity in copied_activities(copy.content(), proposal):
+    kept = []
+    for activity in activities:
         former = earlier_by_origin.get(activity.derived_from.uid) if activity.derived_from else None
-        money = [amount for amount in activity.body.money if amount.year not in unrevised]
-        money += [amount for amount in (former.body.money if former else ()) if amount.year in unrevised]
-        activities.append(_with_money(activity, money))
-    set_share(copy, "", activities, {Funder.CLUSTER: added(target)})
+        money = [amount for amount in activity.body.money if amount.year in revised_years]
+        money += [amount for amount in (former.body.money if former else ()) if amount.year not in revised_years]
+        kept.append(_with_money(activity, money))
+    return kept
 
 
 def _lines(amounts: Sequence[FundedAmount], year: int) -> list[tuple[str, int]]:
@@ -115,6 +155,7 @@ def _lines(amounts: Sequence[FundedAmount], year: int) -> list[tuple[str, int]]:
 
 
 def _follow_stated_total(copy: WorkingCopy, before: Content, uid: str) -> None:
+    """Give a project the new sum of its activities as its total, if that total was their sum `before`."""
     content = copy.subtree_content(uid)
     if isinstance(project := content.items[uid].body, Project) and project.stated_total:
         parts = content.parts(uid, Activity)

@@ -90,6 +90,7 @@ class Comparison:
     province: Yearly | None
     listed: Yearly  # what the province lists as the cluster's
     disagreements: tuple[Disagreement, ...]
+    is_suspended: bool = False  # the amounts do not add up, but the answer that is still to come may settle them
 
     @property
     def is_known(self) -> bool:
@@ -135,11 +136,11 @@ def compare(terms: Terms, province: Statement | None, cluster: Statement | None)
         Disagreement.REQUESTED_TWICE: is_exceeded and bool(province.own and of_cluster),
         Disagreement.NOT_FUNDED: is_lacking and not terms.is_pending,
         Disagreement.ABOVE_AGREED: is_exceeded
-        and bool(terms.basis)
         and not (is_lacking or terms.is_pending or (province.own and of_cluster)),
     }
     kinds = tuple(kind for kind, is_found in applies.items() if is_found)
-    return Comparison(agreed, of_cluster, province.own, province.listed, kinds)
+    is_suspended = (is_lacking or is_exceeded) and not kinds
+    return Comparison(agreed, of_cluster, province.own, province.listed, kinds, is_suspended)
 
 
 def _own_amounts(cluster: Statement | None) -> Yearly | None:

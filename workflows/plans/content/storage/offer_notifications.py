@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import hashlib
 from collections.abc import Sequence
 from typing import Final
 
@@ -89,7 +90,7 @@ def notify_of_offers(
     key = f"offer:{first.id}:{first.turn}" + (f":{fate}:{now.timestamp()}" if fate else "")
     if amounts:
         facts["amounts"] = amounts
-        key += ":" + "-".join(str(number) for change in amounts for number in change)
+        key += ":" + hashlib.sha256(repr(amounts).encode()).hexdigest()[:16]
     people = sorted({holder.person for holder in holders_of_any(session, [position], now)})
     notices = [Notice(person_id=person_id, kind=MessageKind.PLAN_OFFER, key=key, facts=facts) for person_id in people]
     notify(session, notices, now=now)

@@ -164,8 +164,9 @@ def _answer_entry(session: Session, proposal: Proposal, revision: OfferWithState
     if state in {OfferState.LATE, OfferState.REPLACED}:
         state = OfferState.OPEN
     answer = proposal.current_answer if is_current else None
+    answered_at = answer.at if answer and state is not OfferState.WITHDRAWN else None
     if state is OfferState.GONE:
-        answer = proposal.last(Side.RECEIVER, Act.REPORT)
+        answered_at = stated.changed_at if (stated := proposal.statements.get(Side.RECEIVER)) else None
     return AnswerEntry(
         reference=offer.reference,
         uid=offer.uid,
@@ -176,6 +177,6 @@ def _answer_entry(session: Session, proposal: Proposal, revision: OfferWithState
         into_uid=offer.into if state in ACCEPTED_OFFER_STATES else "",
         into_name=mask_content(offer.into_name) if state in {*ACCEPTED_OFFER_STATES, OfferState.REFERRED} else "",
         satang=project_budget(offered_content(session, offer), offer.uid),
-        answered_on=day_of(answer.at) if answer and state is not OfferState.WITHDRAWN else None,
+        answered_on=day_of(answered_at) if answered_at else None,
         due=returned.due if returned else None,
     )

@@ -23,7 +23,7 @@ from saanphaen.workflows.plans.content.objects.codec import dumps, from_plain, v
 from saanphaen.workflows.plans.content.objects.kinds import Body, Indicator, Project, Section
 from saanphaen.workflows.plans.content.objects.rows import MAX_OBJECTS, SCHEMA, file_of_items, item_from_entry
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from saanphaen.workflows.plans.content.objects.values import YEARS
+from saanphaen.workflows.plans.content.objects.values import AMOUNTS, YEARS
 from saanphaen.workflows.plans.content.offers.events import (
     ACTS_OF,
     POSITION_ACTS,
@@ -171,10 +171,12 @@ def _check_statement_entry(entry: StatementEntry) -> None:
     identifiers = entry.uid, *filter(None, (entry.basis, entry.last_act))
     _require(all(map(_IDENTIFIER.fullmatch, identifiers)) and len(entry.name) <= MAX_TEXT, "statement.uid")
     _require(not entry.own or entry.requested is Requested.OWN, "statement.requested")
+    _require(not entry.listed or entry.requested is not Requested.ABSENT, "statement.requested")
     for amounts in (entry.own, entry.listed, entry.agreed):
         years = {amount.year for amount in amounts}
         _require(len(years) == len(amounts) and all(year in YEARS for year in years - {NO_YEAR}), "statement.year")
-        _require(all(amount.satang for amount in amounts), "statement.satang")
+        _require(years == {NO_YEAR} or NO_YEAR not in years, "statement.year")
+        _require(all(amount.satang and amount.satang in AMOUNTS for amount in amounts), "statement.satang")
 
 
 def _check_held_record(package: ExchangePackage) -> None:

@@ -124,11 +124,13 @@ def _changed_since(session: Session, document: Document, recipient: str, issued:
 def _misleads(proposal: Proposal, side: Side, sent: Statement | None) -> bool:
     """Return whether a sent statement shows the partner another position than the present one does.
 
-    Money that a province keeps for itself can change without a file, and so can the edition that requests an amount.
+    Money that a province keeps for itself can change without a file. So can the edition that requests an amount, unless
+    it decides who is to settle a disagreement.
     """
     if sent is None:
         return side is Side.SENDER
     shown = proposal.with_statement(side, sent)
-    if (shown.requested_by(side), shown.disagreements) != (proposal.requested_by(side), proposal.disagreements):
+    told, present = ((record.requested_by(side), record.disagreements, record.settlers) for record in (shown, proposal))
+    if told != present:
         return True
     return bool(proposal.terms.basis or side is Side.RECEIVER) and shown.comparison != proposal.comparison
