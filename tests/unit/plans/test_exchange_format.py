@@ -49,6 +49,8 @@ def test_the_documented_example_survives_reading_and_writing():
         (("statement",), [], PackageMalformed),
         (("statement", 0, "requested"), "absent", PackageMalformed),
         (("statement", 0, "own", 0, "satang"), -1, PackageMalformed),
+        (("statement", 0, "own", 0, "satang"), 10**15, PackageMalformed),
+        (("statement", 0, "own"), [{"year": 0, "satang": 1}, {"year": 2028, "satang": 1}], PackageMalformed),
         (("statement", 0, "own", 0, "year"), 99999, PackageMalformed),
         (("statement", 0, "own"), [{"year": 2028, "satang": 1}] * 2, PackageMalformed),
         (("received", 0, "at"), "2026-11-24", PackageMalformed),

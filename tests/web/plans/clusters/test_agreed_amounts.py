@@ -225,6 +225,20 @@ def test_accepting_a_revision_keeps_even_a_cut_to_zero(cluster, lampang, *, cut,
     assert not cut or cluster.content().items[copy].body.stated_total == baht * 100
 
 
+@pytest.mark.parametrize(("gives_up", "satang"), [(False, 60_000), (True, 80_000)])
+def test_accepting_a_revision_keeps_the_cut_of_a_total_without_years(product, cluster, lampang, *, gives_up, satang):
+    with product.engine.unit_of_work(lampang.actor) as uow:
+        uid = commands.add(uow, LAMPANG, Project(name=FIRE, stated_total=80_000)).item.uid
+    cluster.answer(lampang.offer(uid), "taken")
+    copy = cluster.content().every(Project)[0].uid
+    change_project(cluster, copy, stated_total=60_000)
+    change_project(lampang, uid, name=ROAD)
+    revision = lampang.offer(uid)
+    (checkbox,) = cluster.reads("//*[@data-cut]//@name", revision)
+    cluster.answer(revision, "taken", **{checkbox: "1"} if gives_up else {})
+    assert cluster.content().items[copy].body.stated_total == satang
+
+
 def test_the_cluster_gets_the_task_if_the_province_withdraws_and_drops_a_project(product, cluster, lampang):
     offer, uid, _copy = accept(cluster, lampang)
     lampang.withdraw(offer)
@@ -245,7 +259,9 @@ def test_marking_keeps_the_amount_of_a_revision_that_awaits_its_answer(product, 
 
 
 def test_a_move_back_to_the_offered_year_is_notified(cluster, lampang):
-    offer, _uid, copy = accept(cluster, lampang)
+    offer = lampang.offer(lampang.write(FIRE, "5208", 800))
+    cluster.answer(offer, "taken")
+    copy = cluster.content().every(Project)[0].uid
     type_in_grid(cluster, copy, {2028: 0, 2030: 800})
     press(lampang, offer, "adopt")
     type_in_grid(cluster, copy, {2028: 800, 2030: 0})

@@ -74,11 +74,11 @@ def test_the_signer_sees_money_that_relies_on_an_unanswered_offer(database_url, 
     with closing(LoneOffice(database_url, tmp_path)) as office:
         with office.engine.unit_of_work(office.actor("planner")) as uow:
             uid = add(uow, office.key, Project(name="กาแฟคุณภาพ")).item.uid
-            money = (Money(year=2028, satang=50_000, source="งบกลุ่มจังหวัด"),)
+            money = (Money(year=2028, satang=400_000_000, source="งบกลุ่มจังหวัด"),)
             add(uow, office.key, Activity(name="อบรม", money=money), parent=uid)
             offer_projects(uow, office.key, [uid], note="ตลาดร่วม")
         office.start_after("submission")
         office.receive(decided("cabinet", "approve"))
         page = office.browser("planner").get(f"/tasks/{office.task('announce').id}")
         (warning,) = texts(page, "//*[@data-open-disagreements]")
-    assert ("กาแฟคุณภาพ" in warning, "500" in warning) == (True, True)
+    assert ("กาแฟคุณภาพ" in warning, "4,000,000" in warning) == (True, True)

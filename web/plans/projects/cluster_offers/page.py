@@ -64,7 +64,7 @@ from saanphaen.workflows.plans.content.offers.queries import (
 from saanphaen.workflows.plans.content.offers.record import Position, Proposal, load_proposals
 from saanphaen.workflows.plans.content.offers.sending import changed_since_offered, member_provinces
 from saanphaen.workflows.plans.content.offers.settling import plan_to_settle, remedies
-from saanphaen.workflows.plans.content.offers.shares import has_cut
+from saanphaen.workflows.plans.content.offers.shares import changed_share
 from saanphaen.workflows.plans.content.projects.budget_totals import count_omitted_from_budget, project_budget
 from saanphaen.workflows.plans.content.projects.summaries import ProjectSummary, summary_of
 from saanphaen.workflows.plans.content.similarity.across_plans import Proximity
@@ -259,7 +259,8 @@ def single_offer_context(
             "duplicates": None,
             "left": (),
         }
-    keeps_cut = offered.state not in ACCEPTED_OFFER_STATES and has_cut(workspace.content, proposal)
+    is_revision = not proposal.is_from_office and offered.state not in ACCEPTED_OFFER_STATES
+    keeps_cut = is_revision and changed_share(workspace.content, proposal) is not None
     context |= {"has_changed": False, "may_revise": False, "keeps_cut": keeps_cut}
     outcomes = possible_outcomes(proposal) if may_speak and workspace.may_write else []
     return context | _answer_form_context(read, workspace, offered, offer_content) | {"outcomes": outcomes}

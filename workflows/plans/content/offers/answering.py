@@ -66,13 +66,7 @@ from saanphaen.workflows.plans.content.offers.received_editions import received_
 from saanphaen.workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal, load_proposals
 from saanphaen.workflows.plans.content.offers.recording import add_event, record_statement
 from saanphaen.workflows.plans.content.offers.sending import create_offer, offer_projects, withdraw
-from saanphaen.workflows.plans.content.offers.shares import (
-    copied_activities,
-    follow_stated_total,
-    has_cut,
-    keep_cut,
-    set_share,
-)
+from saanphaen.workflows.plans.content.offers.shares import copied_activities, keep_cut, set_share
 from saanphaen.workflows.plans.content.offers.stored_statements import revision_amounts
 from saanphaen.workflows.plans.content.offers.texts import clean_offer_text, required_reason
 from saanphaen.workflows.plans.content.queries import edition_content
@@ -280,13 +274,9 @@ def _keep_cut(uow: UnitOfWork, copy: WorkingCopy, before: Content, proposal: Pro
     """Keep a cluster's changes to the amounts, unless it gives them up or repeats its answer to restore parts."""
     row = proposal.current.row
     is_repeated = (proposal.current.state, row.into) == (reply.outcome, reply.into)
-    if not (reply.with_parts and has_cut(before, proposal)):
-        return
-    if not (is_repeated or reply.takes_offered_amounts):
+    if reply.with_parts and not proposal.is_from_office:
         revised = revision_amounts(uow.session, [row.sha256]).get(row.sha256, ())
-        keep_cut(copy, proposal, copied_activities(before, proposal), revised)
-    if reply.into in before.items:
-        follow_stated_total(copy, before, reply.into)
+        keep_cut(copy, before, proposal, revised, is_given_up=is_repeated or reply.takes_offered_amounts)
 
 
 def _ensure_may_enter(proposal: Proposal, into: str | None) -> None:
