@@ -10,7 +10,7 @@ from openpyxl import load_workbook
 from playwright.sync_api import Page, expect
 
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project
-from saanphaen.workflows.plans.content.objects.values import Money, Party
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Money, Party
 from saanphaen.workflows.plans.documents.book_jobs import BookRenderer
 from tests.support.files.letters import docx_text
 from tests.support.files.pdf_text import bare, bare_text_of
@@ -57,12 +57,14 @@ def test_from_writing_to_the_book(sqlite_url: str, tmp_path: Path, desk: Page, p
     product.act(LAMPANG, "analysis", {"summary": "วิเคราะห์"})
     product.act(LAMPANG, "survey", {"respondents": 10, "summary": "สำรวจ"})
     text = add_content_object(product, chapter("สภาพทั่วไป", "ฝุ่นเกินมาตรฐาน 68 วัน", "ชุมชนมีเครื่องมือครบ"))
-    add_content_object(product, Issue(name="น้ำและป่า"))
+    issue = add_content_object(product, Issue(name="น้ำและป่า"))
+    parties, links = (Party(name="เกษตร", unit="TH-52-AGRI"),), (Link(kind=Kind.ISSUE, uid=issue),)
     for name in [*AGENCYS][:3]:
-        project = add_content_object(product, Project(name=name, parties=(Party(name="เกษตร", unit="TH-52-AGRI"),)))
+        project = add_content_object(product, Project(name=name, parties=parties, links=links))
         add_content_object(product, Activity(name="งาน", money=(Money(year=2028, satang=10**7),)), project)
     consulted_and_returned(product)
-    two(product, text)
+    for part in (text, issue):
+        two(product, part)
     complaints = ConsoleErrors(desk), ConsoleErrors(phone)
 
     with served(product.app) as site:
