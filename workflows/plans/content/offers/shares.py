@@ -64,7 +64,7 @@ def set_share(copy: WorkingCopy, project_uid: str, activities: Activities, targe
     for activity in _with_share(before.frame.level, activities, yearly):
         copy.change(activity.uid, activity.body)
     for uid in {activity.parent for activity in activities if activity.parent}:
-        _follow_stated_total(copy, before, uid)
+        follow_stated_total(copy, before, uid)
     if project is None or requested_total(copy.subtree_content(project_uid).parts(project_uid, Activity)):
         return
     funder = next((funder for funder, amounts in targets.items() if NO_YEAR in amounts), None)
@@ -120,7 +120,7 @@ def keep_cut(
         target = new if is_given_up else _revised_share(proposal.terms.offered, kept, new)
         set_share(copy, total_uid, activities, {Funder.CLUSTER: target})
     if own_copy and own_copy.uid in before.items and not total_uid:
-        _follow_stated_total(copy, before, own_copy.uid)
+        follow_stated_total(copy, before, own_copy.uid)
 
 
 def _revised_share(offered: Yearly, kept: Yearly, new: Yearly) -> Yearly:
@@ -154,7 +154,7 @@ def _lines(amounts: Sequence[FundedAmount], year: int) -> list[tuple[str, int]]:
     return sorted((amount.uid, amount.satang) for amount in amounts if amount.year == year)
 
 
-def _follow_stated_total(copy: WorkingCopy, before: Content, uid: str) -> None:
+def follow_stated_total(copy: WorkingCopy, before: Content, uid: str) -> None:
     """Give a project the new sum of its activities as its total, if that total was their sum `before`."""
     content = copy.subtree_content(uid)
     if isinstance(project := content.items[uid].body, Project) and project.stated_total:
