@@ -14,6 +14,8 @@ from saanphaen.web.cli.language import use_language
 from saanphaen.workflows.core.fiscal_years import to_common_year
 
 if TYPE_CHECKING:
+    from sqlalchemy.orm import Session
+
     from saanphaen.engine import ProcessEngine
     from saanphaen.web.core.config.settings import Settings
     from saanphaen.workflows.core.errors import DomainError
@@ -21,7 +23,7 @@ if TYPE_CHECKING:
     from saanphaen.workflows.organization.approvals.commands import Attachment
     from saanphaen.workflows.plans.content.publication.rule import Book
     from saanphaen.workflows.plans.registration.commands import RegisterPlan
-    from saanphaen.workflows.plans.registration.lists import ListFile
+    from saanphaen.workflows.plans.registration.lists import ListFile, Lists
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _BUDDHIST_YEARS: Final = range(2500, 2700)
@@ -59,6 +61,13 @@ def command() -> None:
     metavar="KEY=VALUE",
     help="Answer a question about the indicator list. The other reading options apply to the project list.",
 )
+@click.option(
+    "--funder",
+    "funders",
+    multiple=True,
+    metavar="SOURCE=FUNDER",
+    help="Say who pays for a funding source of the project list: province, cluster, ministry or other.",
+)
 @click.option("--json", "as_json", is_flag=True, help='Print {"plan": KEY}.')
 def register(
     *,
@@ -73,6 +82,7 @@ def register(
     as_json: bool,
     choices: Choices,
     choose_indicators: tuple[str, ...],
+    funders: tuple[str, ...],
 ) -> None:
     """Register and publish a plan that was approved on paper. Its content becomes read-only.
 
@@ -115,6 +125,7 @@ def register(
             with engine.reading() as read:
                 check_unit(read, read.actor, unit)
                 lists = read_lists(read.session, unit, years, files)
+                confirmed = _confirmed_funders(read.session, lists, funders)
             registration = RegisterPlan(
                 unit=unit,
                 period=years,
@@ -122,6 +133,7 @@ def register(
                 letter=tidy(letter),
                 lists=lists,
                 supersedes=supersedes,
+                funders=confirmed,
                 book=_store_book(book_file.name, book_file.data) if book_file else None,
             )
             key, books = _register(engine, settings, registration, operator)
@@ -134,6 +146,33 @@ def register(
         print_as_json({"plan": key})
     else:
         print_line(key)
+
+
+def _confirmed_funders(session: Session, lists: Lists, options: tuple[str, ...]) -> tuple[tuple[str, str], ...]:
+    """Return each source with the funder that an option names. Stop if a source that needs an answer has none."""
+    from saanphaen.workflows.core.money import format_baht
+    from saanphaen.workflows.plans.content.objects.funder_proposals import source_key
+    from saanphaen.workflows.plans.content.objects.funders import Funder
+    from saanphaen.workflows.plans.content.objects.rows import read_file
+    from saanphaen.workflows.plans.content.storage.funder_answers import FundersUnconfirmed, funding_sources
+
+    chosen = {source_key(source): funder for source, _equals, funder in (option.rpartition("=") for option in options)}
+    if not set(chosen.values()) <= set(Funder):
+        message = f"Expected SOURCE=FUNDER, where the funder is one of {', '.join(Funder)}."
+        raise click.BadParameter(message, param_hint="--funder")
+    sources = {
+        source_key(source.text): source for source in funding_sources(session, read_file(lists.content.encode()))
+    }
+    unanswered = [source for key, source in sources.items() if key not in chosen and source.answer is None]
+    for source in unanswered:
+        text = "".join(filter(str.isprintable, source.text))
+        answer = shlex.quote(f"{text}={source.proposed or '|'.join(Funder)}")
+        click.echo(f"  --funder {answer}  # {format_baht(source.satang)} baht", err=True)
+    if unanswered:
+        raise FundersUnconfirmed(
+            "Expected a funder for each source above. Check the options and add them.", field="funder"
+        )
+    return tuple((source.text, chosen[key]) for key, source in sources.items() if key in chosen)
 
 
 def _register(

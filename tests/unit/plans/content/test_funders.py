@@ -7,7 +7,12 @@ import pytest
 
 from saanphaen.workflows.budget.action_plans.proposals.copy_projects import _build_proposal, list_candidate_projects
 from saanphaen.workflows.plans.content.annual.requests import requested_amount
-from saanphaen.workflows.plans.content.objects.funder_proposals import needs_answer, proposed_funder, with_funders
+from saanphaen.workflows.plans.content.objects.funder_proposals import (
+    needs_answer,
+    proposed_funder,
+    with_chosen_funders,
+    with_funders,
+)
 from saanphaen.workflows.plans.content.objects.funders import Funder, funder_of, paid_by, totals_by_funder
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.rows import file_of_items, read_file
@@ -69,6 +74,11 @@ def test_a_cluster_is_asked_about_a_provinces_budget_unless_it_has_copied_the_am
     assert not needs_answer("งบจังหวัดลำปาง", frame, is_copied=True)
 
 
+@pytest.mark.parametrize(("level", "unit"), [("province", "TH-55"), ("cluster", "NU1")])
+def test_another_provinces_budget_needs_an_answer_in_a_copy_too(level, unit):
+    assert needs_answer("งบจังหวัดแพร่", replace(plan(level, {}).frame, unit=unit), is_copied=True)
+
+
 def test_a_retyped_source_loses_its_funder_and_a_total_without_years_gets_one():
     frame = plan("province", {}).frame
     earlier = Activity(money=(Money(year=2028, satang=9, source="สสส.", funder=Funder.OTHER),))
@@ -77,6 +87,21 @@ def test_a_retyped_source_loses_its_funder_and_a_total_without_years_gets_one():
     total = Item(uid="p", body=Project(stated_total=9).with_typed_text("source", "JICA"))
     assert with_funders(frame, total, None, {}.get).funder is Funder.OTHER
     assert with_funders(frame, total, None, {"JICA": Funder.PROVINCE}.get).funder is None
+
+
+@pytest.mark.parametrize(("source", "funder"), [("งบจังหวัด", None), ("JICA", Funder.OTHER)])
+def test_an_amount_that_gets_its_neighbours_source_gets_its_funder(source, funder):
+    first = Money(year=2028, satang=9, source="สสส.", funder=Funder.MINISTRY)
+    second = Money(year=2028, satang=1, source=source, funder=funder)
+    retyped = Item(uid="a", body=Activity(money=(replace(first, source=source), second)))
+    saved = with_funders(plan("province", {}).frame, retyped, Activity(money=(first, second)), {}.get)
+    assert [amount.funder for amount in saved.money] == [funder, funder]
+
+
+def test_a_clusters_answer_about_a_provinces_budget_leaves_its_copies_alone():
+    cluster = plan("cluster", {"งบจังหวัด": 400}, ObjectOrigin(plan="FY/TH-54", edition=1, uid="road"))
+    copied = cluster.items["work"]
+    assert with_chosen_funders(cluster.frame, copied, {"งบจังหวัด": Funder.PROVINCE}.get) == copied.body
 
 
 def test_totals_are_split_by_funder_and_a_total_without_years_stands_apart():

@@ -7,6 +7,7 @@ from saanphaen.workflows.budget.action_plans.process.opening import open_action_
 from saanphaen.workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
 from saanphaen.workflows.install import units_for_cycle
 from saanphaen.workflows.plans.access.visibility import NATION, Sight
+from saanphaen.workflows.plans.content.history.undo import undo
 from saanphaen.workflows.plans.content.models import FunderAnswer
 from saanphaen.workflows.plans.content.objects.funders import totals_by_funder
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
@@ -14,6 +15,7 @@ from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.objects.values import Money
 from saanphaen.workflows.plans.content.projects.project_index import rebuild
 from saanphaen.workflows.plans.content.projects.project_search import get_search_scope, money_by_unit
+from saanphaen.workflows.plans.content.storage.change_log import last_entry_id
 from saanphaen.workflows.plans.content.storage.funder_answers import FundersUnconfirmed
 from saanphaen.workflows.plans.content.storage.sealing import editions_with_content
 from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
@@ -97,6 +99,19 @@ def test_an_older_page_does_not_replace_a_colleagues_funder(drafting):
     OpenForm(planner, PAGE, name).send({name: "other"})
     assert_keeps_a_colleagues_value(planner, PAGE, name, "ministry", "province")
     assert totals(drafting) == {"province": 1}
+
+
+def test_an_undone_answer_restores_the_earlier_funder_and_is_asked_for_again(drafting):
+    write(drafting, {"JICA": 1})
+    planner, _task = taken(drafting, PLAN, "draft")
+    (name,) = fetch_texts(planner, PAGE, "//*[@data-source]/@id")
+    for funder in ("province", "ministry"):
+        OpenForm(planner, PAGE, name).send({name: funder})
+    with drafting.engine.unit_of_work(drafting.holder(WRITER).actor) as uow:
+        last = last_entry_id(uow.session, get_document(uow.session, PLAN).id)
+        assert undo(uow, PLAN, last, last) is True
+    assert totals(drafting) == {"province": 1}
+    assert fetch_texts(planner, f"{LAMPANG}/projects", "//*[@data-funders-to-confirm]//a/@href") == [PAGE]
 
 
 def test_a_registration_asks_who_pays_before_it_is_sent(drafting):

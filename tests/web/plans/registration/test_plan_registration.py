@@ -15,6 +15,7 @@ from saanphaen.workflows import install
 from saanphaen.workflows.organization.structure.installation_scope import set_served_unit
 from saanphaen.workflows.plans import commands
 from saanphaen.workflows.plans.content.new_plan.copying import can_carry_over, carry_over
+from saanphaen.workflows.plans.content.objects.funders import totals_by_funder
 from saanphaen.workflows.plans.content.queries import edition_content
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.errors import PlanClosed
@@ -222,6 +223,17 @@ def test_the_command_supersedes_only_when_asked_and_reports_unread_money(cli, tm
     assert "1.2.3" in corrected.stderr
     assert json.loads(cli("content", "show", KEY, "--json").stdout)["registered"]["superseded"]
     assert "registration_supersedes" in by_command(cli, supersedes=KEY).stderr
+
+
+def test_the_command_asks_who_pays_before_it_seals(product, cli, tmp_path):
+    rows = csv_text(("ชื่อโครงการ", "แหล่งงบประมาณ", "งบประมาณ 2566 (บาท)"), ("โครงการขยายเขตไฟฟ้า", "งบ CEO", 400_000))
+    (projects := tmp_path / "list.csv").write_text(rows, encoding="utf-8")
+    asked = by_command(cli, projects=projects).stderr
+    assert "--funder 'งบ CEO=province|cluster|ministry|other'  # 400,000 baht" in asked
+    assert "one of province" in by_command(cli, projects=projects, funder="งบ CEO=king").stderr
+    assert json.loads(by_command(cli, projects=projects, funder="งบ ceo=province").stdout) == {"plan": KEY}
+    with product.engine.reading() as read:
+        assert totals_by_funder(edition_content(read, KEY).content).by_funder == {"province": 400_000_00}
 
 
 def test_the_command_names_the_wrong_option(product, cli):

@@ -33,6 +33,7 @@ from saanphaen.workflows.plans.content.history.edit_steps import UNDO_LABEL, ove
 from saanphaen.workflows.plans.content.history.undo_notices import notify_authors
 from saanphaen.workflows.plans.content.models import ContentChange
 from saanphaen.workflows.plans.content.objects.codec import to_plain
+from saanphaen.workflows.plans.content.objects.funder_proposals import differs_only_in_funders
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
 from saanphaen.workflows.plans.content.objects.rows import item_from_entry
 from saanphaen.workflows.plans.content.objects.tree import Item
@@ -247,7 +248,9 @@ class Reversal:
         for item, before in self._to_restore.values():
             copy.add(item, before=self._neighbour(item, item.parent, before))
         for uid, body in self._reverted_bodies.items():
-            copy.change(uid, body)
+            current = self._content.items.get(uid)
+            reverts_answer = current is not None and differs_only_in_funders(current.body, body)
+            copy.change(uid, body, keeps_funders=reverts_answer)
         for uid, (parent, before) in self._moves.items():
             copy.move(uid, parent, before=self._neighbour(self._content.items[uid], parent, before))
         for uid in filter(copy.find, self._to_remove):

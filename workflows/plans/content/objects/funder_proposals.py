@@ -45,7 +45,7 @@ def source_key(source: str) -> str:
 
 
 def needs_answer(source: str, frame: PlanFrame, *, is_copied: bool = False) -> bool:
-    """Return whether a writer must say who pays. In a cluster's copy, a province's budget means the cluster's."""
+    """Return whether a writer must say who pays. In a cluster's copy, a member's budget means the cluster's."""
     key = source_key(source)
     if not (budget := _AREA_BUDGET.fullmatch(key)):
         return bool(key)
@@ -53,7 +53,7 @@ def needs_answer(source: str, frame: PlanFrame, *, is_copied: bool = False) -> b
         names = [clusters()[frame.unit].name_th] if frame.unit in clusters() else []
         may_be_own = frame.level == Funder.CLUSTER
     else:
-        names = [province.name_th for code, province in provinces().items() if is_copied or code == frame.unit]
+        names = [province.name_th for code, province in provinces().items() if frame.unit in {code, province.cluster}]
         may_be_own = frame.level == Funder.PROVINCE or is_copied
     own_names = {"", *(source_key(name).removeprefix("กลุ่มจังหวัด") for name in names)}
     return not (may_be_own and budget["name"] in own_names)
@@ -78,12 +78,10 @@ def with_funders(frame: PlanFrame, item: Item[Body], earlier: Body | None, confi
     listed = _requests(earlier) if earlier else []
 
     def funder_for(amount: Money) -> Funder | None:
-        same_year = [old for old in listed if old.year == amount.year]
-        is_listed = any(old.source == amount.source for old in same_year)
-        is_retyped = not is_listed and any(old.funder is amount.funder for old in same_year)
+        earlier_sources = {old.source for old in listed if (old.year, old.funder) == (amount.year, amount.funder)}
+        is_listed = amount.source in earlier_sources
+        is_retyped = bool(earlier_sources) and not is_listed
         stored = None if is_retyped else amount.funder
-        if not needs_answer(amount.source, frame, is_copied=is_copied):
-            return stored
         read_as = funder_of(amount.source, frame.level, is_copied=is_copied)
         proposal = proposed_funder(amount.source, frame.level) or Funder.OTHER
         # An edit or an undo keeps what the amount has, unless that is the own budget without an answer.
@@ -98,6 +96,12 @@ def with_chosen_funders(frame: PlanFrame, item: Item[Body], chosen: Confirmed) -
     return _with_stored_funders(frame, item, lambda amount: chosen(amount.source) or amount.funder)
 
 
+def differs_only_in_funders(first: Body, second: Body) -> bool:
+    """Return whether two bodies are the same apart from who pays."""
+    first, second = (_with_funders_of_requests(body, lambda _amount: None) for body in (first, second))
+    return first == second
+
+
 def _requests(body: Body) -> list[Money]:
     """Return an activity's requests, or a project's stated total as an amount of the year 0."""
     if isinstance(body, Project) and body.stated_total:
@@ -106,12 +110,17 @@ def _requests(body: Body) -> list[Money]:
 
 
 def _with_stored_funders(frame: PlanFrame, item: Item[Body], funder_for: Callable[[Money], Funder | None]) -> Body:
+    is_copied = item.derived_from is not None
+
     def stored(amount: Money) -> Funder | None:
-        funder = funder_for(amount)
-        is_implied = funder is funder_of(amount.source, frame.level, is_copied=item.derived_from is not None)
+        funder = funder_for(amount) if needs_answer(amount.source, frame, is_copied=is_copied) else None
+        is_implied = funder is funder_of(amount.source, frame.level, is_copied=is_copied)
         return None if is_implied else funder
 
-    body = item.body
+    return _with_funders_of_requests(item.body, stored)
+
+
+def _with_funders_of_requests(body: Body, stored: Callable[[Money], Funder | None]) -> Body:
     if isinstance(body, Project):
         return replace(body, funder=next(map(stored, _requests(body)), None))
     if isinstance(body, Activity):

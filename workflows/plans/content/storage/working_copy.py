@@ -282,10 +282,10 @@ class WorkingCopy:
         self._uow.session.add(row)
         self._record_change(row, ChangeAction.ADDED, new=entry_from_row(row))
 
-    def change(self, uid: str, body: Body, *, reviewed: bool = True) -> None:
+    def change(self, uid: str, body: Body, *, reviewed: bool = True, keeps_funders: bool = False) -> None:
         """Replace an object's body, and record whether it now counts as reviewed.
 
-        An identical body changes nothing.
+        An identical body changes nothing. Each source gets its confirmed or proposed funder, unless `keeps_funders`.
         """
         row = self._get_editable_row(uid)
         if body.kind != row.kind:
@@ -294,7 +294,7 @@ class WorkingCopy:
             activities = self.subtree_content(uid).parts(uid, Activity)
             body = self.share.kept_in_share(Item(uid=uid, parent=row.parent, body=body), activities).body
         body = validated_body(body)
-        if row.kind in FUNDED_KINDS:
+        if row.kind in FUNDED_KINDS and not keeps_funders:
             stored = item_from_row(row)
             body = with_funders(self.frame, replace(stored, body=body), stored.body, self.funder_answers.funder)
         body_json = to_json(body).decode()
