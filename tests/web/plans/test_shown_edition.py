@@ -235,6 +235,17 @@ def test_a_project_of_the_draft_alone_opens_there(office):
     assert DRAFT_NOTICE in page
 
 
+def test_a_reader_who_saved_the_editions_forms_has_not_seen_the_draft(office):
+    change_draft(office)
+    (document,) = office.rows(Document, Document.plan_key == office.key)
+    sealed_file = office.rows(PlanFile, PlanFile.document_id == document.id, PlanFile.role == FileRole.CONTENT)[0]
+    planner = office.browser("planner")
+    assert read(planner, f"/plans/{office.key}/files/{sealed_file.id}/papers/xlsx")
+    page = read(planner, f"/plans/{office.key}/files/{sealed_file.id}/content/compare?since=seen")
+    assert "data-since-seen" in page
+    assert not has_change(page)
+
+
 def test_the_submitted_edition_is_read_from_the_database_once(office):
     change_draft(office)
     planner = office.browser("planner")

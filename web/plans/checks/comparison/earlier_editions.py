@@ -46,6 +46,12 @@ def baseline_key_for_file(file_id: int) -> str:
     return f"{_FILE}-{file_id}"
 
 
+def _was_read(edition: Edition, file: PlanFile, access: FileRead) -> bool:
+    """Return whether an access showed an edition as it is now. A document printed from it has a hash of its own."""
+    was_sealed = edition.sealed_at is not None and edition.sealed_at <= access.at
+    return file.sha256 == access.sha256 or (was_sealed and file.id == access.file_id)
+
+
 class BaselineFinder:
     """Finds the baselines with which the signed-in person may compare an edition."""
 
@@ -153,7 +159,8 @@ class BaselineFinder:
         key = f"{LAST_SEEN_KEY}-{access.id}"
         name = _("What you opened on %(time)s", time=date_time(access.at))
         matching_number = next(
-            (number for number, (_edition, file) in self.readable_editions.items() if file.sha256 == access.sha256), 0
+            (number for number, (edition, file) in self.readable_editions.items() if _was_read(edition, file, access)),
+            0,
         )
         if baseline := self._baseline_by_number(matching_number):
             return baseline._replace(key=key, label=name)
