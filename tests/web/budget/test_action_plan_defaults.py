@@ -131,7 +131,8 @@ def test_the_announcement_publishes_the_plan_at_the_offered_address(office):
     ("name", "lead", "is_open"),
     [
         (WEIR, "สำนักงานจังหวัดน่าน", False),
-        (WEIR, "สำนักงานประมงจังหวัดน่าน", True),
+        (WEIR, "สำนักงานประมงจังหวัดน่าน", False),  # A lead that is missing from the register is another office.
+        (WEIR, "", True),
         ("ค่าใช้จ่ายในการบริหารงานจังหวัดแบบบูรณาการ", "", False),
     ],
 )

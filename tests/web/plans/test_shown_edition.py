@@ -235,15 +235,18 @@ def test_a_project_of_the_draft_alone_opens_there(office):
     assert DRAFT_NOTICE in page
 
 
-def test_a_reader_who_saved_the_editions_forms_has_not_seen_the_draft(office):
-    change_draft(office)
-    (document,) = office.rows(Document, Document.plan_key == office.key)
-    sealed_file = office.rows(PlanFile, PlanFile.document_id == document.id, PlanFile.role == FileRole.CONTENT)[0]
-    planner = office.browser("planner")
-    assert read(planner, f"/plans/{office.key}/files/{sealed_file.id}/papers/xlsx")
-    page = read(planner, f"/plans/{office.key}/files/{sealed_file.id}/content/compare?since=seen")
-    assert "data-since-seen" in page
-    assert not has_change(page)
+def test_a_reader_who_saved_the_editions_list_has_not_seen_the_draft(tmp_path):
+    with closing(submit_action_plan(f"sqlite:///{tmp_path / 'plan.db'}", tmp_path, "TH-55")) as office:
+        (sealed_file,) = office.rows(
+            PlanFile, PlanFile.role == FileRole.CONTENT, PlanFile.document_id == office.document_id
+        )
+        change_draft(office)
+        planner = office.browser("planner")
+        file_url = f"/plans/{office.key}/files/{sealed_file.id}"
+        assert planner.get(f"{file_url}/papers/ranking?format=xlsx", buffered=True).data.startswith(b"PK")
+        page = read(planner, f"{file_url}/content/compare?since=seen")
+        assert "data-since-seen" in page
+        assert not has_change(page)
 
 
 def test_the_submitted_edition_is_read_from_the_database_once(office):
