@@ -276,7 +276,9 @@ def _keep_cut(uow: UnitOfWork, copy: WorkingCopy, before: Content, proposal: Pro
     is_repeated = (proposal.current.state, row.into) == (reply.outcome, reply.into)
     if reply.with_parts and not proposal.is_from_office:
         revised = revision_amounts(uow.session, [row.sha256]).get(row.sha256, ())
-        keep_cut(copy, before, proposal, revised, is_given_up=is_repeated or reply.takes_offered_amounts)
+        keep_cut(
+            copy, before, proposal, revised, into=reply.into, is_given_up=is_repeated or reply.takes_offered_amounts
+        )
 
 
 def _ensure_may_enter(proposal: Proposal, into: str | None) -> None:

@@ -64,7 +64,7 @@ def set_share(copy: WorkingCopy, project_uid: str, activities: Activities, targe
     for activity in _with_share(before.frame.level, activities, yearly):
         copy.change(activity.uid, activity.body)
     for uid in {activity.parent for activity in activities if activity.parent}:
-        follow_stated_total(copy, before, uid)
+        _follow_stated_total(copy, before, uid)
     if project is None or requested_total(copy.subtree_content(project_uid).parts(project_uid, Activity)):
         return
     funder = next((funder for funder, amounts in targets.items() if NO_YEAR in amounts), None)
@@ -80,15 +80,21 @@ def share_of(level: str, activities: Activities, funders: Collection[Funder]) ->
     )
 
 
+def _counting_activities(content: Content, proposal: Proposal, project_uid: str) -> list[Item[Activity]]:
+    """Return the copied activities, without the emptied ones that an earlier answer left in another project."""
+    activities = copied_activities(content, proposal)
+    return [activity for activity in activities if activity.parent == project_uid or requested_total([activity])]
+
+
 def changed_share(content: Content, proposal: Proposal) -> Yearly | None:
     """Return what a cluster has made of the amounts that it accepted, or None if it has not changed them.
 
     A cut to zero is a change. Removing the project, or all of its copied activities, is not.
     """
     offered = proposal.terms.offered
-    if not (proposal.terms.basis and offered):
+    if not (proposal.acceptance and proposal.terms.basis and offered):
         return None
-    activities = copied_activities(content, proposal)
+    activities = _counting_activities(content, proposal, proposal.acceptance.target)
     share = share_of(content.frame.level, activities, (Funder.CLUSTER,))
     if NO_YEAR in offered and not share:
         own_copy = copies_by_origin(content).get(proposal.key)
@@ -101,26 +107,33 @@ def changed_share(content: Content, proposal: Proposal) -> Yearly | None:
 
 
 def keep_cut(
-    copy: WorkingCopy, before: Content, proposal: Proposal, revised: Sequence[FundedAmount], *, is_given_up: bool
+    copy: WorkingCopy,
+    before: Content,
+    proposal: Proposal,
+    revised: Sequence[FundedAmount],
+    *,
+    into: str,
+    is_given_up: bool,
 ) -> None:
-    """Apply to a revision that was just copied what the cluster had changed `before`, unless it gives that up.
+    """Apply to a revision just copied `into` a project what the cluster had changed `before`, unless it gives that up.
 
     A year that the province has not revised stays as the cluster had it. A revised year takes the new amount, unless
     the cluster had cut it to less. The total rises by no more than the province has added.
     """
-    if (kept := changed_share(before, proposal)) is None:
+    if (kept := changed_share(before, proposal)) is None or proposal.acceptance is None:
         return
     new = by_year(revised, Funder.PROVINCE, Funder.CLUSTER)
-    activities = copied_activities(copy.content(), proposal)
+    activities = _counting_activities(copy.content(), proposal, into)
     if not is_given_up:
-        activities = _with_unrevised_years(activities, copied_activities(before, proposal), proposal, revised)
+        earlier = _counting_activities(before, proposal, proposal.acceptance.target)
+        activities = _with_unrevised_years(activities, earlier, proposal, revised)
     own_copy = copies_by_origin(copy.content()).get(proposal.key)
     total_uid = own_copy.uid if own_copy and NO_YEAR in new else ""
     if total_uid or (activities and not is_given_up):
         target = new if is_given_up else _revised_share(proposal.terms.offered, kept, new)
         set_share(copy, total_uid, activities, {Funder.CLUSTER: target})
     if own_copy and own_copy.uid in before.items and not total_uid:
-        follow_stated_total(copy, before, own_copy.uid)
+        _follow_stated_total(copy, before, own_copy.uid)
 
 
 def _revised_share(offered: Yearly, kept: Yearly, new: Yearly) -> Yearly:
@@ -154,7 +167,7 @@ def _lines(amounts: Sequence[FundedAmount], year: int) -> list[tuple[str, int]]:
     return sorted((amount.uid, amount.satang) for amount in amounts if amount.year == year)
 
 
-def follow_stated_total(copy: WorkingCopy, before: Content, uid: str) -> None:
+def _follow_stated_total(copy: WorkingCopy, before: Content, uid: str) -> None:
     """Give a project the new sum of its activities as its total, if that total was their sum `before`."""
     content = copy.subtree_content(uid)
     if isinstance(project := content.items[uid].body, Project) and project.stated_total:

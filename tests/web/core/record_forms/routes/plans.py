@@ -70,7 +70,9 @@ ROUTES = {
     "projects.list_take": OwnVersion(
         "seen", "test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_again"
     ),
-    "projects.mark_offer": NoOverwrite("It changes only the funder, and only while the cluster's answer calls for it."),
+    "projects.mark_offer": NoOverwrite(
+        "The command refuses a remedy if the amounts are not those that the page showed."
+    ),
     "projects.remove": OwnVersion("revision", "test_two_who_write_at_once_lose_nothing"),
     "projects.save": OwnVersion("base", "test_two_who_write_at_once_lose_nothing"),
     "projects.save_grid": OwnVersion("base:", "test_simultaneous_edits_are_merged_by_cell"),
