@@ -24,7 +24,6 @@ from saanphaen.web.core.task_panels.briefing import Concern, Fact, Severity
 from saanphaen.web.core.text.areas import cluster_name, is_within, region_name
 from saanphaen.web.core.text.escalation import diagram_for_reader
 from saanphaen.web.core.text.labels import pending_step_label
-from saanphaen.web.plans.editions.shown_version import install_version_links, shows_edition
 from saanphaen.web.plans.plan_page.header import plan_header
 from saanphaen.web.plans.plan_page.overview import find_file
 from saanphaen.web.plans.plan_page.page import (
@@ -37,6 +36,7 @@ from saanphaen.web.plans.plan_page.page import (
     visible_document,
 )
 from saanphaen.web.plans.plan_page.process_instances import list_plan_instances, select_instance
+from saanphaen.web.plans.plan_page.shown_version import install_version_links, shows_edition
 from saanphaen.web.plans.plan_page.status import describe_wait_due_date, describe_waiting_time
 from saanphaen.web.plans.plan_page.tabs import describe_replies, overview_views, plan_tabs
 from saanphaen.workflows.core.money import to_million_baht

@@ -15,20 +15,21 @@ from sqlalchemy import ColumnElement
 
 from saanphaen.engine import NotAuthorized
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.plans.editions.shown_version import follow_change_to_draft, open_draft, requested_version
 from saanphaen.web.plans.plan_page.page import are_drafts_hidden_from, may_draft, require_visible_plan
+from saanphaen.web.plans.plan_page.shown_version import follow_change_to_draft, open_draft, requested_version
+from saanphaen.workflows.plans.content.assignments.assigned_content import assigned_content
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
-from saanphaen.workflows.plans.content.queries import assigned_content, load_working_copy
+from saanphaen.workflows.plans.content.queries import load_shown_content, load_working_copy
 from saanphaen.workflows.plans.content.storage.working_copy import (
     POLICY,
     get_writable_plan,
     get_writable_plan_and_share,
 )
 from saanphaen.workflows.plans.editions.lifecycle import get_document, plan_behind
-from saanphaen.workflows.plans.editions.shown_edition import ShownVersion, load_shown_content
 from saanphaen.workflows.plans.errors import PlanClosed
+from saanphaen.workflows.plans.handover.shown_edition import ShownVersion
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.schedule.cycles import plan_key
 from saanphaen.workflows.plans.states import FINAL_STATES

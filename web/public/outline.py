@@ -46,9 +46,9 @@ from saanphaen.workflows.plans.content.objects.kinds import (
 )
 from saanphaen.workflows.plans.content.objects.linked_goals import linked_items
 from saanphaen.workflows.plans.content.objects.name_matching import is_link_target
+from saanphaen.workflows.plans.content.objects.project_issues import issue_ids_of
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Horizon, Kind
-from saanphaen.workflows.plans.content.projects.project_issues import issue_ids_of
 from saanphaen.workflows.plans.documents.rendering import layout
 from saanphaen.workflows.plans.documents.rendering.style import shipped_layout
 from saanphaen.workflows.plans.references.names import ReferenceNames

@@ -30,6 +30,7 @@ from saanphaen.workflows.plans.content.editing.funder_choices import prepare_new
 from saanphaen.workflows.plans.content.history.undo_import import UndoContentImport
 from saanphaen.workflows.plans.content.history.undo_reference_import import UndoTreeImport
 from saanphaen.workflows.plans.content.linking.offices import link_offices
+from saanphaen.workflows.plans.content.linking.shared_picks import seal_with_picks
 from saanphaen.workflows.plans.content.live.draft_hash import follow_release, refresh_draft
 from saanphaen.workflows.plans.content.live.resolving import resolve_rows
 from saanphaen.workflows.plans.content.named_offices import offices_in_plans
@@ -41,7 +42,6 @@ from saanphaen.workflows.plans.content.offers.follow_up import (
     follow_changed_money,
 )
 from saanphaen.workflows.plans.content.offers.sending import detach_offers
-from saanphaen.workflows.plans.content.projects.shared_picks import seal_with_picks
 from saanphaen.workflows.plans.content.publication.tasks import PUBLICATION_BINDING
 from saanphaen.workflows.plans.content.queries import changed_by
 from saanphaen.workflows.plans.content.storage.removed_offers import MONEY_LISTENER

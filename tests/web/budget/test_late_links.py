@@ -28,8 +28,8 @@ from saanphaen.workflows.plans.content.imports.lines import ListKind
 from saanphaen.workflows.plans.content.linking.source_editions import source_for_year
 from saanphaen.workflows.plans.content.named_offices import offices_in_plans
 from saanphaen.workflows.plans.content.objects.kinds import Indicator, Issue, Project
+from saanphaen.workflows.plans.content.objects.project_issues import issues_of
 from saanphaen.workflows.plans.content.objects.rows import read_file
-from saanphaen.workflows.plans.content.projects.project_issues import issues_of
 from saanphaen.workflows.plans.content.projects.project_search import ProjectFilter, ProjectSearch, SearchSource
 from saanphaen.workflows.plans.content.queries import working_copy
 from saanphaen.workflows.plans.models import Document, Edition

@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from saanphaen.web.conversions.conversion import Conversion, Installation
 from saanphaen.workflows.core.search.indexing import queue_record
-from saanphaen.workflows.plans.editions.shown_edition import was_not_passed_over
+from saanphaen.workflows.plans.handover.shown_edition import was_not_passed_over
 from saanphaen.workflows.plans.models import Document, Edition
 from saanphaen.workflows.plans.search.content import EDITIONS
 

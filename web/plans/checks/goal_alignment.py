@@ -24,12 +24,12 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.plans.checks.alignment_form import AlignmentForm
 from saanphaen.web.plans.checks.blueprint import blueprint
 from saanphaen.web.plans.editions.object_descriptions import name_of
-from saanphaen.web.plans.editions.shown_version import shows_edition
+from saanphaen.web.plans.plan_page.shown_version import shows_edition
 from saanphaen.web.plans.working_copy import load_workspace, load_writable_workspace
 from saanphaen.workflows.plans.content.checks.alignment import load_reference_trees, suggested_nodes
 from saanphaen.workflows.plans.content.objects.kinds import Body, Guideline, Indicator, Issue, Need, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.project_issues import issue_ids_of
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
-from saanphaen.workflows.plans.content.projects.project_issues import issue_ids_of
 from saanphaen.workflows.plans.references.trees import MAX_CHOICES, search_nodes
 
 

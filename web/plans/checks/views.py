@@ -32,8 +32,8 @@ from saanphaen.web.plans.checks.blueprint import blueprint
 from saanphaen.web.plans.checks.display import FindingView, kinds_among, working_copy_findings
 from saanphaen.web.plans.checks.unreleased_data import NEEDS_RELEASE
 from saanphaen.web.plans.editions.object_descriptions import describe_object
-from saanphaen.web.plans.editions.shown_version import shows_edition
 from saanphaen.web.plans.plan_page.reason_form import ReasonForm
+from saanphaen.web.plans.plan_page.shown_version import shows_edition
 from saanphaen.web.plans.working_copy import content_edit_url, load_workspace, plan_to_write, plan_url_arguments
 from saanphaen.workflows.plans.content.checks import finding_responses
 from saanphaen.workflows.plans.content.checks.causes import by_seriousness

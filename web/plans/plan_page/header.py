@@ -10,13 +10,13 @@ from flask_login import current_user
 from saanphaen.web.core.composition import Reading, current_or_new_reading
 from saanphaen.web.core.permissions.visibility import sight
 from saanphaen.web.core.text.years import official_years
-from saanphaen.web.plans.editions.shown_version import named_version, open_draft
 from saanphaen.web.plans.plan_page.overview import book_url
 from saanphaen.web.plans.plan_page.page import PlanView
+from saanphaen.web.plans.plan_page.shown_version import named_version, open_draft
 from saanphaen.workflows.core.database.read_cache import shared_row
 from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
 from saanphaen.workflows.plans.access.visibility import sees_document
-from saanphaen.workflows.plans.editions.shown_edition import choose_version
+from saanphaen.workflows.plans.handover.shown_edition import choose_version
 from saanphaen.workflows.plans.models import Cycle, Document
 from saanphaen.workflows.plans.queries.plan import PlanPage, PlanSummary
 from saanphaen.workflows.plans.queries.registers import EditionView

@@ -31,7 +31,6 @@ from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.users.current_user import SignedIn
 from saanphaen.web.core.users.former_names import HistoricalNames
-from saanphaen.web.plans.editions.shown_version import named_version
 from saanphaen.web.plans.plan_page.analysis_results import read_analysis_results
 from saanphaen.web.plans.plan_page.default_file_kind import default_file_role
 from saanphaen.web.plans.plan_page.edition_panel import sendings_with_missing_files, was_signature_skipped
@@ -47,6 +46,7 @@ from saanphaen.web.plans.plan_page.overview import (
 )
 from saanphaen.web.plans.plan_page.process_instances import list_plan_instances, repair_url, select_instance
 from saanphaen.web.plans.plan_page.rejections import open_objection, read_step_answers
+from saanphaen.web.plans.plan_page.shown_version import named_version
 from saanphaen.web.plans.plan_page.status import (
     Wait,
     WaitContext,
@@ -81,10 +81,10 @@ from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKin
 from saanphaen.workflows.plans.editions.lifecycle import get_document, includes_planner_group
 from saanphaen.workflows.plans.editions.required_files import ACTION_PLAN_RESOLUTION_STEP, UNIT_DECISION_STEPS
 from saanphaen.workflows.plans.editions.resubmission import is_answering_national_decision
-from saanphaen.workflows.plans.editions.shown_edition import ShownVersion, choose_version
 from saanphaen.workflows.plans.editions.task_edition import editions_for_task
 from saanphaen.workflows.plans.errors import PlanNotFound
 from saanphaen.workflows.plans.handover.file_copies import edition_in_force
+from saanphaen.workflows.plans.handover.shown_edition import ShownVersion, choose_version
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.queries import DueView, ObservationView, PlanPage, PlanSubmission, list_plan_submissions
 from saanphaen.workflows.plans.queries.cycle import calendar_of

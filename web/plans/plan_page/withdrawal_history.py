@@ -13,7 +13,8 @@ from saanphaen.web.plans.plan_page.history import PlanEvent
 from saanphaen.workflows.core.database.entry_notes.models import EntryNote
 from saanphaen.workflows.core.database.entry_notes.queries import notes_of
 from saanphaen.workflows.plans.content.ownership.withdrawals import ASSIGNMENT_ENTRY, content_withdrawals
-from saanphaen.workflows.plans.editions.shown_edition import ShownVersion, load_shown_content
+from saanphaen.workflows.plans.content.queries import load_shown_content
+from saanphaen.workflows.plans.handover.shown_edition import ShownVersion
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.queries import PlanPage
 from saanphaen.workflows.plans.schedule.cancelled_records import PLAN_ENTRY

@@ -24,7 +24,7 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.text.funders import FUNDER_LABELS
 from saanphaen.web.plans.editions.object_descriptions import describe_object
-from saanphaen.web.plans.editions.shown_version import shows_edition
+from saanphaen.web.plans.plan_page.shown_version import shows_edition
 from saanphaen.web.plans.projects.amount_questions import AmountQuestion
 from saanphaen.web.plans.projects.blueprint import blueprint
 from saanphaen.web.plans.projects.cluster_offers.page import project_offers_context

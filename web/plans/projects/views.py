@@ -26,7 +26,7 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.text.years import fiscal_year_label, year_label
 from saanphaen.web.plans.checks.display import unresolved_findings
-from saanphaen.web.plans.editions.shown_version import shows_edition
+from saanphaen.web.plans.plan_page.shown_version import shows_edition
 from saanphaen.web.plans.projects.blueprint import blueprint
 from saanphaen.web.plans.projects.cluster_offers.page import offers_in_cluster_plan
 from saanphaen.web.plans.projects.grid.cells import NAME_LENGTH, ProjectGrid, Refused

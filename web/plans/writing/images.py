@@ -24,7 +24,8 @@ from saanphaen.web.plans.working_copy import reads_working_copy, resolve_plan_ac
 from saanphaen.web.plans.writing.views import blueprint, visible_plan_key
 from saanphaen.workflows.core.files.errors import FileRefused, ImageRefused
 from saanphaen.workflows.core.files.reencoding import MAX_BYTES, MAX_PIXELS, reencode
-from saanphaen.workflows.plans.content.queries import assigned_content, load_working_copy
+from saanphaen.workflows.plans.content.assignments.assigned_content import assigned_content
+from saanphaen.workflows.plans.content.queries import load_working_copy
 from saanphaen.workflows.plans.content.storage.images import (
     MAX_UPLOADED_BYTES,
     UPLOAD_RETENTION,

@@ -36,7 +36,7 @@ from saanphaen.web.core.text.years import format_year, reader_year
 from saanphaen.web.plans.checks.display import remarks_at
 from saanphaen.web.plans.editions.object_descriptions import name_of
 from saanphaen.web.plans.editions.outline import Outline
-from saanphaen.web.plans.editions.shown_version import shows_edition
+from saanphaen.web.plans.plan_page.shown_version import shows_edition
 from saanphaen.web.plans.working_copy import content_edit_url, load_workspace, resolve_plan_access
 from saanphaen.web.plans.writing import labels
 from saanphaen.web.plans.writing.inputs import ReturnTarget

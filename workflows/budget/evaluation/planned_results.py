@@ -36,9 +36,9 @@ from saanphaen.workflows.plans.content.linking.issues import with_derived_issues
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label, without_number
 from saanphaen.workflows.plans.content.objects.kinds import Indicator, Issue, Project
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.plans.content.objects.project_issues import issues_of
 from saanphaen.workflows.plans.content.objects.rows import content_from_file
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
-from saanphaen.workflows.plans.content.projects.project_issues import issues_of
 from saanphaen.workflows.plans.content.storage.sealing import editions_with_content, sealed_bytes
 from saanphaen.workflows.plans.content.storage.working_copy import derive_uid
 from saanphaen.workflows.plans.models import Cycle, Document

@@ -16,10 +16,10 @@ from saanphaen.workflows.plans.content.annual.requests import request_of, reques
 from saanphaen.workflows.plans.content.linking.offices import with_linked_offices
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.lead_offices import office_name, project_lead_offices
+from saanphaen.workflows.plans.content.objects.project_issues import issues_of
 from saanphaen.workflows.plans.content.objects.rows import content_from_file, file_of_items, read_file
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
-from saanphaen.workflows.plans.content.projects.lead_offices import office_name, project_lead_offices
-from saanphaen.workflows.plans.content.projects.project_issues import issues_of
 from saanphaen.workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
 from saanphaen.workflows.plans.models import Cycle, Document, Edition
 

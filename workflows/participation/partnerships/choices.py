@@ -19,7 +19,8 @@ from saanphaen.workflows.participation.opinions import public_queries
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
 from saanphaen.workflows.plans.content.objects.kinds import Issue, Project
 from saanphaen.workflows.plans.content.publication.editions import approved_edition, find_public_content
-from saanphaen.workflows.plans.editions.shown_edition import choose_version, load_shown_content
+from saanphaen.workflows.plans.content.queries import load_shown_content
+from saanphaen.workflows.plans.handover.shown_edition import choose_version
 
 _RECENT: Final = 3  # the number of recent plans and budget years to search
 

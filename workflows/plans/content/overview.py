@@ -19,11 +19,11 @@ from saanphaen.workflows.plans.content.errors import SealBroken
 from saanphaen.workflows.plans.content.objects.funders import FunderTotals, totals_by_funder
 from saanphaen.workflows.plans.content.objects.issue_numbers import numbered_issues
 from saanphaen.workflows.plans.content.objects.kinds import Indicator, Project, Target
+from saanphaen.workflows.plans.content.objects.project_issues import issues_of
 from saanphaen.workflows.plans.content.objects.rows import content_from_file
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.objects.values import Horizon, YearValue
 from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
-from saanphaen.workflows.plans.content.projects.project_issues import issues_of
 from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
 from saanphaen.workflows.plans.models import PlanFile
 

@@ -6,31 +6,27 @@ submitted. Its canonical file holds its content as JSON.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
-from saanphaen.engine import Actor, NotAuthorized
-from saanphaen.workflows.plans.content.live.plan_blocks import PLAN_QUERIES
 from saanphaen.workflows.plans.content.models import ContentChange, ContentObject
-from saanphaen.workflows.plans.content.objects.kinds import Body, Section
 from saanphaen.workflows.plans.content.objects.rows import (
     content_from_file,
     item_from_row,
     load_content_rows,
     load_plan_frame,
 )
-from saanphaen.workflows.plans.content.objects.tree import Content, Item
-from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
-from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
-from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.storage.cache import get_sealed_content, get_working_content
 from saanphaen.workflows.plans.content.storage.change_log import has_action
 from saanphaen.workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
 from saanphaen.workflows.plans.content.storage.working_copy import POLICY, ChangeAction
 from saanphaen.workflows.plans.editions.lifecycle import get_document, get_edition, last_edition
 from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.handover.shown_edition import ShownVersion
 from saanphaen.workflows.plans.models import Document, Edition, PlanFile
 from saanphaen.workflows.plans.signing.authorship import is_own_work
 from saanphaen.workflows.plans.states import EditionState
@@ -84,36 +80,6 @@ def load_working_copy(session: Session, document: Document, *conditions: ColumnE
     return Content(
         load_plan_frame(session, document), map(item_from_row, load_content_rows(session, document, *conditions))
     )
-
-
-def assigned_content(read: UnitOfWork, document: Document, whole: Content, actor: Actor) -> Content:
-    """Return the parts of a plan's content that are visible to an office, with its assigned parts at the top level.
-
-    Raises:
-        NotAuthorized: No part of the plan is assigned to the actor.
-    """
-    assigned = assigned_parts(read, document, positions=POLICY.positions(read.session, actor, read.now))
-    if not assigned:
-        raise NotAuthorized(
-            f"Expected a part of {document.plan_key} at this office, but it has none.", act="read_working_copy"
-        )
-    share = OfficeShare.of(read.session, whole, assigned)
-    visible: dict[str | None, Item[Body]] = {}
-    for item in whole.items.values():
-        if share.sees(whole, item.uid) and (item.uid in assigned or item.parent in visible):
-            visible[item.uid] = item if item.parent in visible else replace(item, parent=None)
-    return Content(whole.frame, map(_without_plan_figures, visible.values()))
-
-
-def _without_plan_figures(item: Item[Body]) -> Item[Body]:
-    """Empty the tables and charts of a sealed chapter that list the whole plan's projects."""
-    if not isinstance(item.body, Section):
-        return item
-    blocks = tuple(
-        replace(block, table=None, chart="") if block.live and block.live.query in PLAN_QUERIES else block
-        for block in item.body.blocks
-    )
-    return item if blocks == item.body.blocks else replace(item, body=replace(item.body, blocks=blocks))
 
 
 def edition_content(read: UnitOfWork, plan_key: str, number: int | None = None) -> EditionContent:
@@ -174,3 +140,21 @@ def _get_authorized_document(read: UnitOfWork, plan_key: str) -> Document:
     document = get_document(read.session, plan_key)
     POLICY.check_unit(read.session, "read_working_copy", read.actor, read.now, unit=document.unit)
     return document
+
+
+def load_shown_content(
+    session: Session, document: Document, version: ShownVersion, *conditions: ColumnElement[bool]
+) -> Content:
+    """Return the content of a version. `conditions` may spare a reader of the working copy the other objects."""
+    if version.is_working_copy:
+        return load_working_copy(session, document, *conditions)
+    return load_sealed_edition(session, document, version.number)
+
+
+def load_sealed_edition(session: Session, document: Document, number: int) -> Content:
+    """Return a sealed edition's content, which is empty if the edition has only uploaded files.
+
+    Its charts and tables have the figures with which it was sealed, whereas those of the working copy follow the data.
+    """
+    file = find_content_file(session, get_edition(session, document, number))
+    return get_sealed_content(session, file) if file else Content(load_plan_frame(session, document), ())

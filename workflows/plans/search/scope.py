@@ -18,7 +18,7 @@ from saanphaen.workflows.core.search.queries import NEAR_SCOPES
 from saanphaen.workflows.core.search.statements import constant
 from saanphaen.workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, Reader, classify_reader
 from saanphaen.workflows.plans.access.visibility import Sight
-from saanphaen.workflows.plans.editions.shown_edition import was_not_passed_over
+from saanphaen.workflows.plans.handover.shown_edition import was_not_passed_over
 from saanphaen.workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
 from saanphaen.workflows.plans.states import VOID_STATES, EditionState, FileRole
 

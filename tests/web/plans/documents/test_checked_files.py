@@ -7,8 +7,8 @@ import pytest
 from lxml import html
 
 from saanphaen.workflows.plans.content.queries import content_file
-from saanphaen.workflows.plans.editions.legal_force import legal_force
 from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.handover.legal_force import legal_force
 from saanphaen.workflows.plans.models import Cycle, Document
 from saanphaen.workflows.plans.states import CycleKind, DocumentState
 from tests.support.budget.action_plans import ActionOffice

@@ -8,10 +8,10 @@ import pytest
 
 from saanphaen.workflows.plans.content import queries
 from saanphaen.workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.project_issues import issue_ids_of
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from saanphaen.workflows.plans.content.objects.unmatched_names import list_unmatched_names
 from saanphaen.workflows.plans.content.objects.values import Answer, Kind, Link
-from saanphaen.workflows.plans.content.projects.project_issues import issue_ids_of
 from tests.support.imports.list_files import workbook
 from tests.support.imports.project_lists import answer_questions, take, upload
 from tests.support.organization.demo_people import PLANNER

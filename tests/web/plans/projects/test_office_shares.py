@@ -19,9 +19,9 @@ from saanphaen.workflows.plans.content.objects.kinds import (
     ProjectSet,
     Section,
 )
+from saanphaen.workflows.plans.content.objects.project_issues import issue_ids_of
 from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.objects.values import Kind, Link, Party
-from saanphaen.workflows.plans.content.projects.project_issues import issue_ids_of
 from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy_or_share
 from tests.support.imports.list_files import workbook
 from tests.support.imports.project_lists import agency, take, upload

@@ -8,9 +8,9 @@ from lxml import html
 from saanphaen.workflows.plans.content.linking.issues import find_issue, with_derived_issues
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label, numbered_issues
 from saanphaen.workflows.plans.content.objects.kinds import Issue, Project
+from saanphaen.workflows.plans.content.objects.project_issues import issues_of
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Kind, Link
-from saanphaen.workflows.plans.content.projects.project_issues import issues_of
 from saanphaen.workflows.plans.documents.forms import lay_out_book
 from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
 from tests.support.organization.demo_people import PLANNER

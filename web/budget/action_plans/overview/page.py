@@ -21,8 +21,9 @@ from saanphaen.workflows.budget.ledger.models import BudgetYear
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
 from saanphaen.workflows.plans.content.annual.requests import basis_of
-from saanphaen.workflows.plans.editions.shown_edition import ShownVersion, load_shown_content
+from saanphaen.workflows.plans.content.queries import load_shown_content
 from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.handover.shown_edition import ShownVersion
 from saanphaen.workflows.plans.models import Document
 
 

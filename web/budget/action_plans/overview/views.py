@@ -24,7 +24,7 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.text.formatting import fiscal_year
 from saanphaen.web.core.text.years import format_year
 from saanphaen.web.plans.cycles.unit_picker import UNITS_ID
-from saanphaen.web.plans.editions.shown_version import open_draft
+from saanphaen.web.plans.plan_page.shown_version import open_draft
 from saanphaen.web.plans.working_copy import plan_url_arguments
 from saanphaen.workflows.budget.action_plans.process.opening import action_cycle, set_envelope
 from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan

@@ -24,7 +24,7 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.plans.checks.display import unresolved_findings
-from saanphaen.web.plans.editions.shown_version import shows_edition
+from saanphaen.web.plans.plan_page.shown_version import shows_edition
 from saanphaen.web.plans.projects.project_views import project_of, render_project_page
 from saanphaen.workflows.budget.action_plans.proposals import editing
 from saanphaen.workflows.budget.action_plans.rules.checks import edition_checks

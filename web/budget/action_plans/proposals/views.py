@@ -35,7 +35,7 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.withdrawals.notes import shown_notes
 from saanphaen.web.core.withdrawals.views import take_back_page
 from saanphaen.web.plans.checks.display import unresolved_findings
-from saanphaen.web.plans.editions.shown_version import shows_edition
+from saanphaen.web.plans.plan_page.shown_version import shows_edition
 from saanphaen.web.plans.projects.office_notices import describe_change_by_others
 from saanphaen.workflows.budget.action_plans.proposals.initial_content import (
     adopt_newest_source,

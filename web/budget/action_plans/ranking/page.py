@@ -22,8 +22,8 @@ from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
 from saanphaen.workflows.plans.content.annual.ranked_list import RankedList, RankedProject, ranked_list
 from saanphaen.workflows.plans.content.annual.requests import basis_of, request_of, requested_by_activity
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.lead_offices import office_name, project_lead_offices
 from saanphaen.workflows.plans.content.objects.tree import Content
-from saanphaen.workflows.plans.content.projects.lead_offices import office_name, project_lead_offices
 from saanphaen.workflows.plans.models import Document
 
 

@@ -15,8 +15,8 @@ from saanphaen.workflows.budget.action_plans.ranking.commands import RANKING_STE
 from saanphaen.workflows.plans.content.errors import SealBroken
 from saanphaen.workflows.plans.content.storage.cache import get_sealed_content, get_working_content
 from saanphaen.workflows.plans.editions.lifecycle import find_document
-from saanphaen.workflows.plans.editions.shown_edition import choose_version
 from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.handover.shown_edition import choose_version
 from saanphaen.workflows.plans.schedule.cycles import find_cycle
 from saanphaen.workflows.plans.states import EditionState, is_action_key
 

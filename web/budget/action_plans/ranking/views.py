@@ -31,7 +31,7 @@ from saanphaen.web.core.permissions.route_guards import background, signed_in
 from saanphaen.web.core.task_forms import FormError
 from saanphaen.web.plans.attachments.files import log_file_access
 from saanphaen.web.plans.attachments.read_permissions import readable_contents
-from saanphaen.web.plans.editions.shown_version import follow_change_to_draft, requested_version, shows_edition
+from saanphaen.web.plans.plan_page.shown_version import follow_change_to_draft, requested_version, shows_edition
 from saanphaen.web.plans.working_copy import reads_working_copy
 from saanphaen.workflows.budget.action_plans.ranking import commands
 from saanphaen.workflows.core.errors import DomainError
@@ -44,9 +44,9 @@ from saanphaen.workflows.plans.content.annual.requests import request_of
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.projects.batches import SavedStep
+from saanphaen.workflows.plans.content.queries import load_shown_content
 from saanphaen.workflows.plans.content.storage.cache import get_sealed_content, get_working_content
 from saanphaen.workflows.plans.editions.lifecycle import latest_edition_status
-from saanphaen.workflows.plans.editions.shown_edition import load_shown_content
 from saanphaen.workflows.plans.models import Document, PlanFile
 from saanphaen.workflows.plans.states import EditionState
 

@@ -31,7 +31,7 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.task_panels.registry import Panels
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.web.core.text.translated_names import translated
-from saanphaen.web.plans.editions.shown_version import follow_change_to_draft, shows_edition
+from saanphaen.web.plans.plan_page.shown_version import follow_change_to_draft, shows_edition
 from saanphaen.web.plans.working_copy import load_workspace, plan_url_arguments, reads_working_copy
 from saanphaen.web.processes.text.expressions.known_values import contract_values
 from saanphaen.web.processes.text.tables.cells import describe_cells
@@ -48,13 +48,13 @@ from saanphaen.workflows.plans.content.annual.requests import basis_of
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.rule_facts import FLAGS
 from saanphaen.workflows.plans.content.objects.values import Answer
-from saanphaen.workflows.plans.content.queries import load_working_copy
+from saanphaen.workflows.plans.content.queries import load_sealed_edition, load_working_copy
 from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
 from saanphaen.workflows.plans.editions.lifecycle import find_document
 from saanphaen.workflows.plans.editions.required_files import SIGNING_STEP_IDS
-from saanphaen.workflows.plans.editions.shown_edition import choose_version, load_sealed_edition
 from saanphaen.workflows.plans.editions.task_edition import editions_for_task
 from saanphaen.workflows.plans.handover.ranked_list_sealing import why_not_send_list
+from saanphaen.workflows.plans.handover.shown_edition import choose_version
 from saanphaen.workflows.processes.decision_tables.contracts import ACTION_PLAN, PROJECT_INPUTS
 from saanphaen.workflows.processes.decision_tables.evaluation import CompiledDecisionTable
 

@@ -35,7 +35,7 @@ from saanphaen.web.plans.checks.comparison.redlines import redlines
 from saanphaen.web.plans.checks.comparison.substance_changes import assess_edition, assess_substance
 from saanphaen.web.plans.checks.comparison.summaries import ACTION_ORDER
 from saanphaen.web.plans.editions.object_descriptions import name_of
-from saanphaen.web.plans.editions.shown_version import shows_edition
+from saanphaen.web.plans.plan_page.shown_version import shows_edition
 from saanphaen.web.plans.working_copy import load_workspace, plan_url_arguments
 from saanphaen.workflows.plans.access.read_log import FileAccessMethod
 from saanphaen.workflows.plans.content.diff.file_comparison import compare_content_files, read_object_versions

@@ -13,8 +13,8 @@ from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.offers.permissions import office_among
 from saanphaen.workflows.plans.content.offers.record import Proposal, get_proposal
 from saanphaen.workflows.plans.editions.lifecycle import get_document
-from saanphaen.workflows.plans.editions.shown_edition import ShownVersion
 from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.handover.shown_edition import ShownVersion
 from saanphaen.workflows.plans.schedule.cycles import plan_key
 
 

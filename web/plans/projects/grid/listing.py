@@ -17,11 +17,11 @@ from saanphaen.web.plans.working_copy import Workspace
 from saanphaen.workflows.organization.name_order import name_order
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.lead_offices import lead_offices_in, office_key, office_name
+from saanphaen.workflows.plans.content.objects.project_issues import issues_of
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.unmatched_names import issue_number
 from saanphaen.workflows.plans.content.objects.values import YEARS
-from saanphaen.workflows.plans.content.projects.lead_offices import lead_offices_in, office_key, office_name
-from saanphaen.workflows.plans.content.projects.project_issues import issues_of
 from saanphaen.workflows.plans.content.projects.summaries import ProjectSummary, summary_of
 
 # The filter value for projects without a set, an issue or an office.

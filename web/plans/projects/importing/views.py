@@ -40,7 +40,7 @@ from saanphaen.web.imports.importer import ImportPage, TableImporter
 from saanphaen.web.plans.attachments.files import log_file_access
 from saanphaen.web.plans.checks.display import kinds_among, unresolved_findings
 from saanphaen.web.plans.documents.printed_downloads import download_print
-from saanphaen.web.plans.editions.shown_version import shows_edition
+from saanphaen.web.plans.plan_page.shown_version import shows_edition
 from saanphaen.web.plans.projects.blueprint import blueprint
 from saanphaen.web.plans.projects.importing.exports import as_sheets
 from saanphaen.web.plans.projects.importing.plan_importer import PlanImporter

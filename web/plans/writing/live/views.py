@@ -48,7 +48,7 @@ from saanphaen.workflows.plans.content.live.yearly_figures import calculated_dat
 from saanphaen.workflows.plans.content.objects.codec import to_plain
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
 from saanphaen.workflows.plans.content.objects.kinds import Issue, Section
-from saanphaen.workflows.plans.editions.shown_edition import load_sealed_edition
+from saanphaen.workflows.plans.content.queries import load_sealed_edition
 
 _MAX_OPTIONS: Final = 300
 _SEARCH_BOX_THRESHOLD: Final = 20

@@ -15,8 +15,8 @@ from saanphaen.workflows.core.errors import N_, DomainError
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.plans.content.assignments.assign_parts import assign, assignable_offices
 from saanphaen.workflows.plans.content.objects.kinds import Activity
+from saanphaen.workflows.plans.content.objects.lead_offices import project_lead_offices
 from saanphaen.workflows.plans.content.ownership.notifications import notify_about_part
-from saanphaen.workflows.plans.content.projects.lead_offices import project_lead_offices
 from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
 from saanphaen.workflows.plans.errors import ReasonRequired
 from saanphaen.workflows.plans.models import Document

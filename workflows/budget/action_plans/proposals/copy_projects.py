@@ -28,13 +28,13 @@ from saanphaen.workflows.plans.content.linking.planned_projects import (
 from saanphaen.workflows.plans.content.objects.annual_values import Request
 from saanphaen.workflows.plans.content.objects.funders import Funder, funded_amounts, stated_source
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
+from saanphaen.workflows.plans.content.objects.lead_offices import project_lead_offices
 from saanphaen.workflows.plans.content.objects.project_names import is_administration_name
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Kind, Link, Party, Typed
 from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
 from saanphaen.workflows.plans.content.projects.amounts import requested_amounts
 from saanphaen.workflows.plans.content.projects.batches import ProjectBatch
-from saanphaen.workflows.plans.content.projects.lead_offices import project_lead_offices
 from saanphaen.workflows.plans.content.projects.served_provinces import provinces_served
 from saanphaen.workflows.plans.content.similarity.similar_pairs import project_name_key
 from saanphaen.workflows.plans.content.storage.cache import get_working_content

@@ -10,10 +10,10 @@ from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.plans.content.linking.planned_projects import find_drafted_plan, planned_projects
 from saanphaen.workflows.plans.content.models import Offer
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.lead_offices import project_lead_offices
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
 from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
-from saanphaen.workflows.plans.content.projects.lead_offices import project_lead_offices
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
 from saanphaen.workflows.plans.models import Document
 

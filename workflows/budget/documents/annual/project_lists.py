@@ -20,8 +20,8 @@ from saanphaen.workflows.plans.content.annual.requests import basis_of, requeste
 from saanphaen.workflows.plans.content.linking.issues import with_derived_issues
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
 from saanphaen.workflows.plans.content.objects.kinds import Indicator, Issue
+from saanphaen.workflows.plans.content.objects.project_issues import issues_of
 from saanphaen.workflows.plans.content.objects.values import Part
-from saanphaen.workflows.plans.content.projects.project_issues import issues_of
 from saanphaen.workflows.plans.documents.form_pages import unreadable_amount_notes
 from saanphaen.workflows.plans.documents.rendering.fields import FieldSubject
 from saanphaen.workflows.plans.documents.rendering.wording import (

@@ -18,6 +18,7 @@ from saanphaen.workflows.organization.structure.offices import offices_by_name
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label, stored_name
 from saanphaen.workflows.plans.content.objects.kinds import BODIES, Issue
 from saanphaen.workflows.plans.content.objects.name_matching import NameIndex, OfficeAndAreaMatcher
+from saanphaen.workflows.plans.content.objects.project_issues import issue_ids_of
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.unmatched_names import (
     OFFICE_FIELD,
@@ -32,7 +33,6 @@ from saanphaen.workflows.plans.content.objects.unmatched_names import (
     with_office,
 )
 from saanphaen.workflows.plans.content.objects.values import Kind
-from saanphaen.workflows.plans.content.projects.project_issues import issue_ids_of
 from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy, new_uid
 
 if TYPE_CHECKING:

@@ -24,11 +24,11 @@ from saanphaen.workflows.plans.content.imports.lines import (
 from saanphaen.workflows.plans.content.imports.project_money import EXPENSE, money_cells, with_money
 from saanphaen.workflows.plans.content.imports.projects import ProjectRowMatcher, place_name
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.lead_offices import lead_offices_in, office_name
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Stage
 from saanphaen.workflows.plans.content.projects.amounts import requested_amounts, requested_total
-from saanphaen.workflows.plans.content.projects.lead_offices import lead_offices_in, office_name
 from saanphaen.workflows.plans.content.storage.working_copy import new_uid
 
 PROJECT: Final = "project"

@@ -33,10 +33,10 @@ from saanphaen.workflows.plans.content.live.building import (
 )
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project
+from saanphaen.workflows.plans.content.objects.project_issues import issue_ids_of, issues_of
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Part, Stage
 from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
-from saanphaen.workflows.plans.content.projects.project_issues import issue_ids_of, issues_of
 
 PLAN_QUERIES: Final[Mapping[str, tuple[View, ...]]] = {
     "money_by_issue": (View.TABLE, View.BARS),

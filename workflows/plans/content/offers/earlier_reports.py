@@ -1,19 +1,30 @@
-"""Reads the reports that earlier releases wrote instead of statements, and the explanations that rest on them."""
+"""Reads the reports that earlier releases wrote instead of statements."""
 
 from __future__ import annotations
 
-from dataclasses import replace
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
+from typing import Protocol
 
 from saanphaen.workflows.plans.content.models import ProposalEvent
 from saanphaen.workflows.plans.content.offers.events import Act, Requested, Scope, Share, Side, basis_of
 from saanphaen.workflows.plans.content.offers.statements import Statement
 
-if TYPE_CHECKING:
-    from saanphaen.workflows.plans.content.offers.record import Proposal
+
+class _ProposalFacts(Protocol):
+    """What this module reads from a `Proposal`."""
+
+    @property
+    def acceptance(self) -> ProposalEvent | None: ...
+    @property
+    def is_from_office(self) -> bool: ...
+    @property
+    def latest_acts(self) -> Sequence[ProposalEvent | None]: ...
+    def events_of(self, side: Side) -> Sequence[ProposalEvent]: ...
+    def last(self, side: Side, *acts: Act) -> ProposalEvent | None: ...
+    def requested_by(self, side: Side) -> Requested | None: ...
 
 
-def reported_statement(proposal: Proposal, side: Side) -> Statement | None:
+def reported_statement(proposal: _ProposalFacts, side: Side) -> Statement | None:
     """Return what a side's events imply without a statement. The reports of earlier releases tell no amounts."""
     acceptance = proposal.acceptance
     if (report := proposal.last(side, Act.REPORT)) is None:
@@ -29,7 +40,7 @@ def reported_statement(proposal: Proposal, side: Side) -> Statement | None:
     return Statement(requested, share=str(share))
 
 
-def new_reports(proposal: Proposal, side: Side) -> list[ProposalEvent]:
+def new_reports(proposal: _ProposalFacts, side: Side) -> list[ProposalEvent]:
     """Return a side's reports, without those that only add a share to a report of release 1.0.0."""
     reports = [event for event in proposal.events_of(side) if event.act == Act.REPORT]
     return [
@@ -40,33 +51,12 @@ def new_reports(proposal: Proposal, side: Side) -> list[ProposalEvent]:
     ]
 
 
-def reported_basis(proposal: Proposal) -> str:
+def reported_basis(proposal: _ProposalFacts) -> str:
     """Return the `basis` as earlier releases computed it from their reports."""
     return basis_of(*proposal.latest_acts, *(report for side in Side for report in new_reports(proposal, side)[-1:]))
 
 
-def is_still_explained(proposal: Proposal, acknowledgement: ProposalEvent) -> bool:
-    """Return whether the acknowledged facts stand, although the partner's events may have replaced inferred ones.
-
-    Only the installation that inferred the events can recognise such an acknowledgement.
-    """
-    if acknowledgement.basis == proposal.basis:
-        return True
-    earlier = replace(proposal, events=proposal.events[: proposal.events.index(acknowledgement)])
-    pairs = zip(earlier.latest_acts, proposal.latest_acts, strict=True)
-    has_same_acts = all(new is old or (new and proposal.restated.get(new, new) is old) for old, new in pairs)
-    if has_same_acts and acknowledgement.basis == earlier.basis:
-        return True
-    if any(stated.changed_at for stated in proposal.statements.values()):
-        return False
-    return acknowledgement.basis == reported_basis(proposal) or (
-        has_same_acts
-        and acknowledgement.basis == reported_basis(earlier)
-        and all(_confirms_report(proposal, side, next(reversed(new_reports(earlier, side)), None)) for side in Side)
-    )
-
-
-def _confirms_report(proposal: Proposal, side: Side, known: ProposalEvent | None) -> bool:
+def confirms_report(proposal: _ProposalFacts, side: Side, known: ProposalEvent | None) -> bool:
     """Return whether a side's request is unchanged since a report. Its first report is not a change."""
     reports = new_reports(proposal, side)
     if known is None:

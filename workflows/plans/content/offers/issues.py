@@ -9,11 +9,11 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.plans.content.linking.issues import find_issue
 from saanphaen.workflows.plans.content.objects.kinds import Body, Issue
+from saanphaen.workflows.plans.content.objects.project_issues import issues_of
 from saanphaen.workflows.plans.content.objects.rows import read_file
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Kind, Link
 from saanphaen.workflows.plans.content.offers.record import Proposal
-from saanphaen.workflows.plans.content.projects.project_issues import issues_of
 from saanphaen.workflows.plans.content.storage.sealing import intact_files
 from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy
 

@@ -19,7 +19,12 @@ from sqlalchemy.orm import Session, aliased
 from saanphaen.workflows.organization.geography import cluster_of
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
 from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE, FundedAmount, Funder
-from saanphaen.workflows.plans.content.offers.earlier_reports import is_still_explained, reported_statement
+from saanphaen.workflows.plans.content.offers.earlier_reports import (
+    confirms_report,
+    new_reports,
+    reported_basis,
+    reported_statement,
+)
 from saanphaen.workflows.plans.content.offers.events import (
     ACCEPTING_ACTS,
     ANSWER_ACTS,
@@ -472,7 +477,7 @@ class Proposal:
         explained = {
             event.target
             for event in self.events_of(side)
-            if event.act == Act.ACKNOWLEDGE and is_still_explained(self, event)
+            if event.act == Act.ACKNOWLEDGE and _is_still_explained(self, event)
         }
         return [kind for kind in self.disagreements if kind not in explained]
 
@@ -495,6 +500,27 @@ def with_offered_amounts(session: Session, proposals: Sequence[Proposal]) -> lis
     }
     amounts = revision_amounts(session, set(hashes.values()))
     return [replace(proposal, offered_amounts=amounts.get(hashes.get(proposal.key, ""), ())) for proposal in proposals]
+
+
+def _is_still_explained(proposal: Proposal, acknowledgement: ProposalEvent) -> bool:
+    """Return whether the acknowledged facts stand, although the partner's events may have replaced inferred ones.
+
+    Only the installation that inferred the events can recognise such an acknowledgement.
+    """
+    if acknowledgement.basis == proposal.basis:
+        return True
+    earlier = replace(proposal, events=proposal.events[: proposal.events.index(acknowledgement)])
+    pairs = zip(earlier.latest_acts, proposal.latest_acts, strict=True)
+    has_same_acts = all(new is old or (new and proposal.restated.get(new, new) is old) for old, new in pairs)
+    if has_same_acts and acknowledgement.basis == earlier.basis:
+        return True
+    if any(stated.changed_at for stated in proposal.statements.values()):
+        return False
+    return acknowledgement.basis == reported_basis(proposal) or (
+        has_same_acts
+        and acknowledgement.basis == reported_basis(earlier)
+        and all(confirms_report(proposal, side, next(reversed(new_reports(earlier, side)), None)) for side in Side)
+    )
 
 
 def _version_1_facts(event: ProposalEvent) -> tuple[object, ...]:

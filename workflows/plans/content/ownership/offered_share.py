@@ -8,10 +8,10 @@ from dataclasses import dataclass, replace
 
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
+from saanphaen.workflows.plans.content.objects.lead_offices import project_lead_offices
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Party
 from saanphaen.workflows.plans.content.ownership.office_shares import decide_share
-from saanphaen.workflows.plans.content.projects.lead_offices import project_lead_offices
 
 _ANY_OFFICE = Party(unit="any office")
 """An office that leads no project."""

@@ -6,7 +6,7 @@ separately. It changes the projects under those parts that it leads or that have
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Final
 
@@ -14,6 +14,8 @@ from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.organization.units import get_unit
 from saanphaen.workflows.plans.content.errors import ProjectOutsideShare
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.lead_offices import project_lead_offices
+from saanphaen.workflows.plans.content.objects.project_issues import issues_linked
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Kind, Link, Part, Party
 from saanphaen.workflows.plans.content.ownership.assigned_parts import (
@@ -21,14 +23,10 @@ from saanphaen.workflows.plans.content.ownership.assigned_parts import (
     assigned_uids,
     is_call_for_proposals,
 )
-from saanphaen.workflows.plans.content.projects.lead_offices import project_lead_offices
-from saanphaen.workflows.plans.content.projects.project_issues import issues_linked
 from saanphaen.workflows.plans.states import is_action_key, is_intake_key
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
-
-    from saanphaen.workflows.plans.content.projects.amounts import Activities
 
 
 _LINK_TARGET_KINDS: Final = (Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE, Kind.PROGRAMME, Kind.INDICATOR)
@@ -97,7 +95,7 @@ class OfficeShare:
             project.uid for project in plan.every(Project) if self.owns(project, plan.parts(project.uid, Activity))
         )
 
-    def owns(self, project: Item[Project], activities: Activities = ()) -> bool:
+    def owns(self, project: Item[Project], activities: Sequence[Item[Activity]] = ()) -> bool:
         """Return whether the office owns a project, which may be stored or only proposed.
 
         A lead office that is missing from the register is another office.
@@ -117,7 +115,7 @@ class OfficeShare:
         is_in_inner_part = project.parent in self.other_parts or not self.inner_uids.isdisjoint(homes)
         return not is_in_inner_part and not self.subtree_uids.isdisjoint(homes)
 
-    def homes_of(self, project: Item[Project], activities: Activities = ()) -> set[str]:
+    def homes_of(self, project: Item[Project], activities: Sequence[Item[Activity]] = ()) -> set[str]:
         """Return the uids of a project's set, issues and programmes, and of its guidelines within those issues."""
         project_set = self.plan.items.get(project.parent or "")
         carriers: list[Item[Body]] = [project, *activities, *([project_set] if project_set else [])]
@@ -157,7 +155,7 @@ class OfficeShare:
             project = self._with_office_as_lead(project)
         return self.kept_in_share(project)
 
-    def kept_in_share(self, project: Item[Project], activities: Activities = ()) -> Item[Project]:
+    def kept_in_share(self, project: Item[Project], activities: Sequence[Item[Activity]] = ()) -> Item[Project]:
         """Return a changed project, with the office added as a lead if it would otherwise lose the project.
 
         Raises:

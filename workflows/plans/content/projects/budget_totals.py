@@ -23,11 +23,11 @@ from saanphaen.workflows.plans.content.objects.codec import from_plain
 from saanphaen.workflows.plans.content.objects.funders import Funder, FunderTotals, funder_of, stated_source
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label, numbered_issues
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.project_issues import issues_of
 from saanphaen.workflows.plans.content.objects.rows import content_from_file
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from saanphaen.workflows.plans.content.objects.values import Kind, Stage
 from saanphaen.workflows.plans.content.projects.amounts import requested_amounts
-from saanphaen.workflows.plans.content.projects.project_issues import issues_of
 from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
 from saanphaen.workflows.plans.models import PlanFile
 from saanphaen.workflows.plans.states import is_action_key

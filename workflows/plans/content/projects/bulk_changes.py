@@ -17,6 +17,7 @@ from saanphaen.engine import NotAuthorized
 from saanphaen.workflows.core.numbers import format_plain
 from saanphaen.workflows.plans.content.errors import ContentRefused
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Issue, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.lead_offices import reassign_lead_offices
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Kind, Link, Party, Stage
 from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
@@ -29,7 +30,6 @@ from saanphaen.workflows.plans.content.projects.amounts import (
     with_totals,
 )
 from saanphaen.workflows.plans.content.projects.batches import ProjectBatch, SavedStep
-from saanphaen.workflows.plans.content.projects.lead_offices import reassign_lead_offices
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork

@@ -14,6 +14,11 @@ from saanphaen.workflows.core.typed_values.numbers import parse_baht
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 from saanphaen.workflows.plans.content.objects.codec import clean_content_text
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
+from saanphaen.workflows.plans.content.objects.lead_offices import (
+    office_name,
+    project_lead_offices,
+    reassign_lead_offices,
+)
 from saanphaen.workflows.plans.content.objects.merging import years_conflict
 from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
@@ -27,11 +32,6 @@ from saanphaen.workflows.plans.content.projects.amounts import (
     with_totals,
 )
 from saanphaen.workflows.plans.content.projects.batches import ProjectBatch, SavedStep
-from saanphaen.workflows.plans.content.projects.lead_offices import (
-    office_name,
-    project_lead_offices,
-    reassign_lead_offices,
-)
 from saanphaen.workflows.plans.content.storage.working_copy import new_uid
 
 if TYPE_CHECKING:

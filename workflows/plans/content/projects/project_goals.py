@@ -17,9 +17,9 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.organization.geography import NATION, areas_or_nation
 from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.project_issues import issue_ids_of
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import YEARS
-from saanphaen.workflows.plans.content.projects.project_issues import issue_ids_of
 from saanphaen.workflows.plans.references.names import ReferenceNames
 from saanphaen.workflows.plans.references.shipped import shipped_trees
 from saanphaen.workflows.plans.references.trees import trees_for

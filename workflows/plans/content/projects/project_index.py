@@ -17,11 +17,11 @@ from saanphaen.workflows.plans.content.objects.codec import from_plain
 from saanphaen.workflows.plans.content.objects.funders import funded_amounts
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
 from saanphaen.workflows.plans.content.objects.kinds import Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.project_issues import issues_of
 from saanphaen.workflows.plans.content.objects.rows import item_from_entry
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.projects.project_goals import encode_goals, goals_of
-from saanphaen.workflows.plans.content.projects.project_issues import issues_of
 from saanphaen.workflows.plans.content.projects.summaries import summary_of
 from saanphaen.workflows.plans.content.storage.sealing import seal_content, sealed_bytes
 from saanphaen.workflows.plans.models import PlanFile

@@ -38,7 +38,7 @@ from saanphaen.workflows.plans.content.projects.national_totals import (
 )
 from saanphaen.workflows.plans.content.projects.project_goals import Goal, decode_goals, goal_marker
 from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
-from saanphaen.workflows.plans.editions.shown_edition import was_not_passed_over
+from saanphaen.workflows.plans.handover.shown_edition import was_not_passed_over
 from saanphaen.workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
 from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from saanphaen.workflows.plans.states import VOID_STATES, EditionState, FileRole, PlanLevel

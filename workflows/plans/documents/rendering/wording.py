@@ -22,10 +22,10 @@ from saanphaen.workflows.plans.content.checks.findings import Gap, classify_unpa
 from saanphaen.workflows.plans.content.objects.funders import BUDGET_NAMES, Funder, funded_amounts, stated_source
 from saanphaen.workflows.plans.content.objects.issue_numbers import without_number
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Programme, Project, Target
+from saanphaen.workflows.plans.content.objects.project_issues import issues_of
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Alignment, Baseline, Horizon, Kind, Part, Place, Typed
 from saanphaen.workflows.plans.content.projects.amounts import requested_amounts
-from saanphaen.workflows.plans.content.projects.project_issues import issues_of
 from saanphaen.workflows.plans.content.projects.served_provinces import source_province_by_activity
 from saanphaen.workflows.plans.documents.rendering.filled_forms import EMPTY_DASH
 from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle

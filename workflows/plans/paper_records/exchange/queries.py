@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Sequence
+from dataclasses import dataclass
 from typing import Final
 
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.organization.approvals.commands import command_of
+from saanphaen.workflows.core.database.payloads import load_payload
 from saanphaen.workflows.organization.approvals.models import ApprovalFile, ApprovalRequest
 from saanphaen.workflows.plans.access.edition_access import Reader, find_readable_editions
 from saanphaen.workflows.plans.content.storage.sealing import editions_with_content
@@ -26,6 +27,7 @@ from saanphaen.workflows.plans.models import (
     ReceivedFile,
 )
 from saanphaen.workflows.plans.paper_records.exchange.package import POSITIVE, ExchangePackage
+from saanphaen.workflows.plans.paper_records.exchange.parsing import read_package
 from saanphaen.workflows.plans.states import PlanLevel
 
 LISTING_KINDS: Final = (PackageKind.OFFERS, PackageKind.ANSWERS)
@@ -108,13 +110,17 @@ def latest_stating_file(session: Session, document: Document, sender: str) -> Re
     return max(stating, key=lambda file: (file.issued_at, file.serial), default=None)
 
 
+@dataclass(frozen=True, slots=True)
+class _ImportedData:
+    """The field of a stored `ImportSealedFile` that holds the file's data."""
+
+    data: str
+
+
 def received_package(session: Session, file: ReceivedFile) -> ExchangePackage:
     """Return the data of an import, which its approval request holds."""
-    from saanphaen.workflows.plans.paper_records.exchange.importing import ImportSealedFile
-
-    command = command_of(session.get_one(ApprovalRequest, session.get_one(PaperRecord, file.paper_id).request_id))
-    assert isinstance(command, ImportSealedFile)
-    return command.package
+    request = session.get_one(ApprovalRequest, session.get_one(PaperRecord, file.paper_id).request_id)
+    return read_package(load_payload(request.payload, _ImportedData).data.encode())
 
 
 def received_pdf(session: Session, file: ReceivedFile) -> ApprovalFile | None:

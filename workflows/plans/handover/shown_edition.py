@@ -12,12 +12,6 @@ from typing import Final
 from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.plans.content.objects.rows import load_plan_frame
-from saanphaen.workflows.plans.content.objects.tree import Content
-from saanphaen.workflows.plans.content.queries import load_working_copy
-from saanphaen.workflows.plans.content.storage.cache import get_sealed_content
-from saanphaen.workflows.plans.content.storage.sealing import find_content_file
-from saanphaen.workflows.plans.editions.lifecycle import get_edition
 from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
 from saanphaen.workflows.plans.models import Document, Edition, Sending
 from saanphaen.workflows.plans.records import EDITIONS
@@ -72,24 +66,6 @@ def choose_version(session: Session, document: Document, *, wants_draft: bool = 
     if wants_draft:
         return ShownVersion(newest.number, is_sealed, submitted, newest.number)
     return ShownVersion(submitted, is_sealed=True, submitted=submitted, draft=newest.number)
-
-
-def load_shown_content(
-    session: Session, document: Document, version: ShownVersion, *conditions: ColumnElement[bool]
-) -> Content:
-    """Return the content of a version. `conditions` may spare a reader of the working copy the other objects."""
-    if version.is_working_copy:
-        return load_working_copy(session, document, *conditions)
-    return load_sealed_edition(session, document, version.number)
-
-
-def load_sealed_edition(session: Session, document: Document, number: int) -> Content:
-    """Return a sealed edition's content, which is empty if the edition has only uploaded files.
-
-    Its charts and tables have the figures with which it was sealed, whereas those of the working copy follow the data.
-    """
-    file = find_content_file(session, get_edition(session, document, number))
-    return get_sealed_content(session, file) if file else Content(load_plan_frame(session, document), ())
 
 
 def was_not_passed_over(edition: type[Edition]) -> ColumnElement[bool]:

@@ -8,7 +8,6 @@ from dataclasses import replace
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.objects.values import Part, Party
-from saanphaen.workflows.plans.content.projects.amounts import Activities
 
 
 def office_key(party: Party) -> str:
@@ -28,14 +27,14 @@ def lead_offices_in(*bodies: Project | Activity) -> list[Party]:
     return list({office_key(party): party for party in leads if party.unit or party.name not in linked}.values())
 
 
-def project_lead_offices(project: Project, activities: Activities) -> list[Party]:
+def project_lead_offices(project: Project, activities: Sequence[Item[Activity]]) -> list[Party]:
     """Return a project's offices in charge, or those of its activities if it names none."""
     return lead_offices_in(project) or lead_offices_in(*(activity.body for activity in activities))
 
 
 def reassign_lead_offices(
-    project: Project, activities: Activities, leads: Sequence[Party]
-) -> tuple[Project, Activities]:
+    project: Project, activities: Sequence[Item[Activity]], leads: Sequence[Party]
+) -> tuple[Project, Sequence[Item[Activity]]]:
     """Put other offices in charge of a project, and of the activities that its former offices led."""
     old_keys = set(map(office_key, project_lead_offices(project, activities)))
     new_keys = set(map(office_key, leads))

@@ -19,7 +19,7 @@ from sqlalchemy.orm import Session
 from werkzeug.exceptions import HTTPException
 
 from saanphaen.web.core.inputs import Code, Query
-from saanphaen.workflows.plans.editions.shown_edition import ShownVersion, choose_version
+from saanphaen.workflows.plans.handover.shown_edition import ShownVersion, choose_version
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.states import PAST_DRAFTING_STATES
 
