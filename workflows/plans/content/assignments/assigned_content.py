@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.engine import Actor, NotAuthorized, UnitOfWork
 from saanphaen.workflows.plans.content.live.plan_blocks import PLAN_QUERIES
 from saanphaen.workflows.plans.content.objects.kinds import Body, Section
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
