@@ -16,7 +16,8 @@ from saanphaen.workflows.plans.paper_records.exchange.importing import ImportSea
 from saanphaen.workflows.processes.bindings.binding import stop_instance
 from tests.support.plans.negotiation_by_file import OTHER, PROJECTS, Planner
 from tests.support.plans.proposals import propose_for_office
-from tests.support.plans.random_negotiations import RandomNegotiations
+from tests.support.plans.random_negotiations.histories import RandomHistories
+from tests.support.plans.random_negotiations.whose_money import RandomNegotiations
 from tests.support.speedups.sampling import rounds
 
 MOVES = {
@@ -30,6 +31,13 @@ def test_any_command_keeps_one_rule_of_whose_money_a_project_is(tmp_path):
         for seed in range(rounds(3, 20)):
             negotiations.search(seed)
     assert negotiations.accepted["mark"]
+
+
+def test_settled_money_is_requested_once_through_cuts_lost_files_and_restores(tmp_path):
+    with closing(RandomHistories(tmp_path)) as histories:
+        for seed in range(rounds(5, 40)):
+            histories.search(seed)
+    assert all(histories.accepted[name] for name in ("cut", "press", "restore", "exchange", "agree"))
 
 
 @pytest.mark.parametrize("game", range(rounds(1, 12)))

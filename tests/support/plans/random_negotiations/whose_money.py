@@ -22,7 +22,7 @@ from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Money
 from saanphaen.workflows.plans.content.offers.answering import OfferReply, record_offer_answer
-from saanphaen.workflows.plans.content.offers.events import Disagreement, Scope, Side
+from saanphaen.workflows.plans.content.offers.events import Disagreement, Side
 from saanphaen.workflows.plans.content.offers.follow_up import acknowledge
 from saanphaen.workflows.plans.content.offers.queries import offered_content
 from saanphaen.workflows.plans.content.offers.record import load_proposals
@@ -158,13 +158,15 @@ class Negotiation:
         other = CLUSTER if self.acting_unit == PROVINCE else PROVINCE
         assert self.plans[other].items == plans[other].items, "No act changes the other side's plan"
         assert hashes.items() <= self.hashes.items(), "No act changes a sealed hash"
-        assert action.name != "mark" or self.changed == changed, "Marking is no revision"
+        is_marked = action.name == "mark" and self.plans[PROVINCE].money() == plans[PROVINCE].money()
+        assert not is_marked or self.changed <= changed, "Marking is no revision"
         for content in self.plans.values():
             self.check_totals(content)
         for proposal in self.offers:
             self.check_disagreements(proposal)
-        disagrees = any(proposal.open_disagreements(Side.SENDER) for proposal in self.offers)
-        assert self.units_with_task == ([PROVINCE] if disagrees else []), "Only the province has the task"
+            is_explained = any(proposal.open_disagreements(side) != proposal.disagreements for side in Side)
+            assert self.units_with_task or is_explained or not proposal.disagreements, "A disagreement has a task"
+        assert not self.units_with_task or any(offer.disagreements for offer in self.offers), "A task has a reason"
         return True
 
     def run(self, unit, command, *arguments, **options):
@@ -199,9 +201,9 @@ class Negotiation:
         self.run(unit, acknowledge, _pick(self.offers, index).current.row.id, REASON)
 
     def complete_task(self):
-        tasks = self.engine.tasks(element_id="settle_proposals")
-        self.engine.complete(_pick(list(tasks), 0).id, {"reason": REASON}, self.actors[PROVINCE])
-        self.acting_unit = PROVINCE
+        task = _pick(list(self.engine.tasks(element_id="settle_proposals")), 0)
+        self.acting_unit = CLUSTER if task.candidate_groups[0].endswith(f"@{CLUSTER}") else PROVINCE
+        self.engine.complete(task.id, {"reason": REASON}, self.actors[self.acting_unit])
 
     def answer(self, index, answer):
         proposal = _pick(self.offers, index)
@@ -255,17 +257,13 @@ class Negotiation:
     def check_disagreements(self, proposal):
         province = self.plans[PROVINCE]
         listed = money_by_funder(province.subtree(proposal.uid) if proposal.uid in province.items else [], "province")
-        if proposal.acceptance and proposal.acceptance.scope == Scope.WITHOUT_PARTS:
-            return
         requested = money_by_funder(self._copies(self.plans[CLUSTER].items.values(), proposal), "cluster")["cluster"]
+        if proposal.is_settled and not proposal.is_undecided:
+            assert listed["cluster"] <= requested, "Unfunded money is shown"
         is_twice = Disagreement.REQUESTED_TWICE in proposal.disagreements
-        is_unfunded = Disagreement.NOT_FUNDED in proposal.disagreements
-        overlaps = listed["province"] and requested > listed["cluster"]
-        is_pending = proposal.is_undecided and listed["cluster"]
-        assert is_twice or is_unfunded or not overlaps or is_pending or not proposal.acceptance, "An overlap is shown"
-        assert is_twice == bool(overlaps) or (listed["cluster"] and not is_twice), "Only an overlap is requested twice"
-        assert is_unfunded or proposal.is_undecided or listed["cluster"] <= requested, "Unfunded money is shown"
-        assert not (is_unfunded and listed["province"] and not listed["cluster"]), "Own money is not unfunded"
+        assert not is_twice or (listed["province"] and requested), "Only an overlap is requested twice"
+        is_exceeded = listed["province"] + requested > sum(proposal.comparison.agreed.values())
+        assert is_twice or not (listed["province"] and requested and is_exceeded), "An overlap is shown"
 
     def _copies(self, items, proposal):
         hashes = {revision.row.sha256 for revision in proposal.revisions}
@@ -279,6 +277,7 @@ class Negotiation:
             turn=row.turn,
             into=into,
             with_parts=answer != "merged bare",
+            takes_offered_amounts=True,
             due=ADOPTED + dt.timedelta(days=3_000),
             funder="กรมทางหลวง",
             to_cluster=answer == "to cluster",

@@ -1,0 +1,1 @@
+"""Random negotiations: `whose_money` varies the funders, and `histories` varies the amounts, files and restores."""
