@@ -257,8 +257,9 @@ class History:
         self._let_time_pass()
         try:
             books.server.receive(file.data, self.servers[sender])
-        except DomainError as refusal:
-            assert not is_new, f"A new file is refused: {refusal!r}"
+        except DomainError:
+            if is_new:
+                raise
             return
         assert is_new, "An old file is imported"
         books.learn(heard=file)
