@@ -49,6 +49,7 @@ ACTIONS = (
     ("cut", 3, _PROJECTS, (0, 0, 1, 2), (0, 33, 50, 75, 150)),
     ("move", 1.5, _PROJECTS, (0, 0, 1, 2), (2029, 2030, 2031), (50, 100)),
     ("press", 5, _PROJECTS, ("province", "province", "cluster"), (0, 1)),
+    ("explain", 0.8, _PROJECTS, ("province", "cluster")),
     ("sign_or_return", 1.5, _UNITS),
     ("send", 2, _SERVERS),
     ("lose_file", 1, _SERVERS),
@@ -229,6 +230,9 @@ class History:
         )
         assert not server.buttons(unit, uid), f"A button does not settle its side's draft: {unit} on {server.rows[uid]}"
 
+    def explain(self, uid, side):
+        self._do(self._unit(uid, side), "explain", self._unit(uid, side), uid)
+
     def sign_or_return(self, unit):
         server = self._server(unit)
         books = self.books[server.unit]
@@ -319,10 +323,12 @@ class History:
 
     def _follow_task(self, uid):
         row = self.cluster.rows[uid]
-        if row.group == "disagreement":
+        if row.disagreements:
             for side in ("province", "cluster"):
                 unit = self._unit(uid, side)
-                if (unit, "disagreement") in self._server(unit).tasks and self._server(unit).buttons(unit, uid):
+                server = self._server(unit)
+                is_responsible = (unit, "disagreement") in server.tasks or server.has_explained(unit, uid)
+                if is_responsible and server.buttons(unit, uid):
                     self.press(uid, side)
                     return
             raise AssertionError(f"No office with a task has a button: {uid}, {row}")

@@ -15,7 +15,7 @@ from saanphaen.workflows.plans.content.objects.rows import file_of_items
 from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.offers.answering import OfferReply, possible_outcomes, record_offer_answer
 from saanphaen.workflows.plans.content.offers.events import Scope, Side
-from saanphaen.workflows.plans.content.offers.follow_up import ProposalsOfMovedPlans
+from saanphaen.workflows.plans.content.offers.follow_up import ProposalsOfMovedPlans, acknowledge
 from saanphaen.workflows.plans.content.offers.funding import PlanRequests
 from saanphaen.workflows.plans.content.offers.queries import offered_content
 from saanphaen.workflows.plans.content.offers.record import load_proposals
@@ -141,11 +141,16 @@ class Server:
         self._run(CLUSTER, record_offer_answer, row.id, reply)
 
     def buttons(self, unit, uid):
-        side = Side.RECEIVER if unit == CLUSTER else Side.SENDER
-        return list(remedies(self.proposals[uid], side, PlanRequests(self.drafts[unit])))
+        return list(remedies(self.proposals[uid], _side_of(unit), PlanRequests(self.drafts[unit])))
 
     def press(self, unit, uid, button):
         self._run(unit, settle, self.proposals[uid].current.row.id, button)
+
+    def explain(self, unit, uid):
+        self._run(unit, acknowledge, self.proposals[uid].current.row.id, REASON)
+
+    def has_explained(self, unit, uid):
+        return self.proposals[uid].open_disagreements(_side_of(unit)) != self.proposals[uid].disagreements
 
     def sign(self, unit):
         """Submit the draft as the step after the signature does, without the consultation and the committee."""
@@ -208,6 +213,10 @@ class Server:
     def _run(self, unit, command, *arguments, **options):
         with self.office.engine.unit_of_work(self.actors[unit]) as uow:
             return command(uow, self._key(unit), *arguments, **options)
+
+
+def _side_of(unit):
+    return Side.RECEIVER if unit == CLUSTER else Side.SENDER
 
 
 def _typed(satang):
