@@ -63,10 +63,13 @@ ACTIONS = (
 
 
 def draw_history(seed):
-    """Return random actions, after an opening in which the cluster accepts or merges each offer."""
+    """Return random actions, after the cluster has accepted or merged each offer. Odd seeds start from agreement."""
     opening = [
         draw_actions([("answer", 1, (uid,), _ACCEPTANCES, _HOSTS)], f"{seed} {uid}", 1)[0] for uid in PROVINCE_OF
     ]
+    if seed % 2:
+        marks = (Action("press", (uid, "province")) for uid in PROVINCE_OF)
+        opening += [Action("exchange", ()), *marks, Action("exchange", ())]
     return [*opening, *draw_actions(ACTIONS, seed, HISTORY_LENGTH - len(opening) - 1), Action("agree", ())]
 
 
