@@ -141,6 +141,18 @@ def test_the_answers_that_a_restored_cluster_has_forgotten_no_longer_count(mail,
     assert_agreed(mail, road=(4, 4, 0), weir=(9, 0, 9))
 
 
+def test_a_restored_cluster_is_told_which_offers_to_answer_again(mail):
+    _province, cluster = mail.planners.values()
+    offer(mail, "weir", 9)
+    agree(mail, "weir")
+    offer(mail, "road", 4)
+    backup = cluster.back_up()
+    agree(mail, "road")
+    cluster.restore(backup)
+
+    assert "Offers without an answer: road\nAnswers that you gave" in mail.tell(PROVINCE)
+
+
 @with_any_restore
 @pytest.mark.parametrize("first", list(Side))
 def test_a_restored_province_regains_its_offers_from_the_cluster(mail, first, is_noted):

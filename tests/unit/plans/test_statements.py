@@ -50,3 +50,10 @@ def test_an_amount_that_was_agreed_later_holds_until_the_next_acceptance(basis, 
 def test_a_report_without_amounts_settles_nothing(share, kinds):
     comparison = compare(ACCEPTED, stating({}, OFFERED), Statement(Requested.OWN, share=share))
     assert (comparison.is_known, comparison.disagreements) == (False, kinds)
+
+
+@pytest.mark.parametrize(
+    ("cluster", "years"), [({2030: 5, 2032: 3}, [2030, 2032]), ({2030: 5, 2032: 1}, []), (OFFERED, [])]
+)
+def test_equal_totals_hide_the_years_of_a_move(cluster, years):
+    assert compare(ACCEPTED, stating({}, OFFERED), stating(cluster)).years_hidden_by_totals == years

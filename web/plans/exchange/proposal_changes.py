@@ -136,7 +136,7 @@ def _remarks(change: ProposalChange, side: Side) -> Iterator[str]:
         if kind in change.after.disagreements:
             if kind not in earlier:
                 yield _("New disagreement: %(kind)s", kind=label)
-        elif kind in earlier:
+        elif kind in earlier and not change.after.comparison.is_suspended:
             yield _("Disagreement that ends: %(kind)s", kind=label)
 
 

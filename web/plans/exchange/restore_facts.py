@@ -44,6 +44,9 @@ def restore_facts(found: FileChanges) -> Iterator[tuple[str, str]]:
         if change.regained:
             regained = _("The import puts it back into this plan's record of offers.")
             yield _("This system has forgotten"), _acts(found, change, change.regained, regained)
+    if names := [proposal.name for proposal in found.offers_to_answer_again]:
+        advice = _("Answers that you gave after the backup are lost. Answer these offers before you send a new file.")
+        yield _("Offers without an answer"), "\n".join([*names, advice])
     if found.needs_new_files:
         advice = _("After the import, send the other office a new file and import its reply. You get a task for this.")
         yield _("How to agree again"), advice

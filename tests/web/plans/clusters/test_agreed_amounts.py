@@ -121,6 +121,7 @@ def test_a_move_is_notified_and_counted_once_and_the_adopted_amount_is_the_agree
         type_in_grid(cluster, activity.uid, {2028: 0, 2030: activity.body.money[0].satang // 100})
     assert "พ.ศ. 2571: 300 → 0 · พ.ศ. 2573: 500 → 800" in lampang.told()
     assert national_total(cluster, lampang) == 800
+    assert lampang.reads("//*[@data-settled-year]") == ["พ.ศ. 2573: 800"]
 
     press(lampang, offer, "adopt")
     assert (lampang.content().money(), requested(lampang), national_total(cluster, lampang)) == (

@@ -40,11 +40,11 @@ class TooManyOffers(DomainError):
 
 
 class OfferChanged(DomainError):
-    """Expected the offer as it was shown, but it has been answered, withdrawn or sent anew since."""
+    """Expected the offer as it was shown, but its state, its revision or its amounts have changed since."""
 
     code = "offer_changed"
     status = HTTPStatus.CONFLICT
-    user_message = N_("This offer was answered, withdrawn or sent again in the meantime. Check the current status.")
+    user_message = N_("This offer, its answer or its amounts have changed in the meantime. Check the current status.")
 
 
 class NoAnswerChosen(DomainError):

@@ -102,6 +102,14 @@ class Comparison:
         """The years in which any figure has money."""
         return sorted({*self.agreed, *(self.cluster or ()), *(self.province or ()), *self.listed})
 
+    @property
+    def years_hidden_by_totals(self) -> list[int]:
+        """The years that do not add up although the totals do, as after a move between years."""
+        requested = added(self.cluster or {}, self.province or {})
+        if not self.is_known or sum(requested.values()) != sum(self.agreed.values()):
+            return []
+        return [year for year in self.years if requested.get(year) != self.agreed.get(year)]
+
 
 def by_year(amounts: Iterable[FundedAmount], *funders: Funder) -> Yearly:
     """Sum what these funders pay in each year."""

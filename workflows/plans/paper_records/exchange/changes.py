@@ -102,6 +102,7 @@ class FileChanges:
         self.unlisted: list[Proposal] = []
         changes = [] if package.call else [self._change(stored.get(uid), item) for uid, item in self._proposals.items()]
         self.changes = [change for change in changes if change.events or change.stated or change.forgotten]
+        self._after_import = [change.after for change in changes]
 
     @property
     def needs_new_files(self) -> bool:
@@ -112,6 +113,12 @@ class FileChanges:
     def has_forgotten_acts(self) -> bool:
         """Whether either side had forgotten acts of its own."""
         return any(change.forgotten or change.regained for change in self.changes)
+
+    @property
+    def offers_to_answer_again(self) -> list[Proposal]:
+        """The unanswered offers of a cluster that has forgotten a file. That file may have had answers to them."""
+        is_restored_cluster = self.side is Side.SENDER and bool(self.delivery.unknown)
+        return [proposal for proposal in self._after_import if is_restored_cluster and proposal.awaits_answer]
 
     @property
     def new_offers(self) -> list[Offer]:
