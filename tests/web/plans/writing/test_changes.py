@@ -17,6 +17,7 @@ from saanphaen.workflows.plans.content.objects.values import Money
 from saanphaen.workflows.plans.content.queries import changed_by
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.signing.authorship import authors_among
+from tests.support.imports.project_lists import import_list
 from tests.support.pages.page_text import texts_at
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import (
@@ -142,6 +143,30 @@ def test_chapters_that_one_command_removed_return_in_their_order(drafting):
 
     assert planner.post(CHANGES, form_in(planner.get(CHANGES), "/changes")).status_code == 303
     assert list(content_of(drafting).items) == ["a", "b", "c", "c1"]
+
+
+def test_a_corrected_list_is_imported_after_the_wrong_one_was_undone(drafting):
+    planner = drafting.browser(drafting.holder(WRITERS).actor.id)
+
+    def send(*rows, overrides=False, is_undone=False):
+        drafting.clock.advance(minutes=11)
+        import_list(drafting, *rows, overrides=overrides)
+        if is_undone:
+            drafting.clock.advance(seconds=5)
+            assert planner.post(CHANGES, form_in(planner.get(CHANGES), "/changes")).status_code == 303
+        content = content_of(drafting)
+        return {item.body.name: content.money(item.uid)[2028] // 100 for item in content.every(Project)}
+
+    before = send(("ฝาย", 1_000), ("ถนน", 2_000))
+    (work,) = content_of(drafting).parts(content_of(drafting).every(Project)[1].uid, Activity)
+    drafting.clock.advance(seconds=5)
+    with drafting.engine.unit_of_work() as uow:
+        typed = replace(work.body, money=(Money(year=2028, satang=2_500_00),))
+        commands.change(uow, LAMPANG, work.uid, typed, revision=work.revision)
+
+    wrong = (("ฝาย", 9_000), ("ถนน", 9_000), ("สระน้ำ", 9_000))
+    assert send(*wrong, overrides=True, is_undone=True) == before | {"ถนน": 2_500}
+    assert send(("ฝาย", 4_000), ("ถนน", 5_000), ("สระน้ำ", 6_000)) == {"ฝาย": 4_000, "ถนน": 2_500, "สระน้ำ": 6_000}
 
 
 def log_edits(product, uid, count):

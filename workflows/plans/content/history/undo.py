@@ -10,12 +10,12 @@ Undoing never restores an anonymised name.
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 
 from saanphaen.workflows.plans.content.history.budgets import (
     budget_of,
@@ -44,6 +44,7 @@ from saanphaen.workflows.plans.content.storage.change_log import (
     Author,
     Entry,
     Log,
+    has_action,
     last_entry_id,
     parse_action,
     written_by,
@@ -147,7 +148,7 @@ def undo(
             reversal = Reversal(uow, copy, entries, overrules=True)
         elif reversal.conflicts and answer != question.answer(KEEP_LATER):
             return question
-        reversal.carry_out()
+        reversal.carry_out(imported_uids=_only_imported_uids(uow, copy.document.id, entries))
     if copy.has_changes:
         log.label(last_entry_id(uow.session, copy.document.id), UNDO_LABEL)
         notify_authors(uow, copy.document, reversal.lost_work)
@@ -242,18 +243,25 @@ class Reversal:
             author: list(dict.fromkeys(name_of(items[uid]) for uid in uids)) for author, uids in uids_by_author.items()
         }
 
-    def carry_out(self) -> None:
-        """Write the earlier state to the working copy."""
+    def carry_out(self, *, imported_uids: Collection[str] = ()) -> None:
+        """Write the earlier state to the working copy.
+
+        The objects in `imported_uids` are logged as imported, because the next import protects only manual edits.
+        """
         copy = self._copy
-        for item, before in self._to_restore.values():
+        for uid, (item, before) in self._to_restore.items():
+            copy.is_import = uid in imported_uids
             copy.add(item, before=self._neighbour(item, item.parent, before))
         for uid, body in self._reverted_bodies.items():
+            copy.is_import = uid in imported_uids
             current = self._content.items.get(uid)
             reverts_answer = current is not None and differs_only_in_funders(current.body, body)
             copy.change(uid, body, keeps_funders=reverts_answer)
         for uid, (parent, before) in self._moves.items():
+            copy.is_import = uid in imported_uids
             copy.move(uid, parent, before=self._neighbour(self._content.items[uid], parent, before))
         for uid in filter(copy.find, self._to_remove):
+            copy.is_import = uid in imported_uids
             copy.remove(uid)
 
     def _plan_restore(self, entry: Entry) -> None:
@@ -415,6 +423,25 @@ def _removals_to_restore(entries: Sequence[Entry]) -> list[Entry]:
             removals.append([])
         removals[-1].append(entry)
     return [entry for removal in reversed(removals) for entry in removal]
+
+
+def overwritten_manual_fields(uow: UnitOfWork, document_id: int, entries: Sequence[Entry]) -> set[tuple[str, str]]:
+    """Return the uid and name of each field that a person had typed before these entries changed it."""
+    log = ContentChange
+    earlier = (log.document_id == document_id, log.id < entries[0].id, has_action(ChangeAction.CHANGED))
+    last = select(func.max(log.id)).where(*earlier).group_by(log.uid, log.field)
+    by_hand = select(log.uid, log.field).where(log.act == ChangeAction.CHANGED, log.id.in_(last))
+    added = {entry.uid for entry in entries if entry.act is ChangeAction.ADDED}
+    changed = {(entry.uid, entry.field) for entry in entries if entry.uid not in added}
+    return {(uid, name) for uid, name in uow.session.execute(by_hand)} & changed
+
+
+def _only_imported_uids(uow: UnitOfWork, document_id: int, entries: Sequence[Entry]) -> set[str]:
+    """Return the objects that an import wrote in these entries, without those in which it replaced typed values."""
+    imported = {entry.uid for entry in entries if entry.by_list} - {entry.uid for entry in entries if not entry.by_list}
+    if not imported:
+        return imported
+    return imported - {uid for uid, _name in overwritten_manual_fields(uow, document_id, entries)}
 
 
 def _author_of(uow: UnitOfWork, copy: WorkingCopy, entry_id: int) -> Author | None:

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar, Final
 
-from sqlalchemy import Executable, func, null, select
+from sqlalchemy import Executable, null, select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
@@ -27,7 +27,12 @@ from saanphaen.workflows.imports.undo import (
 )
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, text
 from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
-from saanphaen.workflows.plans.content.history.undo import ConflictKind, Reversal, UndoConflict
+from saanphaen.workflows.plans.content.history.undo import (
+    ConflictKind,
+    Reversal,
+    UndoConflict,
+    overwritten_manual_fields,
+)
 from saanphaen.workflows.plans.content.history.undo_notices import notify_authors
 from saanphaen.workflows.plans.content.models import ContentChange, ContentComment, Offer
 from saanphaen.workflows.plans.content.objects.rows import item_from_entry, load_plan_frame
@@ -147,25 +152,13 @@ class UndoContentImport(UndoImport):
         The distinction matters because the next import protects only manual edits.
         """
         entries = _import_entries(uow, stored)
-        earlier = (
-            ContentChange.document_id == int(stored.scope),
-            ContentChange.id < entries[0].id,
-            has_action(ChangeAction.CHANGED),
-        )
-        last = select(func.max(ContentChange.id)).where(*earlier).group_by(ContentChange.uid, ContentChange.field)
-        by_hand = select(ContentChange.uid, ContentChange.field).where(ContentChange.act == ChangeAction.CHANGED)
-        added = {entry.uid for entry in entries if entry.act is ChangeAction.ADDED}
-        manual_fields = {
-            (uid, field)
-            for uid, field in uow.session.execute(by_hand.where(ContentChange.id.in_(last)))
-            if uid not in added
-        }
+        manual_fields = overwritten_manual_fields(uow, int(stored.scope), entries)
         with edit_working_copy_or_share(uow, self.target_key(uow.session, stored)) as copy:
             lost_work = Reversal(uow, copy, entries).lost_work
             for is_manual in (False, True):
-                copy.is_import = not is_manual
                 batch = [entry for entry in entries if ((entry.uid, entry.field) in manual_fields) is is_manual]
-                Reversal(uow, copy, batch, overrules=True).carry_out()
+                imported_uids = () if is_manual else {entry.uid for entry in batch}
+                Reversal(uow, copy, batch, overrules=True).carry_out(imported_uids=imported_uids)
         notify_authors(uow, copy.document, lost_work)
 
 
