@@ -164,7 +164,7 @@ def test_a_form_with_a_stale_token_can_be_sent_again_only_if_it_came_from_this_s
     assert "ส่งอีกครั้ง" in form.text_content()
     assert browser.client.post(action, data=dict(form.form_values())).status_code == 303
 
-    hidden = dict.fromkeys([*hidden_names, "back_q", "sure_before", "v:a:row"], "ก 1")
+    hidden = dict.fromkeys([*hidden_names, "back_q", "sure_before", "v:a:row", "base", "base:a:2028"], "ก 1")
     date = {"v:on:day": "๒๖", "v:on:month": "12", "v:on:year": "69", "v:on:time": "9:30"}
     fixed = {"v:fixed:day": "๑", "v:fixed:year": "๒๕๖๙"}
     old = hidden | date | fixed | stale | {"v:year": "ปีหน้า"}

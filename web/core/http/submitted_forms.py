@@ -48,7 +48,8 @@ _CODE_FIELD = re.compile(
     r"|about|act|auth|batch|capacity|district|edition|fingerprint|mark|newest|run|secret|step|task|which"
 )
 _INTERNAL_FIELD = re.compile(
-    r"draft_base|draft_version|began|ways|once|shown|seen|seen_name|effects|check_answers|sure|sure_before|next|back_\w+|(was|paste_report|version):.+"
+    r"base|draft_base|draft_version|began|ways|once|shown|seen|seen_name|effects|check_answers|sure|sure_before|next"
+    r"|back_\w+|(base|was|paste_report|version):.+"
     r"|.+:(row|chosen|pasted-at|ticked|fill|unpaste|set-all|put-together)"
 )
 """Matches the names of hidden fields and buttons, which are resubmitted but were not typed by the user.
