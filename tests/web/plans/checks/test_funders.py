@@ -54,6 +54,7 @@ def test_a_draft_is_sealed_only_after_each_distinct_source_is_confirmed(drafting
     assert totals(drafting) == {"province": 1, "ministry": 20, "other": 4300}
     assert fetch_texts(planner, f"/tasks/{task}", "//*[@data-funders-open]//a/@href") == [PAGE]
     assert fetch_texts(planner, f"{LAMPANG}/projects", "//*[@data-funders-to-confirm]//a/@href") == [PAGE]
+    assert fetch_texts(planner, f"{LAMPANG}/findings", "//*[@data-cause-count]")[0].endswith("ก่อนส่ง 1 เรื่อง")
     unknown, office = fetch_texts(planner, PAGE, "//*[@data-source]/@id")
     assert "43,000,000" in fetch_texts(planner, PAGE, "//*[@data-source]/p")[0]
 

@@ -17,7 +17,8 @@ from saanphaen.workflows.plans.content.objects.values import Money
 from saanphaen.workflows.plans.content.queries import changed_by
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.signing.authorship import authors_among
-from tests.support.imports.project_lists import import_list
+from tests.support.imports.list_files import workbook
+from tests.support.imports.project_lists import HEADINGS, take, upload
 from tests.support.pages.page_text import texts_at
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import (
@@ -148,9 +149,9 @@ def test_chapters_that_one_command_removed_return_in_their_order(drafting):
 def test_a_corrected_list_is_imported_after_the_wrong_one_was_undone(drafting):
     planner = drafting.browser(drafting.holder(WRITERS).actor.id)
 
-    def send(*rows, overrides=False, is_undone=False):
+    def send(*rows, is_undone=False, **ticks):
         drafting.clock.advance(minutes=11)
-        import_list(drafting, *rows, overrides=overrides)
+        take(planner, upload(planner, workbook(HEADINGS, *rows)).location, **ticks)
         if is_undone:
             drafting.clock.advance(seconds=5)
             assert planner.post(CHANGES, form_in(planner.get(CHANGES), "/changes")).status_code == 303
@@ -165,7 +166,7 @@ def test_a_corrected_list_is_imported_after_the_wrong_one_was_undone(drafting):
         commands.change(uow, LAMPANG, work.uid, typed, revision=work.revision)
 
     wrong = (("ฝาย", 9_000), ("ถนน", 9_000), ("สระน้ำ", 9_000))
-    assert send(*wrong, overrides=True, is_undone=True) == before | {"ถนน": 2_500}
+    assert send(*wrong, is_undone=True, override="all") == before | {"ถนน": 2_500}
     assert send(("ฝาย", 4_000), ("ถนน", 5_000), ("สระน้ำ", 6_000)) == {"ฝาย": 4_000, "ถนน": 2_500, "สระน้ำ": 6_000}
 
 
