@@ -70,7 +70,7 @@ def test_a_decision_waits_for_the_papers_and_names_their_hashes(story: Story) ->
         hashes = sorted(
             hashlib.sha256(body).hexdigest() for body in read.session.scalars(select(GeneratedDocument.body))
         )
-        (found,) = find_editions_by_code(read.session, printing.code)
+        (found,) = find_editions_by_code(read.session, printing.code, now=read.now)
         assert (found.verdict, found.body) == ("decided", "province_committee")
     history = story.engine.history(story.task("sign_submission", LAMPANG).instance_id, limit=1_000)
     (line,) = (one.details for one in history if one.kind == EDITION_DECIDED)

@@ -68,7 +68,7 @@ def check_seal() -> tuple[str, int]:
                 refusal = None  # The hash proves the file, which needs no seal.
             found = [recognised.edition] if recognised and recognised.edition else []
             if sealed and sealed.is_own and not (found or refusal):
-                found = find_editions_by_code(read.session, sealed.statement.edition_hash)
+                found = find_editions_by_code(read.session, sealed.statement.edition_hash, now=read.now)
             page = render_template(
                 "papers/check.html",
                 found=found,
@@ -99,7 +99,7 @@ def check(mark: str) -> tuple[str, int]:
     """Show the plan, edition, state and latest reviewing body of the document with this code."""
     with reading() as read:
         code = canonical(mark).lower()
-        matches = find_editions_by_code(read.session, code)
+        matches = find_editions_by_code(read.session, code, now=read.now)
         is_complete = re.fullmatch(f"[0-9a-f]{{{CODE_LENGTH},64}}", code) is not None
         page = render_template("papers/check.html", found=matches, entered_code=mark, is_complete_code=is_complete)
         return page, 200 if matches else 404

@@ -12,7 +12,6 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sqlalchemy import select
-from sqlalchemy.orm import Session
 
 from saanphaen.workflows.plans.documents.book_jobs import find_book_job
 from saanphaen.workflows.plans.documents.models import (
@@ -52,8 +51,7 @@ class RecognisedFile:
 def recognise_file(read: UnitOfWork, body: bytes) -> RecognisedFile | None:
     """Return what this installation knows of a file, or None if it printed no file with these bytes."""
     sha256 = hashlib.sha256(body).hexdigest()
-    session = read.session
-    return _stored_letter(read, sha256) or _stored_form_or_book(session, sha256) or _recorded_print(session, sha256)
+    return _stored_letter(read, sha256) or _stored_form_or_book(read, sha256) or _recorded_print(read, sha256)
 
 
 def _stored_letter(read: UnitOfWork, sha256: str) -> RecognisedFile | None:
@@ -68,23 +66,25 @@ def _stored_letter(read: UnitOfWork, sha256: str) -> RecognisedFile | None:
     return RecognisedFile(PrintKind.LETTER, document, is_replaced=not is_current, printed_at=stored.at)
 
 
-def _stored_form_or_book(session: Session, sha256: str) -> RecognisedFile | None:
+def _stored_form_or_book(read: UnitOfWork, sha256: str) -> RecognisedFile | None:
+    session = read.session
     form = select(GeneratedDocument.file_id).filter_by(sha256=sha256).order_by(GeneratedDocument.file_id.desc())
     if file_id := session.scalar(form.limit(1)):
-        return _of_edition(session, session.get_one(PlanFile, file_id))
+        return _of_edition(read, session.get_one(PlanFile, file_id))
     is_book = (BookPrinting.pdf_sha256 == sha256) | (BookPrinting.docx_sha256 == sha256)
     if book := session.scalar(select(BookPrinting).where(is_book).limit(1)):
         file = session.get_one(PlanFile, book.file_id)
         if book.of_draft:
             return RecognisedFile(PrintKind.DRAFT, session.get_one(Document, file.document_id))
-        return _of_edition(session, file, is_replaced=find_book_job(session, file) is None)
+        return _of_edition(read, file, is_replaced=find_book_job(session, file) is None)
     is_earlier_book = (EarlierBook.pdf_sha256 == sha256) | (EarlierBook.docx_sha256 == sha256)
     if file_id := session.scalar(select(EarlierBook.file_id).where(is_earlier_book).limit(1)):
-        return _of_edition(session, session.get_one(PlanFile, file_id), is_replaced=True)
+        return _of_edition(read, session.get_one(PlanFile, file_id), is_replaced=True)
     return None
 
 
-def _recorded_print(session: Session, sha256: str) -> RecognisedFile | None:
+def _recorded_print(read: UnitOfWork, sha256: str) -> RecognisedFile | None:
+    session = read.session
     if (printed := session.get(PrintedFile, sha256)) is None:
         return None
     kind = PrintKind(printed.kind)
@@ -101,9 +101,9 @@ def _recorded_print(session: Session, sha256: str) -> RecognisedFile | None:
         return RecognisedFile(PrintKind.REPORT, printed_at=printed.at)
     public_book = session.get(PublicBook, file.document_id) if kind is PrintKind.PUBLIC_BOOK else None
     is_replaced = public_book is not None and hashlib.sha256(public_book.pdf).hexdigest() != sha256
-    return _of_edition(session, file, is_replaced=is_replaced)
+    return _of_edition(read, file, is_replaced=is_replaced)
 
 
-def _of_edition(session: Session, file: PlanFile, *, is_replaced: bool = False) -> RecognisedFile:
-    edition = describe_edition(session, file)
+def _of_edition(read: UnitOfWork, file: PlanFile, *, is_replaced: bool = False) -> RecognisedFile:
+    edition = describe_edition(read.session, file, now=read.now)
     return RecognisedFile(PrintKind.EDITION, edition.document, edition, is_replaced)

@@ -25,9 +25,9 @@ from saanphaen.workflows.plans.documents.models import BookPrinting, GeneratedDo
 from saanphaen.workflows.plans.documents.print_data import Manuscript, load_manuscript
 from saanphaen.workflows.plans.documents.print_orders import CODE_LENGTH, list_generated_documents
 from saanphaen.workflows.plans.editions.edition_status import EditionVerdict, signature_on, verdicts_by_edition
-from saanphaen.workflows.plans.editions.legal_force import LegalForce, legal_force
 from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
 from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Edition, PlanFile
+from saanphaen.workflows.plans.tracking.legal_force import LegalForce, legal_force
 
 _MAX_EDITIONS: Final = 20
 
@@ -67,7 +67,7 @@ def stored_document_or_manuscript(
     return stored.body
 
 
-def find_editions_by_code(session: Session, code: str) -> list[VerifiedEdition]:
+def find_editions_by_code(session: Session, code: str, *, now: dt.datetime) -> list[VerifiedEdition]:
     """Return the editions that a verification code identifies, the newest first.
 
     The code is a prefix of either the content hash or the edition's own hash.
@@ -79,12 +79,12 @@ def find_editions_by_code(session: Session, code: str) -> list[VerifiedEdition]:
     starts_with_code = Edition.hash.between(code, code.ljust(64, "f"))  # LIKE would not use the index.
     by_edition_hash = printed.where(PlanFile.edition_id.in_(select(Edition.id).where(starts_with_code)))
     return [
-        describe_edition(session, file)
+        describe_edition(session, file, now=now)
         for file in session.scalars(by_content_hash).all() or session.scalars(by_edition_hash).all()
     ]
 
 
-def describe_edition(session: Session, file: PlanFile) -> VerifiedEdition:
+def describe_edition(session: Session, file: PlanFile, *, now: dt.datetime) -> VerifiedEdition:
     """Return the public facts about the sealed edition that has this content file."""
     document = session.get_one(Document, file.document_id)
     edition = session.get_one(Edition, file.edition_id)
@@ -104,7 +104,7 @@ def describe_edition(session: Session, file: PlanFile) -> VerifiedEdition:
         document=document,
         edition=edition,
         verdict=verdicts_by_edition(session, document, [edition])[edition.number],
-        force=legal_force(session, document, edition.number),
+        force=legal_force(session, document, edition.number, now=now),
         body=last_decision.body if last_decision else None,
         paper_id=last_decision.paper_id if last_decision else None,
         signature=signature_on(session, document, edition.number),
