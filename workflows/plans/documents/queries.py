@@ -25,9 +25,9 @@ from saanphaen.workflows.plans.documents.models import BookPrinting, GeneratedDo
 from saanphaen.workflows.plans.documents.print_data import Manuscript, load_manuscript
 from saanphaen.workflows.plans.documents.print_orders import CODE_LENGTH, list_generated_documents
 from saanphaen.workflows.plans.editions.edition_status import EditionVerdict, signature_on, verdicts_by_edition
+from saanphaen.workflows.plans.handover.legal_force import LegalForce, legal_force
 from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
 from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Edition, PlanFile
-from saanphaen.workflows.plans.tracking.legal_force import LegalForce, legal_force
 
 _MAX_EDITIONS: Final = 20
 

@@ -9,9 +9,9 @@ from lxml import html
 
 from saanphaen.workflows.plans.content.queries import content_file
 from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.handover.legal_force import legal_force
 from saanphaen.workflows.plans.models import Cycle, Document
 from saanphaen.workflows.plans.states import CycleKind, DocumentState
-from saanphaen.workflows.plans.tracking.legal_force import legal_force
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.proposals import register_plan
 from tests.support.web import new_browser
