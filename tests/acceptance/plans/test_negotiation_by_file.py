@@ -18,6 +18,7 @@ from tests.support.plans.negotiation_by_file import OTHER, PROJECTS, Planner
 from tests.support.plans.proposals import propose_for_office
 from tests.support.plans.random_negotiations.histories import RandomHistories
 from tests.support.plans.random_negotiations.whose_money import RandomNegotiations
+from tests.support.random_actions import Action
 from tests.support.speedups.sampling import rounds
 
 MOVES = {
@@ -37,7 +38,21 @@ def test_settled_money_is_requested_once_through_cuts_lost_files_and_restores(tm
     with closing(RandomHistories(tmp_path)) as histories:
         for seed in range(rounds(5, 40)):
             histories.search(seed)
-    assert all(histories.accepted[name] for name in ("cut", "press", "restore", "exchange", "agree"))
+    on_plans = "answer", "cut", "move", "press", "sign_or_return", "total", "agree"
+    on_files = "exchange", "lose_file", "deliver_again", "cross_files", "restore"
+    assert [name for name in (*on_plans, *on_files) if not histories.accepted[name]] == []
+
+
+def test_accepting_a_returned_offer_as_offered_gives_up_the_cut(tmp_path):
+    actions = [
+        Action("answer", ("road", "taken")),
+        Action("cut", ("road", 0, 50)),
+        Action("answer", ("road", "returned")),
+        Action("answer", ("road", "taken as offered")),
+    ]
+    with closing(RandomHistories(tmp_path)) as histories:
+        histories.play(actions)  # Each answer checks the share that it leaves.
+    assert histories.accepted == {"answer": 3, "cut": 1}
 
 
 @pytest.mark.parametrize("game", range(rounds(1, 12)))

@@ -91,6 +91,8 @@ class RandomHistories:
             server.write(unit, uid, dict(enumerate(money)))
             if unit != CLUSTER:
                 server.offer(unit, uid)
+        for unit in _UNITS:  # The draft speaks for an edition without content, so no plan may become empty.
+            self.servers.get(unit, self.servers[CLUSTER]).write(unit, "unshared", {})
         history = History(self.servers, self.accepted)
         history.send(SEPARATE)
         self.first_file = history.files[SEPARATE][0]

@@ -236,7 +236,8 @@ def _change_plan(
         into = reply.into
     if is_merge or has_own_copy:
         _ensure_may_enter(proposal, into)
-        if not reply.funder and _repeats_answer(
+        gives_up_changes = reply.takes_offered_amounts and proposal.state != reply.outcome
+        if not (reply.funder or gives_up_changes) and _repeats_answer(
             uow, content, offered, proposal.revisions, replace(reply, into=into or "")
         ):
             return into
