@@ -48,7 +48,7 @@ from tests.upgrades.office import ACTION_PLAN, COMMENT, MEETING_STEPS, PARTNERSH
 
 with_cases = pytest.mark.parametrize("release", WITH_CASES, indirect=True)
 NEWEST = max(WITH_CASES + BRIEF, key=lambda version: MANIFESTS[version]["revision"])
-UNRELEASED_PROCESSES = {"publication-check"}
+UNRELEASED_PROCESSES = {"publication-check", "survey-scores"}
 """The processes that were added after the newest release. The next release's fixture needs a case of each."""
 
 

@@ -16,7 +16,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.core.text.areas import area_name
-from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.formatting import long_date, quantity
 from saanphaen.web.core.text.periods import period_label as period_label  # noqa: PLC0414 (re-exported)
 from saanphaen.web.core.text.template_texts import language
 from saanphaen.workflows.core.numbers import format_trimmed
@@ -108,8 +108,8 @@ def number_text(number: Decimal | None) -> str:
 
 
 def with_unit(number: Decimal, unit: str) -> str:
-    """Return a number with its unit. Thai writes "per cent" before the number."""
-    return f"{unit} {number_text(number)}" if unit == "ร้อยละ" else f"{number_text(number)} {unit}".rstrip()
+    """Return a number with its unit."""
+    return quantity(number_text(number), unit)
 
 
 def value_text(number: Decimal | None, reason: str | None = None, expected_on: dt.date | None = None) -> str:

@@ -44,7 +44,13 @@ PROCESSES_BY_AREA: Final[Mapping[ProcessArea, tuple[str, ...]]] = {
         "project-change",
     ),
     ProcessArea.MONITORING: ("progress-report", "warning-action", "visit-follow-up", "completion-check"),
-    ProcessArea.PARTICIPATION: ("committee-meeting", "partnership", "partner-commitment", "support-offer"),
+    ProcessArea.PARTICIPATION: (
+        "committee-meeting",
+        "partnership",
+        "partner-commitment",
+        "support-offer",
+        "survey-scores",
+    ),
     ProcessArea.DATA: ("data-update",),
 }
 """Every shipped process, in the order in which pages list them."""

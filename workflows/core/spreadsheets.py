@@ -83,7 +83,9 @@ def _escape(value: Value) -> Value:
         return value.isoformat()
     if isinstance(value, Decimal | float):
         return format_plain(value)
-    return f"'{value}" if isinstance(value, str) and value.startswith(_FORMULA_PREFIXES) else value
+    # A dash alone marks an empty cell, and no spreadsheet reads it as a formula.
+    is_like_formula = isinstance(value, str) and value.startswith(_FORMULA_PREFIXES) and value.rstrip(" ") != "-"
+    return f"'{value}" if is_like_formula else value
 
 
 def as_workbook(sheets: Iterable[ExportSheet]) -> bytes:

@@ -61,6 +61,8 @@ PROJECT_CHANGE: Final = "project-change"
 """The process that decides a change to the projects of a budget year."""
 PARTNERSHIP: Final = "partnership"
 PARTNER_COMMITMENT: Final = "partner-commitment"
+SURVEY_SCORES: Final = "survey-scores"
+"""The process in which planners confirm the scores of a survey's ratings."""
 SUPPORT_OFFER: Final = "support-offer"
 REGISTRATION: Final = "plan-registration"
 """The process that holds the audit trail of a registered plan."""
@@ -81,6 +83,7 @@ FEATURE_PROCESSES: Final = frozenset(
         PARTNERSHIP,
         PARTNER_COMMITMENT,
         SUPPORT_OFFER,
+        SURVEY_SCORES,
         PROGRESS_REPORT,
         PROJECT_CALL,
         PROJECT_CHANGE,

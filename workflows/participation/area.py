@@ -37,6 +37,7 @@ from saanphaen.workflows.participation.search.records import AGREEMENTS, CONSULT
 from saanphaen.workflows.participation.stakeholders.commands import register_offices
 from saanphaen.workflows.participation.stakeholders.undo import UndoStakeholderImport
 from saanphaen.workflows.participation.surveys.closing import with_survey_closing
+from saanphaen.workflows.participation.surveys.score_review import SCORE_REVIEW
 from saanphaen.workflows.participation.surveys.undo import UndoSurveyImport
 from saanphaen.workflows.plans.consultation.parties import Parties
 from saanphaen.workflows.plans.content.editing.office_registration import OFFICE_REGISTRAR
@@ -91,6 +92,7 @@ AREA: Final = PlanningArea(
         Ordered(130, AGREEMENT),
         Ordered(140, COMMITMENT),
         Ordered(150, OFFER),
+        Ordered(151, SCORE_REVIEW),
     ),
     contracts=(Ordered(10, CONSULTATION),),
     commands=(

@@ -8,16 +8,22 @@ import random
 from lxml import html
 from werkzeug.datastructures import MultiDict
 
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.imports.codec import dump
 from saanphaen.workflows.imports.models import ImportKind
 from saanphaen.workflows.imports.store import add_import
 from saanphaen.workflows.participation.invitations.links import link_code
 from saanphaen.workflows.participation.stakeholders.queries import list_stakeholders
+from saanphaen.workflows.participation.surveys.commands import create_survey
 from saanphaen.workflows.participation.surveys.imports.applying import read_file
 from saanphaen.workflows.participation.surveys.invitees import invite, invitees_of
 from saanphaen.workflows.participation.surveys.queries import get_survey
-from saanphaen.workflows.participation.surveys.questions import FIVE_LEVELS
+from saanphaen.workflows.participation.surveys.questions import Answer
+from saanphaen.workflows.participation.surveys.replies import NewReply, store_replies
 from saanphaen.workflows.participation.surveys.results import SurveyResults
+from saanphaen.workflows.participation.surveys.scales import FIVE_LEVELS
 from saanphaen.workflows.simulation.replay.participation.surveys import add_survey
+from tests.support.core.conversions import run_conversion
 
 PROBLEMS = ("ถนน, สะพาน", "น้ำ (ประปา, บาดาล)", "รายได้ต่ำกว่า 3,000 บาท", "ขยะ")
 HEADINGS = (
@@ -86,3 +92,15 @@ def submit(client, url, form="//main//form", **changes):
 def results_of(office, survey_id=1, *, invited=False):
     with office.engine.reading() as read:
         return SurveyResults(read.session, get_survey(read.session, survey_id), invited=invited)
+
+
+def old_survey(engine, unit, options=(*"12345", "ไม่ทราบ"), chosen=(1, 2, 3, 6, 6, 6)):
+    """Store and convert a survey with one rating, as 1.1.0 wrote it. Return its id."""
+    with engine.unit_of_work(SYSTEM) as uow:
+        survey = create_survey(uow, unit)
+        survey.questionnaire = dump([{"key": 1, "text": "พอใจเพียงใด", "kind": "rating", "options": options}])
+        replies = [NewReply(str(key), {1: Answer((option,))}, "5501") for key, option in enumerate(chosen)]
+        store_replies(uow, survey, replies)
+        survey_id = survey.id
+    run_conversion(engine, "rating_scores")
+    return survey_id

@@ -34,6 +34,10 @@ def test_xlsx_marks_formulas_and_errors_as_text(text):
     assert found == [(text, "s", True)] * 2
 
 
+def test_a_dash_alone_is_not_escaped():
+    assert as_csv(ExportSheet("a", ["-", "-1+1"], [])).decode("utf-8-sig") == "-,'-1+1\r\n"
+
+
 def test_xlsx_drops_characters_that_xml_forbids():
     (cell,) = cells(ExportSheet("a/b", ["\x00=ก\x0b\ud800\uffffข"], []))
 

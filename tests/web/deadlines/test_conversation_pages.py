@@ -270,6 +270,25 @@ def test_a_withdrawn_note_keeps_its_place_but_hides_its_text_and_file(product, k
     assert text in reader.get(url).text
 
 
+def test_a_colleague_who_withdraws_an_answer_can_answer_again(product):
+    url = f"/conversations/{give_task(product).id}"
+    author, colleague = browser_of(product, AGENCY), browser_of(product, HEAD)
+    author.post(f"{url}/question", {"colleague": product.holder(HEAD).actor.id, "text": "Which year?"})
+    withdraw = html.fromstring(author.get(url).text).xpath("//*[@data-note]//a/@href")[0]
+    note = f"/notes/{withdraw.rpartition('/')[2]}"
+    for wrong in ("Use-2565", "Use-2566"):
+        assert colleague.post(note, {"text": wrong}).status_code == 303
+        (withdraw,) = html.fromstring(colleague.get(note).text).xpath("//*[@class='note-reply']//a/@href")
+        colleague.post(withdraw, {"reason": "Wrong year"})
+        assert 'name="text"' in colleague.get(note).text
+
+    assert colleague.post(note, {"text": "Use-2567"}).status_code == 303
+
+    assert colleague.post(note, {"text": "Use-2568"}).status_code == 409
+    replies = html.fromstring(author.get(url).text).xpath("//*[@data-note='question']//*[@class='note-reply']")
+    assert ["Use-" in reply.text_content() for reply in replies] == [False, False, True]
+
+
 def delivery_states(product, note):
     states = select(Delivery.state).join(Notification, Notification.id == Delivery.notification_id)
     with product.engine.reading() as read:

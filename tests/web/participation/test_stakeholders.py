@@ -154,6 +154,14 @@ def test_an_agency_owes_data_from_its_first_staff_import_until_that_is_undone(of
         assert query(office, select(Unit.owes_data, Unit.closed_at).filter_by(name_th=name)) == [(owes, None)]
 
 
+@pytest.mark.parametrize("name", [AGRICULTURE, "หอการค้าจังหวัดน่าน"])
+def test_a_repeated_row_supplies_the_contact_details_that_the_first_lacks(office, name):
+    rows = ([name, "054-710246", "info@"], [name, "054-000000", "info@example.org"], [name, "", "late@example.org"])
+    imported(office, workbook(["หน่วยงาน", "โทรศัพท์", "อีเมล"], *rows))
+    entry = entries(office)[name]
+    assert (entry.phone, entry.email) == ("054-710246", "info@example.org")
+
+
 def test_a_missing_row_is_a_question():
     assert read_stakeholders(workbook(*NAN_LIST[:4], *NAN_LIST[5:])).interpretation.questions
 

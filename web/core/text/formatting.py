@@ -365,3 +365,8 @@ def install_formatting(app: Flask) -> None:
         label=labels.label,
         labels=labels,
     )
+
+
+def quantity(number: str, unit: str) -> str:
+    """Return a formatted number with its unit. Thai writes "per cent" before the number."""
+    return str(_("%(number)s%%", number=number)) if unit == "ร้อยละ" else f"{number} {unit}".rstrip()

@@ -70,7 +70,7 @@ def describe_notes(read: Reading, task: Task, notes: Sequence[CaseNote]) -> list
             question.replies.append(entry)
             question.at = note.at  # A new answer brings its question to the end of the thread.
             entry = question
-        entries[note.id] = entry
+        entries[entry.note.id] = entry
     return list(entries.values())
 
 

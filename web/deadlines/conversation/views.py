@@ -27,7 +27,7 @@ from saanphaen.workflows.deadlines.conversation import return_requests
 from saanphaen.workflows.deadlines.conversation.commands import answer_question
 from saanphaen.workflows.deadlines.conversation.errors import NoteAlreadyAnswered
 from saanphaen.workflows.deadlines.conversation.models import NoteKind
-from saanphaen.workflows.deadlines.conversation.queries import find_answer, readable_note
+from saanphaen.workflows.deadlines.conversation.queries import answers_to, readable_note
 from saanphaen.workflows.deadlines.conversation.time_requests import decline_time, grant_time
 from saanphaen.workflows.deadlines.conversation.time_rules import Extension
 
@@ -207,13 +207,13 @@ def note(note_id: int) -> ResponseReturnValue:
         flash(_("Your answer has been sent."), "done")
         return redirect(url_for("conversation.note", note_id=note_id), code=303)
     with reading() as read:
-        answer = find_answer(read.session, shown)
+        answers = answers_to(read.session, shown)
         return form.render(
             "conversation/question.html",
             thread=TaskThread(read, task),
-            entries=describe_notes(read, task, [shown, answer] if answer else [shown]),
+            entries=describe_notes(read, task, [shown, *answers]),
             may_answer=is_asked and shown.awaits_answer,
-            is_unanswered=is_asked and answer is None and not shown.is_withdrawn,
+            is_unanswered=is_asked and all(answer.is_withdrawn for answer in answers) and not shown.is_withdrawn,
         )
 
 

@@ -90,6 +90,7 @@ def export(survey_id: int) -> Response:
         _("Times given"),
         "%",
         _("Average rating"),
+        _("Answers without a score"),
     ]
     sheets = []
     texts = list[list[Value]]()
@@ -114,8 +115,9 @@ def _result_rows(survey: Survey, results: SurveyResults) -> Iterator[list[Value]
         if total := results.total(question):
             for heading, rows in [("", [(_("All"), total)]), *group_tables(survey, results.breakdown(question))]:
                 for name, tally in rows:
+                    unrated = tally.unrated if question.scores else None
                     for option in total.ranked:
-                        figures = (tally.counts[option], tally.percent(option), tally.average)
+                        figures = (tally.counts[option], tally.percent(option), tally.average, unrated)
                         yield [question.text, heading, name, tally.answered, question.label(option), *figures]
 
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping
-from dataclasses import asdict
+from dataclasses import asdict, replace
+from itertools import zip_longest
 from typing import Final
 
 from flask_babel import gettext as _
@@ -20,6 +21,7 @@ from saanphaen.web.core.record_forms import (
     Choice,
     EditForm,
     Form,
+    Group,
     Lines,
     LongText,
     PlannedDay,
@@ -40,8 +42,10 @@ from saanphaen.workflows.participation.surveys.questions import (
     QuestionKind,
     SurveyQuestion,
 )
+from saanphaen.workflows.participation.surveys.scales import SCORES
 
 _USUAL_PERIOD: Final = dt.timedelta(days=30)
+_SCORE_KEYS: Final = tuple(f"score_{number}" for number in range(1, MAX_OPTIONS + 1))
 
 
 class SurveyForm(EditForm[Survey]):
@@ -78,7 +82,8 @@ class QuestionForm(SurveyForm):
         one_of=True,
         height=11,
         hint=_l(
-            "List a rating from lowest to highest, or leave it empty for five levels. "
+            "Leave a rating empty for five levels. Its scores are proposed when you save, "
+            "and you can change them here. "
             "Keep the order once paper forms are printed."
         ),
     )
@@ -93,14 +98,23 @@ class QuestionForm(SurveyForm):
     def __init__(self, survey: Survey, key: int) -> None:
         self.key = key
         self.is_removed = self._is_removed_from(survey)
+        self._question = get_question(survey, key) if key and not self.is_removed else None
         super().__init__(survey, None if key else {"position": len(survey.questions) + 1})
+        if self._question:
+            self._add_scores(self._question)
+
+    def _add_scores(self, question: SurveyQuestion) -> None:
+        group = Group(_l("Scores (leave one empty to keep that answer out of the average)"))
+        for key, option in zip(_SCORE_KEYS, question.options if question.scores else (), strict=False):
+            self.add(key, WholeNumber(option, required=False, one_of=True, within=SCORES, group=group))
 
     @override
     def values_of(self, survey: Survey, /) -> Mapping[str, object]:
         if not self.key or self.is_removed:
             return {**asdict(SurveyQuestion(0, "", QuestionKind.SINGLE)), "position": None}
         question = get_question(survey, self.key)
-        return {**asdict(question), "position": survey.questions.index(question) + 1}
+        scores = dict(zip_longest(_SCORE_KEYS, question.scores))
+        return {**asdict(question), **scores, "position": survey.questions.index(question) + 1}
 
     @override
     def check(self, _read: Reading, /) -> None:
@@ -122,9 +136,13 @@ class QuestionForm(SurveyForm):
 
     def question(self) -> SurveyQuestion:
         """Return the question as it was entered."""
-        return SurveyQuestion(
-            0 if self.is_removed else self.key, tidy(self.text), self.kind, self.options, self.has_other
-        )
+        key = 0 if self.is_removed else self.key
+        question = SurveyQuestion(key, tidy(self.text), self.kind, self.options, self.has_other)
+        if not (self._question and self._question.scores):
+            return question
+        # The score fields belong to the options that the page showed.
+        scores = tuple(self.values[field] for field in _SCORE_KEYS if field in self.fields)
+        return replace(question, options=self._question.options, scores=scores).with_options(self.options)
 
 
 class PeriodForm(SurveyForm):

@@ -13,7 +13,7 @@ from saanphaen.web.core.text.labels import SECTORS
 from saanphaen.workflows.core.charts import Bar, BarChart
 from saanphaen.workflows.participation.surveys.models import Survey
 from saanphaen.workflows.participation.surveys.queries import districts_of
-from saanphaen.workflows.participation.surveys.questions import QuestionKind
+from saanphaen.workflows.participation.surveys.questions import QuestionKind, SurveyQuestion
 from saanphaen.workflows.participation.surveys.results import SurveyBreakdown, Tally
 
 KINDS: Final = {
@@ -54,7 +54,7 @@ def groups_chart(heading: str, rows: Sequence[tuple[str, Tally]], option: int | 
     if option is None:
         return BarChart(
             heading,
-            tuple(Bar(name, tally.average, note=f"({tally.answered:,})") for name, tally in rows),
+            tuple(Bar(name, tally.average, note=_respondents(tally)) for name, tally in rows),
             _("Average rating"),
             heading,
         )
@@ -62,3 +62,19 @@ def groups_chart(heading: str, rows: Sequence[tuple[str, Tally]], option: int | 
         Bar(name, tally.percent(option), note=f"({tally.counts[option]:,}/{tally.answered:,})") for name, tally in rows
     )
     return BarChart(heading, tuple(bars), "%", heading)
+
+
+def _respondents(tally: Tally) -> str:
+    if not tally.unrated:
+        return f"({tally.rated:,})"
+    return str(
+        _("(%(rated)s, and %(unrated)s without a score)", rated=f"{tally.rated:,}", unrated=f"{tally.unrated:,}")
+    )
+
+
+def scored_options(question: SurveyQuestion) -> str:
+    """Return a question's options on one line, with the scores of a rating."""
+    if not question.scores:
+        return " · ".join(question.options)
+    scores = (_("no score") if score is None else score for score in question.scores)
+    return " · ".join(f"{option} ({score})" for option, score in zip(question.options, scores, strict=True))

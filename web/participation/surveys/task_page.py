@@ -15,6 +15,7 @@ from saanphaen.web.core.composition import Reading, composition, current_access,
 from saanphaen.web.core.runtime.cpu_slots import heavy_computation
 from saanphaen.web.core.task_panels.registry import Panels
 from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.participation.surveys.score_panel import score_slots
 from saanphaen.web.plans.documents.printed_downloads import REPORT, keep_hash
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import DomainError
@@ -38,8 +39,9 @@ _REPORT_FILE_NAME: Final = "รายงานผลการสำรวจจ�
 
 
 def install_panels(panels: Panels) -> None:
-    """Register the task's links, proposed answers and report."""
+    """Register the task's links, proposed answers and report, and the panel of the task about scores."""
     panels.contribute(_slots, order=10, details=[])
+    panels.contribute(score_slots, order=10, details=[])
     panels.add_live_variables(*_STEP, _proposed_answers)
     panels.add_follow_up(*_STEP, _attach_report)
 

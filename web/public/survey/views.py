@@ -30,7 +30,7 @@ from saanphaen.web.core.repeated_forms.records import was_sent_with_other_conten
 from saanphaen.web.public.blueprint import blank_form_response, blueprint, private_response
 from saanphaen.web.public.form_tokens import TicketCheck, TicketIssuer
 from saanphaen.web.public.invitation.closed import link_closed
-from saanphaen.web.public.opinion_form import grace_period_of, submission_source
+from saanphaen.web.public.opinion_form import submission_source
 from saanphaen.web.public.survey.reply_form import ReplyForm, read_reply
 from saanphaen.workflows.participation.opinions.intake.rate_limits import Doubt
 from saanphaen.workflows.participation.opinions.public_queries import public_unit
@@ -39,7 +39,7 @@ from saanphaen.workflows.participation.surveys.errors import LinkAlreadyUsed, Su
 from saanphaen.workflows.participation.surveys.invitees import find_invitee, send_invited_reply
 from saanphaen.workflows.participation.surveys.models import Survey, SurveyInvitee
 from saanphaen.workflows.participation.surveys.queries import districts_of, get_survey
-from saanphaen.workflows.participation.surveys.replies import send_reply
+from saanphaen.workflows.participation.surveys.replies import require_open, send_reply
 
 
 class SurveyQuery(Query):
@@ -73,12 +73,15 @@ def send_survey(survey_id: int) -> Response:
 def invited_survey(code: str) -> Response:
     """Show an invitee's form, or say that they have replied."""
     with reading() as read:
-        settings = composition().settings
-        invitee = find_invitee(read.session, code, settings.secret_key)
-        # A reply that was sent during the grace period still gets its confirmation.
-        if invitee is None or not invitee.link.is_valid(read.now - settings.opinion_grace):
+        invitee = find_invitee(read.session, code, composition().settings.secret_key)
+        if invitee is None:
             return link_closed()
-        return _render_survey(read, get_survey(read.session, invitee.survey_id), invitee, {})
+        survey = get_survey(read.session, invitee.survey_id)
+        has_closed = survey.closes_at is not None and not survey.is_open(read.now)
+        # A reply that was sent in the last moment still gets its confirmation.
+        if has_closed and not (invitee.has_replied and SurveyQuery().sent):
+            return link_closed()
+        return _render_survey(read, survey, invitee, {})
 
 
 @blueprint.post("/survey/invited/<code>")
@@ -109,11 +112,13 @@ def _receive(uow: UnitOfWork, survey: Survey, invitee: SurveyInvitee | None, con
     uow.session.refresh(survey, with_for_update=True)
     reply, errors = read_reply(survey)
     tickets, ticket_check = _check_ticket(uow, survey)
-    if errors:
-        return _render_survey(uow, survey, invitee, errors, HTTPStatus.UNPROCESSABLE_ENTITY)
     try:
+        # A planner may have closed the survey while this transaction waited for the lock, so read the clock anew.
+        require_open(survey, composition().engine.clock.now())
+        if errors:
+            return _render_survey(uow, survey, invitee, errors, HTTPStatus.UNPROCESSABLE_ENTITY)
         if invitee:
-            send_invited_reply(uow, survey, invitee, reply, grace_period_of(ticket_check))
+            send_invited_reply(uow, survey, invitee, reply)
         elif was_sent_with_other_content(uow):
             # After Back on a shared device, these may be a correction or another person's answers.
             message = _(
@@ -123,14 +128,7 @@ def _receive(uow: UnitOfWork, survey: Survey, invitee: SurveyInvitee | None, con
             return _render_survey(uow, survey, None, {"content": message}, HTTPStatus.CONFLICT, is_new_form=True)
         else:
             has_ticket = ticket_check.doubt is not Doubt.NO_FORM
-            send_reply(
-                uow,
-                survey,
-                reply,
-                submission_source(tickets, uow.now),
-                has_ticket=has_ticket,
-                grace=grace_period_of(ticket_check),
-            )
+            send_reply(uow, survey, reply, submission_source(tickets, uow.now), has_ticket=has_ticket)
     except LinkAlreadyUsed as error:
         return _render_survey(uow, survey, None, {"content": user_message(error)}, HTTPStatus.CONFLICT)
     except SurveyClosed:

@@ -108,6 +108,8 @@ def answer_question(uow: UnitOfWork, question_id: int, text: str, *, files: Sequ
 def withdraw_note(uow: UnitOfWork, note_id: int, reason: str) -> None:
     """Withdraw the actor's comment, question or answer, even if its task has ended.
 
+    A question whose answer is withdrawn awaits an answer again.
+
     Raises:
         NotAuthorized: The actor wrote no such note.
         NothingToWithdraw: The note is already withdrawn.
@@ -132,6 +134,10 @@ def withdraw_note(uow: UnitOfWork, note_id: int, reason: str) -> None:
         notify_of_withdrawal(uow, its_task, withdrawn)
         settle_note(uow, its_task, withdrawn)
         note_withdrawal(uow, ENTRY_KIND, withdrawn.id, reason)
+    if note.kind == NoteKind.ANSWER:
+        question = uow.session.get_one(CaseNote, note.answers_id, with_for_update=True)
+        uow.session.refresh(question)
+        question.awaits_answer = not question.is_withdrawn
 
 
 def settle_note(uow: UnitOfWork, task: Task, note: CaseNote) -> None:

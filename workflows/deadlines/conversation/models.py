@@ -58,7 +58,7 @@ class CaseNote(Base):
     cause: Mapped[Txt] = mapped_column(default="")
     until: Mapped[Day | None]  # The date that is wanted or granted.
     awaits_answer: Mapped[bool] = mapped_column(default=False)
-    answers_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("case_note.id"), unique=True)
+    answers_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("case_note.id"), index=True)
 
     @declared_attr
     @classmethod

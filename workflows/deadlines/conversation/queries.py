@@ -151,9 +151,9 @@ def readable_note(read: UnitOfWork, note_id: int, person: str, positions: Collec
     return task, note
 
 
-def find_answer(session: Session, note: CaseNote) -> CaseNote | None:
-    """Return the answer to a question or request."""
-    return session.scalar(select(CaseNote).where(CaseNote.answers_id == note.id))
+def answers_to(session: Session, note: CaseNote) -> Sequence[CaseNote]:
+    """Return the answers to a question or request, oldest first. All but the last were withdrawn."""
+    return session.scalars(select(CaseNote).where(CaseNote.answers_id == note.id).order_by(CaseNote.id)).all()
 
 
 def files_of(session: Session, notes: Collection[CaseNote]) -> dict[int, list[CaseFile]]:

@@ -17,6 +17,7 @@ from saanphaen.workflows.organization.assignees import (
     PROPOSAL_FOLLOW_UP,
     PUBLICATION_CHECK,
     SUPPORT_OFFER,
+    SURVEY_SCORES,
 )
 
 DEFAULT: Final = "default"
@@ -52,5 +53,6 @@ FOR_STEPS: Final[Mapping[tuple[str, str], str]] = {
     **{(process, ""): LOCAL for process in (COMMITTEE_MEETING, PARTNERSHIP, PARTNER_COMMITMENT, SUPPORT_OFFER)},
     (PROPOSAL_FOLLOW_UP, ""): LOCAL,
     (PUBLICATION_CHECK, ""): LOCAL,
+    (SURVEY_SCORES, ""): LOCAL,
     (COMMITTEE_MEETING, "sign_minutes"): INVITED,  # the chair's superior is a national office
 }

@@ -46,7 +46,7 @@ def results_report(plan_title: str, sections: Sequence[tuple[str, SurveyResults]
             if (tally := results.total(question)) is None:
                 blocks.append(f"{question.text}: ไม่แสดงผล เนื่องจากมีผู้ตอบน้อย")
                 continue
-            average = "" if tally.average is None else f" (คะแนนเฉลี่ย {tally.average} จาก {max(question.scores)})"
+            average = f" ({tally.average_in_thai})" if tally.average_in_thai else ""
             rows = [(question.label(option), tally.counts[option], tally.percent(option)) for option in tally.ranked]
             columns = (ReportColumn(question.text, 40), ReportColumn("จำนวน (คน)"), ReportColumn("ร้อยละ"))
             blocks.append(ReportTable(columns, rows, (f"ผู้ตอบข้อนี้{average}", tally.answered, None)))

@@ -28,6 +28,7 @@ from saanphaen.workflows.participation.stakeholders.register import StakeholderR
 # "own_office" is a row that names the provincial office itself. "not_editable" would change a province's entry.
 REJECTED: Final = ("invalid", "ambiguous", "closed", "own_office", "not_editable", "outside_cluster")
 STATUSES: Final = (*REJECTED, "no_sector", "changed", "new", "repeated", "same")
+_CONTACT_FIELDS: Final = ("contact", "phone", "email")
 
 
 @dataclass(slots=True)
@@ -113,7 +114,10 @@ def _register_for(line: StakeholderLine, registers: Sequence[StakeholderRegister
 
 
 class _ProvinceReview:
-    """The rows of one province. An empty cell never erases a value, and only the first of repeated rows counts."""
+    """The rows of one province. An empty cell never erases a value.
+
+    The first of repeated rows counts, and takes from the later ones the contact details that it lacks.
+    """
 
     def __init__(
         self,
@@ -128,7 +132,7 @@ class _ProvinceReview:
         self._aliases = register.aliases()
         self._aliases.update((key, register.offices[code]) for code, key in aliases if code in register.offices)
         self.findings: list[ReaderFinding] = []
-        self._seen: set[str] = set()
+        self._first_rows: dict[str, tuple[int, dict[str, str]]] = {}  # each organisation's first index and values
         parsed_rows = [(line, self._resolve_name(line.name), self._read_values(line)) for line in lines]
         # The districts in which each name occurs. The inner dict is an ordered set.
         self._districts: dict[str, dict[str, None]] = defaultdict(dict)
@@ -139,12 +143,14 @@ class _ProvinceReview:
                     values["district"] = next(iter(districts))
                 else:
                     districts[district] = None
-        self.rows = [
-            ReviewedRow(line.at, name, "outside_cluster", {}, province=outside)
-            if (outside := self._province_outside_cluster(line))
-            else replace(self._review_row(line, name, values), province=self._province)
-            for line, name, values in parsed_rows
-        ]
+        self.rows: list[ReviewedRow] = []
+        for line, name, values in parsed_rows:
+            self.rows.append(
+                ReviewedRow(line.at, name, "outside_cluster", {}, province=outside)
+                if (outside := self._province_outside_cluster(line))
+                else self._review_row(line, name, values)
+            )
+        self.rows = [replace(row, province=row.province or self._province) for row in self.rows]
 
     def _resolve_name(self, raw_name: str) -> str:
         # Keep one character more than the limit, so that a long name is still rejected.
@@ -221,24 +227,29 @@ class _ProvinceReview:
         if not offices and self._unit == self._province and read_office(name, self._province).kind is UnitKind.PROVINCE:
             return ReviewedRow(line.at, name, "own_office", {})
         identity = offices[0].code if offices else f"{key}/{district}"
-        if identity in self._seen:
-            return ReviewedRow(line.at, name, "repeated", {})
-        self._seen.add(identity)
         entry = self._register.entry(offices[0]) if offices else None
+        if identity in self._first_rows:
+            self._complete_first_row(identity, entry, values)
+            return ReviewedRow(line.at, name, "repeated", {})
         values = values | {"sector": self._choose_sector(line, name, entry.sector if entry else "")}
+        self._first_rows[identity] = len(self.rows), values
         if entry:
-            return self._review_existing(line, entry, values)
+            return self._review_existing(line.at, entry, values)
         if district:
             values["district"] = district
         if district and not district_in_name and (namesakes or len(self._districts[key]) > 1):
             name = self._register.with_district(name, district)
         return ReviewedRow(line.at, name, "new" if values["sector"] else "no_sector", values)
 
-    def _review_existing(self, line: StakeholderLine, entry: Stakeholder, values: dict[str, str]) -> ReviewedRow:
+    def _complete_first_row(self, identity: str, entry: Stakeholder | None, later_values: Mapping[str, str]) -> None:
+        index, values = self._first_rows[identity]
+        values |= {field: later_values[field] for field in _CONTACT_FIELDS if field in later_values.keys() - values}
+        first = self.rows[index]
+        self.rows[index] = self._review_existing(first.at, entry, values) if entry else replace(first, values=values)
+
+    def _review_existing(self, at: RowLocation, entry: Stakeholder, values: dict[str, str]) -> ReviewedRow:
         values = {field: value for field, value in values.items() if value != getattr(entry, field)}
         if (values or not entry.sector) and not entry.is_editable_by(self._unit):
-            return ReviewedRow(line.at, entry.name, "not_editable", {})
+            return ReviewedRow(at, entry.name, "not_editable", {})
         status = "changed" if values else "same"
-        return ReviewedRow(
-            line.at, entry.name, status if entry.sector or "sector" in values else "no_sector", values, entry
-        )
+        return ReviewedRow(at, entry.name, status if entry.sector or "sector" in values else "no_sector", values, entry)

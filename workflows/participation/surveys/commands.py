@@ -32,7 +32,6 @@ from saanphaen.workflows.participation.surveys.questions import (
     DEFAULT_INTRODUCTION,
     DEFAULT_QUESTIONS,
     DEFAULT_TITLE,
-    FIVE_LEVELS,
     MAX_ANSWER_LENGTH,
     QuestionKind,
     SurveyQuestion,
@@ -40,6 +39,8 @@ from saanphaen.workflows.participation.surveys.questions import (
     doubtful_rewordings,
     validate,
 )
+from saanphaen.workflows.participation.surveys.scales import FIVE_LEVELS
+from saanphaen.workflows.participation.surveys.score_review import end_score_task, update_score_task
 
 MAX_TITLE: Final = 200
 # Results are hidden for groups with fewer replies than the survey's `smallest_group`, to keep people anonymous.
@@ -112,7 +113,7 @@ def save_question(
     if new_question.kind is QuestionKind.TEXT:
         new_question = replace(new_question, options=(), has_other=False)
     elif new_question.kind is QuestionKind.RATING:
-        new_question = replace(new_question, options=new_question.options or FIVE_LEVELS)
+        new_question = new_question.with_options(new_question.options or FIVE_LEVELS)
     questions = [question for question in survey.questions if question.key != new_question.key]
     if new_question.key:
         old_question = get_question(survey, new_question.key)
@@ -130,11 +131,13 @@ def save_question(
             version = digest(*(text for pair in rewordings for text in pair))
             if confirmed != version:
                 raise OptionsReworded(rewordings, version)
-        new_question = replace(new_question, heading=old_question.heading)
+        former_scores = old_question.former_scores if new_question.kind is old_question.kind else ()
+        new_question = replace(new_question, heading=old_question.heading, former_scores=former_scores)
     else:
         new_question = replace(new_question, key=survey.next_key)
     questions.insert(min(max(position - 1, 0), len(questions)), new_question)
     set_questions(survey, questions)
+    update_score_task(uow, survey)
 
 
 def remove_question(uow: UnitOfWork, survey_id: int, key: int) -> None:
@@ -143,6 +146,7 @@ def remove_question(uow: UnitOfWork, survey_id: int, key: int) -> None:
     _require_unanswered(uow, survey, key)
     set_questions(survey, [question for question in survey.questions if question.key != key])
     survey.revision = max(survey.revision, key)  # keeps `next_key` above the removed key
+    update_score_task(uow, survey)
 
 
 def open_until(uow: UnitOfWork, survey_id: int, last_day: dt.date | None) -> bool:
@@ -176,6 +180,7 @@ def delete_survey(uow: UnitOfWork, survey_id: int) -> None:
     survey = lock_survey(uow, survey_id)
     if has_replies(uow, survey):
         raise AlreadyAnswered
+    end_score_task(uow, survey)
     links = uow.session.scalars(
         delete(SurveyInvitee).filter_by(survey_id=survey.id).returning(SurveyInvitee.link_id)
     ).all()

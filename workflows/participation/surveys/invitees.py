@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime as dt
 import secrets
 from collections.abc import Collection
 from dataclasses import replace
@@ -16,9 +15,9 @@ from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.participation.invitations import links
 from saanphaen.workflows.participation.stakeholders.queries import list_stakeholders
 from saanphaen.workflows.participation.surveys.commands import lock_survey
-from saanphaen.workflows.participation.surveys.errors import LinkAlreadyUsed, SurveyClosed, SurveyNotFound
+from saanphaen.workflows.participation.surveys.errors import LinkAlreadyUsed, SurveyNotFound
 from saanphaen.workflows.participation.surveys.models import Survey, SurveyInvitee
-from saanphaen.workflows.participation.surveys.replies import NewReply, store_replies
+from saanphaen.workflows.participation.surveys.replies import NewReply, require_open, store_replies
 
 _PURPOSE: Final = "survey"
 
@@ -69,18 +68,15 @@ def find_invitee(session: Session, code: str, secret: str) -> SurveyInvitee | No
     return session.scalar(select(SurveyInvitee).filter_by(link_id=link.id)) if link and not link.revoked_at else None
 
 
-def send_invited_reply(
-    uow: UnitOfWork, survey: Survey, invitee: SurveyInvitee, reply: NewReply, grace: dt.timedelta
-) -> None:
+def send_invited_reply(uow: UnitOfWork, survey: Survey, invitee: SurveyInvitee, reply: NewReply) -> None:
     """Store an invitee's reply to a locked survey, under the sector that the register gives.
 
     Raises:
-        SurveyClosed: The link has expired.
+        SurveyClosed: The survey has closed.
         LinkAlreadyUsed: The organisation has replied.
     """
     uow.session.refresh(invitee)
-    if not invitee.link.is_valid(uow.now - grace):
-        raise SurveyClosed
+    require_open(survey, uow.now)
     if invitee.has_replied:
         raise LinkAlreadyUsed
     invitee.has_replied = True

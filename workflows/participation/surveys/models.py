@@ -32,6 +32,7 @@ class Survey(Base):
     smallest_group: Mapped[int]
     revision: Mapped[int]
     closes_at: Mapped[Moment | None]  # None until it is first opened
+    instance_id: Mapped[Txt] = mapped_column(default="", index=True)  # of the task that confirms its scores, if any
 
     owner: Mapped[Unit] = relationship()
 

@@ -70,7 +70,7 @@ def add_need(
         raise NoDraftPlan
     subject = question.text if option is None else question.label(option)
     figure = (
-        _describe_average(tally) if option is None else f"เลือก “{shortened(subject, 80)}” ร้อยละ {tally.percent(option)}"
+        tally.average_in_thai if option is None else f"เลือก “{shortened(subject, 80)}” ร้อยละ {tally.percent(option)}"
     )
     area = f"อ.{districts_of(survey.unit)[district]}" if district else ""
     question_reference = f"{survey.title} ข้อ “{shortened(question.text, 120)}”"
@@ -139,16 +139,12 @@ def task_answers(session: Session, surveys: Sequence[Survey]) -> dict[str, objec
         listed_tallies = tallies[: _SUMMARY_QUESTIONS // len(sections)]
         lines.append(heading)
         lines += [
-            f"- {shortened(result.question.text, 150)}: {_describe_average(result) or _describe_top_options(result)}"
+            f"- {shortened(result.question.text, 150)}: {result.average_in_thai or _describe_top_options(result)}"
             for result in listed_tallies
         ]
         if more := len(tallies) - len(listed_tallies):
             lines.append(f"- และคำถามอื่นอีก {more} ข้อ")
     return {"respondents": replies[False] or replies[True], "summary": "\n".join(lines)}
-
-
-def _describe_average(tally: Tally) -> str:
-    return "" if tally.average is None else f"คะแนนเฉลี่ย {tally.average} จาก {max(tally.question.scores)}"
 
 
 def _describe_top_options(tally: Tally) -> str:

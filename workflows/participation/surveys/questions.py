@@ -5,11 +5,12 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Final, NamedTuple
 
 from saanphaen.workflows.participation.surveys.errors import QuestionCount, QuestionInvalid
+from saanphaen.workflows.participation.surveys.scales import FIVE_LEVELS, Scores, propose_scores, scores_after_edit
 
 MAX_QUESTIONS: Final = 100
 MAX_OPTIONS: Final = 60
@@ -18,7 +19,6 @@ MAX_ANSWER_LENGTH: Final = 2_000
 OTHER: Final = 0
 """The number of the option "other". The listed options are numbered from 1."""
 OTHER_LABEL: Final = "อื่น ๆ"
-FIVE_LEVELS: Final = ("น้อยที่สุด", "น้อย", "ปานกลาง", "มาก", "มากที่สุด")
 _NEGATION: Final = re.compile(
     r"ไม่|(?<!ภู)มิ(?!ติ|ตร|ถุนา)|ไร้|ปราศจาก|คัดค้าน|ยกเว้น|\b(?:not?|never|without)\b|n't", re.IGNORECASE
 )
@@ -29,7 +29,7 @@ class QuestionKind(StrEnum):
 
     SINGLE = "single"
     MULTIPLE = "multiple"
-    RATING = "rating"  # The options run from the lowest to the highest.
+    RATING = "rating"
     TEXT = "text"
 
 
@@ -43,6 +43,18 @@ class SurveyQuestion:
     options: tuple[str, ...] = ()
     has_other: bool = False
     heading: str = ""  # of the column from which it was last imported
+    scores: Scores = ()  # Only a rating has them. They are proposed if none are given.
+    # The scores from which an earlier release showed another average. They stay until a planner confirms `scores`.
+    former_scores: Scores = ()
+
+    def __post_init__(self) -> None:
+        is_rating = self.kind is QuestionKind.RATING
+        object.__setattr__(self, "scores", (self.scores or propose_scores(self.options)) if is_rating else ())
+
+    def with_options(self, options: tuple[str, ...]) -> SurveyQuestion:
+        """Return the question with other options, and with the scores that follow for them."""
+        scores = scores_after_edit(self.options, self.scores, options) if self.scores else ()
+        return replace(self, options=options, scores=scores)
 
     def label(self, option: int) -> str:
         """Return the text of an option."""
@@ -59,10 +71,9 @@ class SurveyQuestion:
         return not any(option.isdecimal() for option in self.options)
 
     @property
-    def scores(self) -> list[int]:
-        """The values of a rating's options."""
-        is_numeric = all(option.isdecimal() for option in self.options)
-        return [int(option) if is_numeric else number for number, option in enumerate(self.options, 1)]
+    def top_score(self) -> int:
+        """The highest score of a rating."""
+        return max((score for score in self.scores if score is not None), default=0)
 
 
 class Answer(NamedTuple):

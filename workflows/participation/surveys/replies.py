@@ -69,6 +69,12 @@ def store_replies(
         uow.session.execute(insert(WrittenAnswer), texts)
 
 
+def require_open(survey: Survey, now: dt.datetime) -> None:
+    """Raise `SurveyClosed` unless a survey takes replies. It has no grace period, so its count is final."""
+    if not survey.is_open(now):
+        raise SurveyClosed
+
+
 def send_reply(
     uow: UnitOfWork,
     survey: Survey,
@@ -76,17 +82,14 @@ def send_reply(
     source: rate_limits.SubmissionSource,
     *,
     has_ticket: bool,
-    grace: dt.timedelta,
 ) -> None:
     """Store a reply from the public to a locked survey.
 
-    `has_ticket` says whether the request had a valid form token. `grace` is how long after closing a reply is still
-    accepted.
+    `has_ticket` says whether the request had a valid form token.
 
     Identical replies are not treated as a flood, because many people choose the same options.
     """
-    if not survey.is_open(uow.now - grace):
-        raise SurveyClosed
+    require_open(survey, uow.now)
     reply = replace(reply, key=secrets.token_hex(16))
     doubt = None if has_ticket else rate_limits.Doubt.NO_FORM
     verdict = rate_limits.count_submission(uow.session, source, text_key=reply.key, doubt=doubt, now=uow.now)

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from decimal import ROUND_HALF_UP, Decimal
 from itertools import combinations
 from typing import NamedTuple
@@ -20,6 +20,7 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.participation.surveys.models import Survey, SurveyReply
 from saanphaen.workflows.participation.surveys.queries import is_counted_reply
 from saanphaen.workflows.participation.surveys.questions import OTHER, QuestionKind, SurveyQuestion
+from saanphaen.workflows.participation.surveys.scales import Scores
 
 Sizes = Mapping[tuple[str, str], int]
 """The number of answers by district and sector. An empty code means "not stated"."""
@@ -39,20 +40,44 @@ class Tally:
 
     @property
     def ranked(self) -> list[int]:
-        """The options from the most chosen down, or a rating's from the highest down. "Other" comes last."""
-        listed = range(len(self.question.options), 0, -1)
-        is_rating = self.question.kind is QuestionKind.RATING
-        ranked = list(listed) if is_rating else sorted(listed, key=lambda option: (-self.counts[option], option))
-        return ranked + ([OTHER] if self.counts[OTHER] else [])
+        """The options from the most chosen down, or a rating's from the highest score down. "Other" comes last."""
+        weights = self._scores if self.question.kind is QuestionKind.RATING else self.counts
+        listed = range(1, len(self.question.options) + 1)
+        return sorted(listed, key=lambda option: -weights.get(option, -1)) + ([OTHER] if self.counts[OTHER] else [])
+
+    @property
+    def rated(self) -> int:
+        """The number of a rating's answers that have a score."""
+        return sum(self.counts[option] for option in self._scores)
+
+    @property
+    def unrated(self) -> int:
+        """The number of a rating's answers that have no score, such as "don't know" and "other"."""
+        return self.answered - self.rated if self.question.kind is QuestionKind.RATING else 0
 
     @property
     def average(self) -> Decimal | None:
-        """The mean of a rating, without the answers that are not on its scale."""
-        rated = self.answered - self.counts[OTHER]
-        if self.question.kind is not QuestionKind.RATING or not rated:
+        """The mean of the answers that have a score. There is none while the scores await a planner's confirmation."""
+        if self.question.former_scores or not self.rated:
             return None
-        points = sum(score * self.counts[option] for option, score in enumerate(self.question.scores, 1))
-        return (Decimal(points) / rated).quantize(Decimal("0.01"), ROUND_HALF_UP)
+        points = sum(score * self.counts[option] for option, score in self._scores.items())
+        return (Decimal(points) / self.rated).quantize(Decimal("0.01"), ROUND_HALF_UP)
+
+    @property
+    def average_in_thai(self) -> str:
+        """The average for the plan and its reports, with the answers that it leaves out. It is empty without one."""
+        if self.average is None:
+            return ""
+        unrated = f" ไม่รวมคำตอบที่ไม่มีคะแนน {self.unrated:,} คน" if self.unrated else ""
+        return f"คะแนนเฉลี่ย {self.average} จาก {self.question.top_score}{unrated}"
+
+    def scored_with(self, scores: Scores) -> Tally:
+        """Return the same counts as if these scores were confirmed."""
+        return replace(self, question=replace(self.question, scores=scores, former_scores=()))
+
+    @property
+    def _scores(self) -> dict[int, int]:
+        return {option: score for option, score in enumerate(self.question.scores, 1) if score is not None}
 
 
 class SurveyBreakdown(NamedTuple):

@@ -37,6 +37,7 @@ from saanphaen.workflows.participation.opinions.register import NewOpinion, add_
 from saanphaen.workflows.participation.opinions.rounds import get_round
 from saanphaen.workflows.participation.partnerships import commands as agreements
 from saanphaen.workflows.participation.partnerships.models import Offer, Partnership
+from saanphaen.workflows.participation.surveys.models import Survey
 from saanphaen.workflows.plans.content import commands as content
 from saanphaen.workflows.plans.content.assignments import assign_parts
 from saanphaen.workflows.plans.content.call.invitations import invite
@@ -55,6 +56,7 @@ from tests.support.budget.progress import report, request_now
 from tests.support.budget.signals import stored_signal
 from tests.support.data.catalogue import current_numbers, record_values
 from tests.support.participation import partnerships
+from tests.support.participation.surveys import old_survey
 from tests.support.plans.paper_records import AGENCY
 from tests.support.plans.proposals import return_office_proposal
 from tests.support.plans.writing import chapter
@@ -573,6 +575,19 @@ class PublicationCase(Case):
 
     def check(self):
         assert [decision.ruling for decision in self.office.rows(PublicationDecision)] == ["keep_private"]
+
+
+class SurveyScoresCase(Case):
+    process_id = "survey-scores"
+
+    def start(self):
+        old_survey(self.office.engine, self.office.unit)
+
+    def confirm_scores(self):
+        self.office.complete_as_candidate(self.task, None)
+
+    def check(self):
+        assert [survey.questions[0].former_scores for survey in self.office.rows(Survey)] == [()]
 
 
 class RegistrationCase(Case):

@@ -58,6 +58,7 @@ from tests.support.budget.progress import report, request_now
 from tests.support.budget.signals import stored_signal
 from tests.support.participation import partnerships
 from tests.support.participation.committees import called_meeting
+from tests.support.participation.surveys import old_survey
 from tests.support.plans.proposals import return_office_proposal
 
 CHIANG_MAI, LAMPHUN, LAMPANG, MAE_HONG_SON, CLUSTER = (
@@ -121,6 +122,8 @@ def every_task(run):
         run.show(element)
     _returned_proposal(run)
     _private_book(run)
+    old_survey(run.engine, "TH-55")
+    run.show("confirm_scores")
     reach_draft(run, has_call=True)
     run.do(MAE_HONG_SON, "draft")
     run.do(MAE_HONG_SON, "cluster_input", projects="ป้องกันไฟป่าแนวเขตต่อเนื่อง", summary=SUMMARY)

@@ -41,6 +41,11 @@ def filled_form(citizen, url=PUBLIC):
     return dict(html.fromstring(citizen.get(url).text).forms[0].form_values()) | {"q1": ROADS}
 
 
+def personal_link(planner):
+    submit(planner, "/surveys/1/invitees")
+    return html.fromstring(planner.get("/surveys/1/invitees").text).findtext(".//td[@data-link]")
+
+
 def test_a_survey_offers_deletion_until_it_has_a_reply(planner, citizen):
     assert "/surveys/1/delete" in planner.get("/surveys/1").text
     citizen.post(PUBLIC, data=filled_form(citizen))
@@ -81,14 +86,27 @@ def test_options_are_masked_unless_they_would_look_the_same(office, citizen, opt
     assert citizen.post(PUBLIC, data=filled_form(citizen) | {"q1": shown[1]}).status_code == 303
 
 
-def test_closing_leaves_time_to_finish_a_form(office, planner, citizen):
-    early, late = filled_form(citizen), filled_form(citizen)
+@pytest.mark.parametrize("is_invited", [False, True])
+def test_a_reply_that_arrives_after_the_closing_is_refused_with_its_text(office, planner, citizen, is_invited):
+    url = personal_link(planner) if is_invited else PUBLIC
+    form = filled_form(citizen, url) | {"q6-text": "ขุดลอกคลอง"}
     submit(planner, "/surveys/1", close="1")
-    assert "<form" not in citizen.get(PUBLIC).text
-    assert citizen.post(PUBLIC, data=early).status_code == 303
-    office.clock.advance(hours=1)
-    assert citizen.post(PUBLIC, data=late).status_code == 409
-    assert results_of(office).replies == 1
+
+    refused = citizen.post(url, data=form)
+
+    assert (refused.status_code, office.rows(SurveyReply)) == (409, [])
+    (kept,) = html.fromstring(refused.text).forms
+    assert (dict(kept.form_values())["q1"], dict(kept.form_values())["q6-text"]) == (ROADS, "ขุดลอกคลอง")
+    assert "<form" not in citizen.get(url).text
+
+
+def test_a_link_says_that_its_survey_has_not_opened_and_works_once_it_has(office, planner):
+    planner.post("/participation/TH-55/surveys")
+    link, invitee = personal_link(planner), office.app.test_client()
+    office.clock.advance(minutes=45)
+    assert "ยังไม่เปิดรับคำตอบ" in invitee.get(link).text
+    submit(office.browser("planner"), "/surveys/1")
+    assert invitee.post(link, data=filled_form(invitee, link)).status_code == 303
 
 
 def test_a_flood_is_held_until_staff_decide(office, planner, citizen):

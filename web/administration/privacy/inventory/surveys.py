@@ -12,7 +12,7 @@ from saanphaen.web.administration.privacy.inventory.terms import NO_PERSONAL_DAT
 from saanphaen.web.administration.privacy.table_descriptions import Treatment
 
 TABLES: Final = (
-    table("survey", Treatment.NONE, "plain:unit,title,introduction,questionnaire", NO_PERSONAL_DATA),
+    table("survey", Treatment.NONE, "plain:unit,title,introduction,questionnaire,instance_id", NO_PERSONAL_DATA),
     table("survey_invitee", Treatment.NONE, "plain:unit", NO_PERSONAL_DATA),
     table("survey_reply", Treatment.NONE, "plain:key,district,sector,choices,held", NO_PERSONAL_DATA),
     table(

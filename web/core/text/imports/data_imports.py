@@ -10,7 +10,7 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from saanphaen.web.core.text.formatting import month_name
+from saanphaen.web.core.text.formatting import month_name, quantity
 from saanphaen.web.core.text.imports.causes import notices
 from saanphaen.web.core.text.imports.spreadsheets import any_area_name, numeric_period_label
 from saanphaen.web.core.text.years import reader_year
@@ -43,8 +43,7 @@ def example_sentence(example: Example) -> str:
         "area": any_area_name(example.area) if example.area else example.place or _("Area not stated"),
         "period": period,
         "measure": example.measure or _("the unnamed measure"),
-        # In Thai, "ร้อยละ" (per cent) precedes the number.
-        "value": f"{example.unit} {number}" if example.unit == "ร้อยละ" else f"{number} {example.unit}".rstrip(),
+        "value": quantity(number, example.unit),
     }
     return str(_("%(area)s, %(period)s: %(measure)s was %(value)s", **placeholders))
 

@@ -32,7 +32,6 @@ from saanphaen.workflows.participation.surveys.imports.layout import (
 from saanphaen.workflows.participation.surveys.imports.reading import ReplyFile, unnumbered
 from saanphaen.workflows.participation.surveys.queries import districts_of, provinces_in
 from saanphaen.workflows.participation.surveys.questions import (
-    FIVE_LEVELS,
     MAX_LABEL_LENGTH,
     MAX_OPTIONS,
     OTHER,
@@ -41,21 +40,16 @@ from saanphaen.workflows.participation.surveys.questions import (
     SurveyQuestion,
 )
 from saanphaen.workflows.participation.surveys.replies import NewReply
+from saanphaen.workflows.participation.surveys.scales import (
+    FIVE_LEVELS,
+    LEVEL_NUMBER,
+    SCALES,
+    level_name,
+    rated_levels,
+    scale_of,
+)
 from saanphaen.workflows.plans.states import Sector
 
-_SCALES: Final = (
-    FIVE_LEVELS,
-    *(tuple(word + level for level in FIVE_LEVELS) for word in ("พอใจ", "พึงพอใจ", "เห็นด้วย", "สำคัญ")),
-    *(("ไม่เห็นด้วยอย่างยิ่ง", "ไม่เห็นด้วย", middle, "เห็นด้วย", "เห็นด้วยอย่างยิ่ง") for middle in ("ไม่แน่ใจ", "เฉย ๆ")),
-    ("ควรปรับปรุง", "พอใช้", "ดี", "ดีมาก"),
-    ("ควรปรับปรุง", "พอใช้", "ปานกลาง", "ดี", "ดีมาก"),
-    ("Strongly disagree", "Disagree", "Neutral", "Agree", "Strongly agree"),
-    *(tuple(map(str, range(low, high + 1))) for high in (5, 10) for low in (1, 0)),
-)
-_NOT_RATED: Final = frozenset({"ไม่ทราบ", "ไม่มีความเห็น", "ไม่ตอบ", "ไม่เคยใช้บริการ", "n/a"})
-_MISSING_CODES: Final = frozenset({"9", "99"})  # what typists enter for an unanswered question
-# The number beside a level's name, as in "4 = good" or "good (4)".
-_SCORE: Final = re.compile(r"^\d ?[-=.]? ?(?=[^\d\W])|(?<=\D) ?\(\d\)$")
 _SEPARATOR: Final = re.compile(r"([;,]?\n|;|,(?!\d{3}))")
 # Option numbers as typed from a paper form, such as "1, 3 5".
 _CODES: Final = re.compile(r"\d[\d\s,;.]*+$|(?:\d\d?[\s,;]+){2,}")
@@ -81,15 +75,11 @@ def infer_question(heading: str, cells: Sequence[str]) -> tuple[QuestionKind, tu
     answers = Counter(filter(None, cells))
     is_small = answers.total() < _SMALL_FILE_ANSWERS
     # Up to one answer in 30 may be off the scale without stopping the column from being a rating.
-    stray = {answer for answer, count in answers.items() if count == 1 and answer not in _SCALES[-1]}
+    stray = {answer for answer, count in answers.items() if count == 1 and answer not in SCALES[-1]}
     on_scale = answers.keys() - (stray if _SMALL_FILE_ANSWERS * len(stray) <= answers.total() else set())
-    levels = {_normalise(_SCORE.sub("", answer)) for answer in on_scale} - _NOT_RATED
-    if set("345") <= levels - _MISSING_CODES <= set("12345"):
-        levels -= _MISSING_CODES
-    if levels - {"0", "1"} and not asks_for_number(heading):
-        for scale in _SCALES:
-            if levels <= set(map(_normalise, scale)):
-                return QuestionKind.RATING, scale
+    levels = rated_levels(set(map(level_name, on_scale)))
+    if levels - {"0", "1"} and not asks_for_number(heading) and (scale := scale_of(levels)):
+        return QuestionKind.RATING, scale
     counts = _count_options(answers)
     options = tuple(
         option
@@ -129,7 +119,7 @@ class AnswerReader:
         if self._kind is QuestionKind.TEXT or not cell:
             return Answer(text=cell) if cell and not is_no_comment(cell) else None
         if number := self._option_number(cell) or (
-            self._kind is QuestionKind.RATING and self._option_number(_SCORE.sub("", cell))
+            self._kind is QuestionKind.RATING and self._option_number(LEVEL_NUMBER.sub("", cell))
         ):
             return Answer((number,))
         if self._kind is not QuestionKind.MULTIPLE:
@@ -330,7 +320,7 @@ def _merge_question(
     for index, question in enumerate(questions):
         if str(question.key) == use.target:
             options = () if question.kind is QuestionKind.TEXT else tuple(dict.fromkeys(question.options + use.options))
-            questions[index] = replace(question, options=options, heading=column.heading)
+            questions[index] = replace(question.with_options(options), heading=column.heading)
             return questions[index]
     return None
 

@@ -12,17 +12,28 @@ from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.participation.surveys.commands import create_survey, open_until
 from saanphaen.workflows.participation.surveys.models import Survey
 from saanphaen.workflows.participation.surveys.queries import districts_of
-from saanphaen.workflows.participation.surveys.questions import DEFAULT_TITLE, Answer, QuestionKind, SurveyQuestion
+from saanphaen.workflows.participation.surveys.questions import (
+    DEFAULT_QUESTIONS,
+    DEFAULT_TITLE,
+    Answer,
+    QuestionKind,
+    SurveyQuestion,
+)
 from saanphaen.workflows.participation.surveys.replies import NewReply, store_replies
 from saanphaen.workflows.plans.states import Sector
 
 _TEXT_ANSWERS: Final = ("ขุดลอกลำห้วยก่อนฤดูฝน", "เพิ่มรถโดยสารไปโรงพยาบาล", "หาตลาดรับซื้อผลผลิต", "ติดไฟถนนเข้าหมู่บ้าน")
+_ABOUT_SERVICES: Final = 5  # the key of the rating that also offers "don't know"
+_QUESTIONS: Final = tuple(
+    question.with_options((*question.options, "ไม่ทราบ")) if question.key == _ABOUT_SERVICES else question
+    for question in DEFAULT_QUESTIONS
+)
 
 
 def add_survey(engine: ProcessEngine, unit: str, replies: int = 240) -> int:
     """Open the default survey, add open and invited replies, and return its id."""
     with engine.unit_of_work() as uow:
-        survey = create_survey(uow, unit, f"{DEFAULT_TITLE} (ข้อมูลสมมติ)")
+        survey = create_survey(uow, unit, f"{DEFAULT_TITLE} (ข้อมูลสมมติ)", _QUESTIONS)
         open_until(uow, survey.id, day_of(uow.now) + dt.timedelta(days=30))
         store_replies(uow, survey, list(invented_replies(survey, replies, "open")))
         store_replies(uow, survey, list(invented_replies(survey, replies // 8, "invited")), invited=True)
