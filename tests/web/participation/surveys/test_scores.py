@@ -20,6 +20,7 @@ from saanphaen.workflows.participation.surveys.results import SurveyResults
 from saanphaen.workflows.participation.surveys.scales import FIVE_LEVELS, propose_scores, scores_after_edit
 from tests.support.core.conversions import run_conversion
 from tests.support.participation.surveys import old_survey, results_of, submit
+from tests.support.speedups.sampling import IN_FULL
 
 QUESTION = "/surveys/1/questions/1"
 
@@ -158,7 +159,7 @@ def assert_counts(tally, replies, worth):
 
 @pytest.mark.both_databases
 def test_results_agree_with_an_independent_count(office):
-    for seed in range(30):
+    for seed in range(500 if IN_FULL else 30):
         dice = random.Random(seed)
         questions, worth = random_questionnaire(dice)
         counted = {False: [], True: []}
