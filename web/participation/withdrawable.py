@@ -1,4 +1,4 @@
-"""The entries of this area that can be taken back: agreements, deliveries and committee meetings."""
+"""The entries of this area that can be taken back: agreements, deliveries, committee meetings and their typed items."""
 
 from __future__ import annotations
 
@@ -13,10 +13,12 @@ from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
 from saanphaen.web.participation.committees.page import load_meeting
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
-from saanphaen.workflows.participation.committees import meetings
+from saanphaen.workflows.participation.committees import agenda, meetings
+from saanphaen.workflows.participation.committees.permissions import readable_item
 from saanphaen.workflows.participation.partnerships import commands, deliveries
 from saanphaen.workflows.participation.partnerships.models import Commitment, PartnerDelivery
 from saanphaen.workflows.participation.partnerships.queries import readable_partnership
+from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess
 
 
 def _agreement(read: Reading, partnership_id: int) -> Entry:
@@ -64,8 +66,23 @@ def _meeting(read: Reading, meeting_id: int) -> Entry:
     )
 
 
+def _agenda_item(read: Reading, item_id: int) -> Entry:
+    access = current_access(ParticipationAccess)
+    meeting, item = readable_item(read.session, item_id, access)
+    access.require_write(meeting.unit)
+    return Entry(
+        action=_("Withdraw the item"),
+        name=item.title,
+        url=url_for("committees.index", unit=meeting.unit),
+        done=_("The entry is withdrawn."),
+        withdraw=lambda uow, reason: agenda.withdraw_item(uow, item_id, reason),
+        consequences=[_("The item no longer waits for the committee. Earlier agendas and minutes keep it.")],
+    )
+
+
 WITHDRAWABLE: Final = (
     Withdrawable(commands.AGREEMENT_ENTRY, _agreement),
     Withdrawable(deliveries.DELIVERY_ENTRY, _delivery),
     Withdrawable(meetings.MEETING_ENTRY, _meeting),
+    Withdrawable(agenda.ITEM_ENTRY, _agenda_item),
 )

@@ -29,6 +29,7 @@ from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.staffing.term_commands import EndTerm
 from saanphaen.workflows.organization.units import add_unit
 from saanphaen.workflows.participation.committees import meetings
+from saanphaen.workflows.participation.committees.models import AgendaItem
 from saanphaen.workflows.participation.committees.quorum_and_votes import Rules
 from saanphaen.workflows.participation.committees.seats import save_committee
 from saanphaen.workflows.plans.commands import reissue_due
@@ -317,6 +318,15 @@ def called_meeting(office):
     meeting_id = run(office, plan_today, office.unit, by="secretary").id
     run(office, meetings.call, meeting_id, by="secretary")
     yield meeting_id
+
+
+@recipe("agenda_item")
+def waiting_agenda_item(office):
+    run(office, lambda uow: save_committee(uow, office.unit, [(title, "") for title in SEATS], Rules()), by="secretary")
+    meeting_id = run(office, plan_today, office.unit, by="secretary").id
+    run(office, meetings.cancel, meeting_id, "น้ำท่วม", by="secretary")
+    yield Scene(f"/meetings/{meeting_id}", by="secretary", entry_page="/participation/TH-55/meetings")
+    yield office.rows(AgendaItem)[0].id
 
 
 @recipe("case")

@@ -2,17 +2,21 @@
 
 import datetime as dt
 import io
+from typing import NamedTuple
 
 from pypdf import PdfReader
 
 from saanphaen.web.participation.committees.worker import PackMaker
 from saanphaen.workflows.participation.committees import agenda, meetings
+from saanphaen.workflows.participation.committees.minutes_format import minutes_format_of
 from saanphaen.workflows.participation.committees.models import AgendaItem, Meeting, Pack
 from saanphaen.workflows.participation.committees.pending_items import list_pending_items
 from saanphaen.workflows.participation.committees.process import CALL, MEETING
 from saanphaen.workflows.participation.committees.quorum_and_votes import Rules
 from saanphaen.workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
 from saanphaen.workflows.participation.committees.seats import save_committee
+from saanphaen.workflows.participation.documents.meetings.minutes import build_minutes
+from saanphaen.workflows.plans.documents.reports.model import Heading, ReportTable
 from saanphaen.workflows.simulation.replay.participation.committees import SEATS, plan_today
 from tests.support.budget.ledger import funded_year
 from tests.support.budget.project_changes import ChangeOffice, change_at_committee
@@ -34,6 +38,34 @@ def called_meeting(uow, unit="TH-52"):
 
 def text_of(pdf):
     return bare("".join(page.extract_text() for page in PdfReader(io.BytesIO(pdf)).pages))
+
+
+class Minutes(NamedTuple):
+    """The people in the minutes, each by name or else by position."""
+
+    came: dict  # the remarks on each person
+    absent: list
+    voters: dict  # by the item's title
+
+
+def read_minutes(office, meeting_id):
+    with office.engine.reading() as read:
+        meeting = read.session.get(Meeting, meeting_id)
+        blocks = build_minutes(read.session, meeting, ADOPTED, minutes_format_of(read.session, meeting)).blocks
+    minutes, heading = Minutes({}, [], {}), ""
+    for block in blocks:
+        if isinstance(block, Heading):
+            heading = block.text
+        elif isinstance(block, ReportTable) and heading == "ผู้มาประชุม":
+            minutes.came.update({name or title: set(remarks.split()) for _number, title, name, remarks in block.rows})
+        elif isinstance(block, ReportTable):
+            minutes.absent.extend(name or title for _number, title, name, _remarks in block.rows)
+        elif block.startswith("ผู้ร่วมลงมติ: "):
+            # A label reads "name แทน position", "position (name)" or "position".
+            labels = block.partition(": ")[2].split(", ")
+            names = [label.partition(" แทน ")[0].rpartition("(")[2].rstrip(")") for label in labels]
+            minutes.voters[heading.partition(" ")[2]] = list(minutes.came) if names == ["ผู้มาประชุมทุกคน"] else names
+    return minutes
 
 
 def office_with_matters(url, data_dir, unit="TH-55"):

@@ -131,7 +131,7 @@ def _url_replacements(
     yield "/participation/<unit>/invitations", f"/participation/TH-{52 if known else 99}/invitations"
     yield "/invitations/<int:round_id>/<int:invitation_id>", "/invitations/<int:round_id>/1"
     yield "/invitations/<int:round_id>", f"/invitations/{world.invitation[0]}"
-    yield "<any(reply, email, revoke, reissue):action>", "revoke"
+    yield "<any(reply, arrival, email, revoke, reissue):action>", "revoke"
     yield "/p/i/<code>", f"/p/i/{world.invitation[1] if known else UNKNOWN_ID}"
     yield "/participation/<unit>/meetings", f"/participation/TH-{52 if known else 99}/meetings"
     yield "/participation/<unit>/surveys", f"/participation/TH-{52 if known else 99}/surveys"

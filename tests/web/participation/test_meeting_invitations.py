@@ -279,6 +279,25 @@ def test_the_minutes_name_the_representatives_who_came_even_after_contacts_are_d
     assert (bare("(ผู้แทน)") in minutes, bare("ติดธุระ") in minutes) == (True, False)
 
 
+def test_a_changed_reply_does_not_rename_a_representative_who_is_checked_in(product):
+    link = links_of(product)[0]
+    post(product, link, {"reply": "represented", "representative": "นางสมมติ มาแทน"})
+    desk = planner(product)
+
+    def minutes():
+        return docx_text(desk.get(f"/plans/{LAMPANG}/letters/minutes.docx").data)
+
+    scan(desk, link)
+    for reply in ({"reply": "coming"}, {"reply": "represented", "representative": "นายสมมติ ไม่ได้มา"}):
+        post(product, link, reply)
+        assert scan(desk, link) == "repeated"
+        assert ("นางสมมติ มาแทน แทน" in minutes(), "ไม่ได้มา" in minutes()) == (True, False)
+
+    assert_keeps_a_colleagues_value(desk, f"{MEETING}/1", "attending_representative", "นางมาลี ใจดี", "นางมาลี ใจงาม")
+    assert ("นางมาลี" in minutes(), "มาแทน" in minutes()) == (True, False)
+    assert ("นายสมมติ ไม่ได้มา",) in rows(product, InviteeContact.representative)
+
+
 def test_the_minutes_count_web_opinions_without_quoting_them(product):
     send_public_opinion(product, "อยากให้มีรถโดยสาร")
     product.clock.advance(days=10)

@@ -27,6 +27,7 @@ from saanphaen.web.participation.committees.session_forms import ItemForm
 from saanphaen.web.participation.stakeholders.layout import writable_frame
 from saanphaen.web.processes.tasks.inbox_page.other_positions import position_for
 from saanphaen.workflows.participation.committees.agenda import refresh_item_versions
+from saanphaen.workflows.participation.committees.attendance import present_at, present_now, voters_on
 from saanphaen.workflows.participation.committees.errors import NotWaiting
 from saanphaen.workflows.participation.committees.models import OPEN_STAGES, Meeting
 from saanphaen.workflows.participation.committees.pending_items import (
@@ -72,7 +73,7 @@ def item(meeting_id: int, item_id: int) -> str | tuple[str, int] | Response:
         if form and (has_entries or notes.votes()):
             return _render_unresolved(notes, pending_item, form)
         if not notes.resolves:
-            confirm_edit(notes.is_changed or notes.refresh, _("The meeting is saved."))
+            confirm_edit(notes.is_changed or notes.refresh or notes.correct_attendance, _("The meeting is saved."))
         return redirect(url_for("committees.item", meeting_id=meeting_id, item_id=item_id), 303)
     with reading() as read:
         page = _render_item(read, read.session.get_one(Meeting, meeting_id), notes, pending_item, form)
@@ -103,7 +104,7 @@ def _save(
     elif notes.refresh:
         refresh_item_versions(uow, meeting_id, item_id)
     elif notes.correct:
-        correct_vote(uow, meeting_id, item_id, notes.notes(), notes.votes())
+        correct_vote(uow, meeting_id, item_id, notes.notes(), notes.votes(), uses_present_list=notes.correct_attendance)
     return notes.resolves
 
 
@@ -128,6 +129,7 @@ def _render_item(
     keeps_entries: bool = False,
 ) -> str:
     agenda_item = get_agenda_item(meeting, notes.item_id)
+    resolution = agenda_item.resolution
     task = pending_item.task if pending_item else None
     waiting = load_waiting_states(read, MEETING, [meeting])[0]
     capacity = present_user().actor.capacity
@@ -143,6 +145,8 @@ def _render_item(
         meeting=meeting,
         item=agenda_item,
         notes=notes,
+        voters=voters_on(meeting, agenda_item),
+        has_attendance_changed=resolution is not None and present_at(meeting, resolution) != present_now(meeting),
         may_record=attendance_refusal(read, meeting, waiting) is None,
         form=form,
         keeps_entries=keeps_entries,

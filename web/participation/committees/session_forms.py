@@ -34,6 +34,7 @@ class AttendanceForm(EditForm[Meeting]):
     present = Checklist[int](_l("Committee member"), required=False)
     chair = Choice[int](_l("Who presides"), required=False, one_of=True, empty=0)
     guests = LongText(_l("Other participants, one per line"), limit=MAX_TEXT, required=False, height=3)
+    corrected_items = Checklist[int](_l("Resolutions for which this list is the right one"), required=False)
 
     def __init__(self, meeting: Meeting, *, all_ticked: bool = False) -> None:
         self.members = {member.seat: member.label for member in meeting.members}
@@ -41,6 +42,8 @@ class AttendanceForm(EditForm[Meeting]):
         super().__init__(meeting, {"chair": meeting.chair or 1, **ticked})
         self.change("present", choices=self.members)
         self.change("chair", choices=self.members)
+        resolved = {item.id: f"{meeting.number_of(item)} {item.title}" for item in meeting.items if item.outcome}
+        self.change("corrected_items", choices=resolved)
         for seat, label in self.members.items():
             self.add(
                 f"representative_{seat}", Text(f"{_('Represented by')}: {label}", limit=MAX_LINE_LENGTH, required=False)
@@ -52,6 +55,7 @@ class AttendanceForm(EditForm[Meeting]):
             member.seat: member.representative for member in meeting.members if member.presence == Presence.REPRESENTED
         }
         return {
+            "corrected_items": [],
             "present": [member.seat for member in meeting.members if member.presence == Presence.PRESENT],
             **{f"representative_{seat}": names.get(seat, "") for seat in self.members},
         }
@@ -67,7 +71,7 @@ class AttendanceForm(EditForm[Meeting]):
     def attendance(self) -> Attendance:
         """Return the entries for the command."""
         names = {seat: self.values[f"representative_{seat}"] for seat in self.members}
-        return Attendance(self.present, names, self.chair, self.guests)
+        return Attendance(self.present, names, self.chair, self.guests, self.corrected_items)
 
 
 class ItemForm(EditForm[Meeting]):
@@ -87,6 +91,7 @@ class ItemForm(EditForm[Meeting]):
     resolves = Button(name="v:outcome")
     refresh = Button()
     correct = Button()
+    correct_attendance = Button()
     # identifies the newer draft of the plan that the page mentioned, if any
     newer = Parameter(str)
 

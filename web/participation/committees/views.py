@@ -28,6 +28,7 @@ from saanphaen.web.participation.stakeholders.layout import add_tab, unit_frame,
 from saanphaen.web.processes.tasks.waiting_block import waiting_block
 from saanphaen.workflows.core.calendar import BANGKOK, day_of
 from saanphaen.workflows.participation.committees import agenda, meetings
+from saanphaen.workflows.participation.committees.attendance import stays
 from saanphaen.workflows.participation.committees.meeting_list import count_meetings, list_meetings
 from saanphaen.workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting
 from saanphaen.workflows.participation.committees.pending_items import (
@@ -133,6 +134,7 @@ def _meeting_page(
             meeting.unit,
             meeting=meeting,
             is_open=is_open,
+            stays=stays(meeting),
             versions={key: pending_item_version(read, pending_item) for key, pending_item in pending_items.items()},
             waiting=[
                 pending_item

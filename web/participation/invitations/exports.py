@@ -86,7 +86,12 @@ def sign_in_list(unit: str, round_id: int) -> Response:
     with reading() as read:
         meeting = load_meeting_page(read, unit, round_id)
         rows: list[list[Value]] = [
-            [number, invitee.invitation.name, invitee.representative or _HANDWRITING_SPACE, _HANDWRITING_SPACE]
+            [
+                number,
+                invitee.invitation.name,
+                invitee.attending_representative or _HANDWRITING_SPACE,
+                _HANDWRITING_SPACE,
+            ]
             for number, invitee in enumerate(list_invitees(read.session, round_id), 1)
         ]
         columns = [

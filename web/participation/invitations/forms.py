@@ -45,6 +45,12 @@ class ReplyForm(InviteeForm):
         return {"reply": invitee.participation.reply}
 
 
+class ArrivalForm(InviteeForm):
+    """The name of a representative who is checked in."""
+
+    attending_representative = Text(_l("Representative who came"), limit=MAX_NAME_LENGTH, required=False)
+
+
 class EmailForm(InviteeForm):
     """The addresses to which the personal link is sent."""
 

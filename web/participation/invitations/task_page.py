@@ -79,8 +79,9 @@ def _current_invitees(read: Reading, task: Task) -> Mapping[str, object]:
     form_data = request.form.to_dict(flat=False) if has_request_context() else {}
     rows = [attendance_row(invitee.invitation) for invitee in invited]
     for index, (row, invitee) in enumerate(zip(rows, invited, strict=True)):
-        if invitee.representative and form_data.get(_status_field(index)) in (None, [Presence.REPRESENTED]):
-            row["representative"] = invitee.representative  # the minutes keep only the names of those who came
+        representative = invitee.attending_representative
+        if representative and form_data.get(_status_field(index)) in (None, [Presence.REPRESENTED]):
+            row["representative"] = representative  # the minutes keep only the names of those who came
     variables: dict[str, object] = {"invited": rows}
     if _status_field(0) not in form_data:
         return variables

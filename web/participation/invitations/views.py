@@ -11,14 +11,14 @@ from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
 from saanphaen.web.core.composition import Reading, reading, transact
-from saanphaen.web.core.forms.confirmations import confirm_outcome
+from saanphaen.web.core.forms.confirmations import confirm_edit, confirm_outcome
 from saanphaen.web.core.inputs import Code, OneOf, Query
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.participation.invitations import labels
-from saanphaen.web.participation.invitations.forms import EmailForm, NewInviteeForm, ReplyForm
+from saanphaen.web.participation.invitations.forms import ArrivalForm, EmailForm, NewInviteeForm, ReplyForm
 from saanphaen.web.participation.invitations.page import (
     LETTERS_PER_FILE,
     MEETING_PATH,
@@ -29,6 +29,7 @@ from saanphaen.web.participation.invitations.page import (
     personal_url,
 )
 from saanphaen.workflows.participation.invitations import issuing, queries
+from saanphaen.workflows.participation.invitations.check_in import name_arrived_representative
 from saanphaen.workflows.participation.invitations.queries import InviteeRecords
 from saanphaen.workflows.participation.invitations.replies import record_reply
 from saanphaen.workflows.participation.invitations.report import count_by_sector, sum_sector_counts
@@ -104,20 +105,24 @@ def invitee(unit: str, round_id: int, invitation_id: int) -> str:
         return _invitee_page(read, meeting, queries.get_invitee(read.session, round_id, invitation_id))
 
 
-@blueprint.post(f"{MEETING_PATH}/<int:invitation_id>/<any(reply, email, revoke, reissue):action>")
+@blueprint.post(f"{MEETING_PATH}/<int:invitation_id>/<any(reply, arrival, email, revoke, reissue):action>")
 @signed_in
 @describe_route(_l("Cancel or replace the link"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def change(unit: str, round_id: int, invitation_id: int, action: str) -> ResponseReturnValue:
-    """Record an invitee's reply, or email, revoke or replace their link."""
+    """Record an invitee's reply or the representative who came, or email, revoke or replace their link."""
     with reading() as read:
         meeting = load_meeting_page(read, unit, round_id)
         invited = queries.get_invitee(read.session, round_id, invitation_id)
         reply_form = ReplyForm(invited)
         email_form = EmailForm(invited)
+        arrival_form = ArrivalForm(invited)
     invitee_url = meeting.url("invitee", invitation_id=invitation_id)
 
     def save_reply(uow: UnitOfWork) -> None:
         record_reply(uow, meeting.round_in(uow), invitation_id, reply_form.reply, reply_form.representative)
+
+    def name_representative(uow: UnitOfWork) -> None:
+        name_arrived_representative(uow, meeting.round_in(uow), invitation_id, arrival_form.attending_representative)
 
     def send_link(uow: UnitOfWork) -> None:
         issuing.send_link(uow, meeting.round_in(uow), invitation_id, email_form.email)
@@ -133,21 +138,29 @@ def change(unit: str, round_id: int, invitation_id: int, action: str) -> Respons
         )
     if action == "reply" and reply_form.submit(save_reply):
         return _flash_and_redirect(meeting.url("show"), _("The reply to the invitation is saved."))
+    if action == "arrival" and arrival_form.submit(name_representative):
+        confirm_edit(arrival_form.is_changed, _("The representative's name is saved."))
+        return redirect(invitee_url, 303)
     if action == "email" and email_form.submit(send_link):
         is_sent = bool(email_form.email.strip())
         message = _("The email will be sent shortly.") if is_sent else _("The email address is removed.")
         return _flash_and_redirect(invitee_url, message)
     with reading() as read:
-        page = _invitee_page(read, load_meeting_page(read, unit, round_id), invited, reply_form, email_form)
-    return page, (reply_form if action == "reply" else email_form).status
+        meeting = load_meeting_page(read, unit, round_id)
+        page = _invitee_page(
+            read, meeting, invited, reply_form=reply_form, email_form=email_form, arrival_form=arrival_form
+        )
+    return page, {"reply": reply_form, "arrival": arrival_form, "email": email_form}[action].status
 
 
 def _invitee_page(
     read: Reading,
     meeting: MeetingPage,
     invited: InviteeRecords,
+    *,
     reply_form: ReplyForm | None = None,
     email_form: EmailForm | None = None,
+    arrival_form: ArrivalForm | None = None,
 ) -> str:
     has_valid_link = queries.is_link_valid(read.session, meeting.round, invited.link, read.now)
     return meeting.render(
@@ -158,6 +171,7 @@ def _invitee_page(
         is_open=queries.is_meeting_open(read.session, meeting.round),
         reply_form=reply_form or ReplyForm(invited),
         email_form=email_form or EmailForm(invited),
+        arrival_form=arrival_form or ArrivalForm(invited),
     )
 
 

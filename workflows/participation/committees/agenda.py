@@ -12,9 +12,14 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Final
 
+from sqlalchemy import select
+
 from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
 from saanphaen.workflows.core.errors import ensure_possible
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.core.jobs.queue import QueueRunner
+from saanphaen.workflows.participation.committees.attendance import mark_departures
 from saanphaen.workflows.participation.committees.errors import InvalidEntry, NotWaiting, PageOutdated
 from saanphaen.workflows.participation.committees.models import (
     OPEN_STAGES,
@@ -31,15 +36,22 @@ from saanphaen.workflows.participation.committees.pending_items import (
     pending_item_version,
     pending_items_of,
 )
-from saanphaen.workflows.participation.committees.permissions import get_agenda_item, writable_meeting
+from saanphaen.workflows.participation.committees.permissions import (
+    get_agenda_item,
+    lock_meeting,
+    readable_item,
+    writable_meeting,
+)
 from saanphaen.workflows.participation.committees.possible_actions import (
     why_not_add_item,
     why_not_rearrange,
     why_not_remove_item,
 )
 from saanphaen.workflows.participation.committees.seats import MAX_LINE_LENGTH
+from saanphaen.workflows.participation.stakeholders.permissions import access_of
 
 MAX_TEXT: Final = 20_000
+ITEM_ENTRY: Final = "agenda_item"
 PACK_RETENTION: Final = dt.timedelta(days=365)
 
 
@@ -106,6 +118,23 @@ def remove_item(uow: UnitOfWork, meeting_id: int, item_id: int, *, seen: str | N
     if seen not in {None, item.notes_hash}:
         raise PageOutdated
     meeting.items.remove(item)
+    if item.outcome:
+        mark_departures(meeting)
+
+
+def withdraw_item(uow: UnitOfWork, item_id: int, reason: str) -> None:
+    """Withdraw a free item that waits for the committee. The meetings that had it on their agendas keep it."""
+    access = access_of(uow)
+    meeting, item = readable_item(uow.session, item_id, access)
+    access.require_write(meeting.unit)
+    lock_meeting(uow.session, meeting)
+    reason = validate_text(reason, "reason", MAX_REASON_LENGTH, required=True)
+    waiting_keys = {pending_item.key for pending_item in list_pending_items(uow, meeting.unit) if pending_item.item_id}
+    if item.source not in waiting_keys:
+        raise NotWaiting
+    for same_item in uow.session.scalars(select(AgendaItem).filter_by(source=item.source)).all():
+        same_item.is_withdrawn = True
+        note_withdrawal(uow, ITEM_ENTRY, same_item.id, reason)
 
 
 def move_up(uow: UnitOfWork, meeting_id: int, item_id: int) -> bool:

@@ -156,6 +156,16 @@ class DissentWithoutVote(DomainError):
     user_message = N_("A resolution with dissent is not without objection. Enter the vote totals.")
 
 
+class AttendanceContradictsVote(DomainError):
+    """Expected an attendance that fits the chair, quorum and vote totals of the item with the fact `number`."""
+
+    code = "meeting_attendance_contradicts_vote"
+    user_message = N_(
+        "This list does not fit the chair, quorum or votes of item %(number)s. Untick that item and save. Then correct "
+        "its votes and attendance together on the item's page."
+    )
+
+
 class OutcomeWouldChange(DomainError):
     """With this correction, the resolution would lose its quorum or its majority."""
 

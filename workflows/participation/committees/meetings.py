@@ -212,6 +212,8 @@ def _stored_schedule(meeting: Meeting) -> Schedule:
 
 
 def _apply_schedule(uow: UnitOfWork, meeting: Meeting, schedule: Schedule) -> None:
+    if meeting.ends and (schedule.day != meeting.day or meeting.ends <= schedule.starts):
+        meeting.ends = None  # Withdrawn or returned minutes left it, and it does not fit the new schedule.
     meeting.day = schedule.day
     meeting.starts = schedule.starts
     meeting.place = validate_text(schedule.place, "place", MAX_LINE_LENGTH, required=True)

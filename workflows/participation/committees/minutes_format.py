@@ -26,6 +26,7 @@ class MinutesFormat:
 
     digits: Digits | None = None  # None prints Arabic numbers and leaves typed texts unchanged
     codes: dict[str, str] = field(default_factory=dict)  # the code on each sealed edition's book, by the edition's hash
+    names_voters: bool = False  # False lists each seat once, as it was filled at the end
 
     @property
     def style(self) -> DocumentStyle | None:
@@ -54,4 +55,6 @@ def current_format(session: Session, meeting: Meeting) -> MinutesFormat:
             edition = find_edition(session, document, shown_edition.edition) if document else None
             if edition is not None and edition.sealed_at is not None and edition.hash == shown_edition.hash:
                 codes[shown_edition.hash] = code_on_letters(session, edition)
-    return MinutesFormat(style_in_force(session, meeting.unit, fiscal_year(meeting.day)).digits, codes)
+    return MinutesFormat(
+        style_in_force(session, meeting.unit, fiscal_year(meeting.day)).digits, codes, names_voters=True
+    )

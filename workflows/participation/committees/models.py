@@ -6,7 +6,7 @@ import hashlib
 from dataclasses import dataclass
 from enum import IntEnum, StrEnum
 
-from sqlalchemy import ForeignKey, LargeBinary
+from sqlalchemy import ForeignKey, LargeBinary, false
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from saanphaen.engine import Base
@@ -42,13 +42,23 @@ class AgendaSection(IntEnum):
 
 
 @dataclass(frozen=True, slots=True)
+class Attendee:
+    """The person who fills a seat: the named representative, or else the member."""
+
+    seat: int
+    representative: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class Resolution:
-    """The wording, quorum and votes of a resolution. If `votes` is None, nobody objected."""
+    """The wording, quorum, votes and attendance of a resolution. If `votes` is None, nobody objected."""
 
     wording: str
     quorum: Quorum
     votes: Votes | None
     attending: tuple[int, ...] = ()  # the seats that counted as present before any recusal
+    representatives: tuple[Attendee, ...] | None = None  # those who were present; None if an earlier release stored it
+    sequence: int = 0  # the order in which the meeting resolved, which can differ from that of the agenda
 
 
 def digest(*values: object) -> str:
@@ -125,6 +135,8 @@ class AgendaItem(Base):
     outcome: Mapped[Txt] = mapped_column(default="")
     # the serialised `Resolution`, or empty
     result: Mapped[Txt] = mapped_column(default="")
+    # a typed item that was withdrawn while it waited, after this meeting had left it undecided
+    is_withdrawn: Mapped[bool] = mapped_column(default=False, server_default=false())
 
     @property
     def is_for_information(self) -> bool:
@@ -191,6 +203,12 @@ class Meeting(Base):
         return any(item.outcome for item in self.items)
 
     @property
+    def resolutions(self) -> list[Resolution]:
+        """The resolutions in the order in which they were made."""
+        resolutions = (resolution for item in self.items if (resolution := item.resolution))
+        return sorted(resolutions, key=lambda resolution: resolution.sequence)
+
+    @property
     def requested_correction(self) -> str:
         """Why the minutes were returned, or an empty string once they are submitted again."""
         return self.correction if self.stage in OPEN_STAGES else ""
@@ -211,6 +229,11 @@ class Meeting(Base):
         """Return the hash of the attendance and of an item's version, notes and resolution."""
         notes = item.recusals, item.chair, item.discussion, item.dissent
         return digest(self.attendance_hash, item.shown, *notes, item.result)
+
+    def label_of(self, attendee: Attendee) -> str:
+        """Return the position of an attendee with their name, in Thai."""
+        member = self.members[attendee.seat - 1]
+        return f"{attendee.representative} แทน {member.title}" if attendee.representative else member.label
 
     def items_in(self, section: int) -> list[AgendaItem]:
         """Return the items under one heading."""

@@ -10,8 +10,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from sqlalchemy import select
-from sqlalchemy.orm import Session
+from sqlalchemy import ColumnElement, exists, select
+from sqlalchemy.orm import Session, aliased
 
 from saanphaen.engine import Task, TaskFilter, UnitOfWork
 from saanphaen.workflows.budget.evaluation.models import Evaluation
@@ -47,6 +47,7 @@ DEFER: Final = "defer"
 _EVALUATION_OUTCOMES: Final = {APPROVE: "เห็นชอบ", "note": "รับทราบ", DEFER: "เลื่อนการพิจารณา"}
 _FREE_OUTCOMES: Final = _EVALUATION_OUTCOMES | {"reject": "ไม่เห็นชอบ"}
 _MAX_TASKS: Final = 200
+_MAX_FREE_ITEMS: Final = 200
 _PLANNERS_DECISIONS: Final = {
     changes.CONTRACT.process_id: (changes.CONTRACT, changes.COMMITTEE),
     partnerships.CONTRACT.process_id: (partnerships.CONTRACT, partnerships.DECIDE),
@@ -80,6 +81,7 @@ class PendingItem:
     scope: EvaluationScope | None = None
     section: int = AgendaSection.DECISION.value
     is_ready: bool = True  # false for an evaluation in which nobody has written yet
+    item_id: int | None = None  # of the agenda item from which a free item was read
 
     @property
     def outcomes(self) -> Mapping[str, str]:
@@ -92,16 +94,12 @@ class PendingItem:
 def list_pending_items(read: UnitOfWork, unit: str) -> list[PendingItem]:
     """Return the pending items that are on no open agenda.
 
-    They include the free items that the last meeting left undecided.
+    They include the free items that any meeting left undecided or deferred, until they are resolved or withdrawn.
     """
-    finished = (
-        select(Meeting).where(Meeting.unit == unit, Meeting.stage.not_in(OPEN_STAGES)).order_by(Meeting.id.desc())
-    )
-    last_meeting = read.session.scalar(finished.limit(1))
     pending_items = [
         *_pending_tasks(read, unit),
         *_pending_evaluations(read, unit),
-        *_pending_free_items(last_meeting.items if last_meeting else ()),
+        *_waiting_free_items(read.session, unit),
     ]
     is_taken = AgendaItem.outcome.not_in(["", DEFER]) | (Meeting.stage.in_(OPEN_STAGES) & (AgendaItem.outcome == ""))
     agenda_query = (
@@ -127,7 +125,7 @@ def pending_items_of(read: UnitOfWork, meeting: Meeting) -> dict[int, PendingIte
     pending_items = (
         *_pending_tasks(read, meeting.unit),
         *_pending_evaluations(read, meeting.unit),
-        *_pending_free_items(meeting.items),
+        *_unsettled_free_items(read.session, meeting),
     )
     by_key = {pending_item.key: pending_item for pending_item in pending_items}
     return {item.id: by_key[item.source] for item in meeting.items if item.source in by_key and not item.outcome}
@@ -173,12 +171,50 @@ def is_resolution_task(read: UnitOfWork, task: Task, unit: str) -> bool:
     return bool(_decision_fields(read, task))
 
 
-def _pending_free_items(items: Sequence[AgendaItem]) -> Iterator[PendingItem]:
-    return (
-        PendingItem(item.source, item.title, item.summary, section=item.section)
-        for item in items
-        if item.source.startswith(FREE_ITEM_PREFIX)
+def _waiting_free_items(session: Session, unit: str) -> Iterator[PendingItem]:
+    """Yield the unit's unsettled free items, oldest first.
+
+    The latest agenda item with the same heading and words stands for the earlier ones, whether it was carried over or
+    typed again.
+    """
+    later = aliased(AgendaItem)
+    later_meeting = aliased(Meeting)
+    is_repeated = exists().where(
+        later_meeting.unit == unit,
+        later.meeting_id == later_meeting.id,
+        later.meeting_id > AgendaItem.meeting_id,
+        later.source.startswith(FREE_ITEM_PREFIX),
+        later.section == AgendaItem.section,
+        later.title == AgendaItem.title,
+        later.summary == AgendaItem.summary,
     )
+    query = (
+        select(AgendaItem)
+        .join(Meeting)
+        .where(Meeting.unit == unit, AgendaItem.source.startswith(FREE_ITEM_PREFIX), ~_is_settled(), ~is_repeated)
+    )
+    return map(_free_item, session.scalars(query.order_by(AgendaItem.id).limit(_MAX_FREE_ITEMS)))
+
+
+def _unsettled_free_items(session: Session, meeting: Meeting) -> Iterator[PendingItem]:
+    """Yield the free items of an agenda that are still to be decided.
+
+    Returned minutes can reopen an agenda with an item that was resolved or withdrawn in the meantime.
+    """
+    query = select(AgendaItem).where(
+        AgendaItem.meeting_id == meeting.id, AgendaItem.source.startswith(FREE_ITEM_PREFIX), ~_is_settled()
+    )
+    return map(_free_item, session.scalars(query))
+
+
+def _is_settled() -> ColumnElement[bool]:
+    """Return the condition that an item is withdrawn, or resolved at any meeting. A deferred item is neither."""
+    same = aliased(AgendaItem)
+    return exists().where(same.source == AgendaItem.source, same.is_withdrawn | same.outcome.not_in(["", DEFER]))
+
+
+def _free_item(item: AgendaItem) -> PendingItem:
+    return PendingItem(item.source, item.title, item.summary, section=item.section, item_id=item.id)
 
 
 def _pending_tasks(read: UnitOfWork, unit: str) -> Iterator[PendingItem]:

@@ -44,6 +44,13 @@ def readable_meeting(session: Session, meeting_id: int, access: ParticipationAcc
     return meeting
 
 
+def readable_item(session: Session, item_id: int, access: ParticipationAccess) -> tuple[Meeting, AgendaItem]:
+    """Return an agenda item with its meeting, or raise `MeetingNotFound`."""
+    if not is_valid_id(item_id) or (item := session.get(AgendaItem, item_id)) is None:
+        raise MeetingNotFound
+    return readable_meeting(session, item.meeting_id, access), item
+
+
 def get_agenda_item(meeting: Meeting, item_id: int) -> AgendaItem:
     """Return an item of a meeting, or raise `MeetingNotFound`."""
     if (item := next((item for item in meeting.items if item.id == item_id), None)) is None:

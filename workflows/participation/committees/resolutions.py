@@ -15,7 +15,12 @@ from saanphaen.workflows.core.errors import ensure_possible
 from saanphaen.workflows.core.form_values import text
 from saanphaen.workflows.participation.committees import errors
 from saanphaen.workflows.participation.committees.agenda import validate_text
-from saanphaen.workflows.participation.committees.models import AgendaItem, Meeting, Resolution
+from saanphaen.workflows.participation.committees.attendance import (
+    mark_departures,
+    store_unrecorded_representatives,
+    with_present_list,
+)
+from saanphaen.workflows.participation.committees.models import AgendaItem, Meeting, Resolution, digest
 from saanphaen.workflows.participation.committees.pending_items import (
     DEFER,
     PendingItem,
@@ -39,6 +44,8 @@ class Attendance:
     representatives: Mapping[int, str]
     chair: int = 1
     guests: str = ""
+    # the IDs of resolved items whose attendance was recorded wrongly, and for which this list is right
+    corrected_items: Collection[int] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,32 +60,36 @@ class Notes:
 
 
 def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance) -> None:
-    """Record who is present now.
-
-    A member who attended a resolution and is no longer present is recorded as having left early.
-    """
+    """Record who is present now. A resolution keeps the people that it stored, unless its item is to be corrected."""
     meeting = lock_meeting_at_step(uow, meeting_id, HOLD)
     ensure_possible(why_not_record_attendance(meeting, day_of(uow.now), is_in_session=True))
     refresh_holders(uow.session, meeting)
-    voted = {seat for item in meeting.items if (resolution := item.resolution) for seat in resolution.attending}
-    attending = set()
+    store_unrecorded_representatives(meeting)
     for member in meeting.members:
-        name = validate_text(
+        member.representative = validate_text(
             attendance.representatives.get(member.seat, ""), f"representative_{member.seat}", MAX_LINE_LENGTH
         )
-        if name or member.seat in attendance.present:
-            member.presence = Presence.REPRESENTED if name else Presence.PRESENT
-            member.representative = name
-            attending.add(member.seat)
-        elif member.seat in voted:
-            member.presence = Presence.LEFT
+        if member.representative:
+            member.presence = Presence.REPRESENTED
         else:
-            member.presence = Presence.ABSENT
-            member.representative = ""
-    if attendance.chair not in attending:
+            member.presence = Presence.PRESENT if member.seat in attendance.present else Presence.ABSENT
+    if attendance.chair not in {member.seat for member in meeting.members if member.presence != Presence.ABSENT}:
         raise errors.NoChair(field="chair")
     meeting.guests = validate_text(attendance.guests, "guests")
     meeting.chair = attendance.chair
+    for item_id in attendance.corrected_items:
+        _correct_attendance(uow, meeting, get_agenda_item(meeting, item_id))
+    mark_departures(meeting)
+
+
+def _correct_attendance(uow: UnitOfWork, meeting: Meeting, item: AgendaItem) -> None:
+    """Give a resolution the present attendance list, if its chair and its vote totals fit that list."""
+    votes = item.resolution.votes if item.resolution else None
+    notes = Notes(recused=item.recused, chair=item.chair)
+    try:
+        _correct_resolution(uow, meeting, item, notes, votes, uses_present_list=True)
+    except (errors.NoChair, errors.VotesDiffer, errors.OutcomeWouldChange, errors.DissentWithoutVote) as error:
+        raise errors.AttendanceContradictsVote(field="corrected_items", number=meeting.number_of(item)) from error
 
 
 def save_notes(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes) -> None:
@@ -92,15 +103,33 @@ def save_notes(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes) -> 
         _write_recusals(meeting, item, notes)
 
 
-def correct_vote(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes, votes: Votes | None) -> None:
-    """Correct a resolution's vote totals, recusals and chair.
+def correct_vote(
+    uow: UnitOfWork,
+    meeting_id: int,
+    item_id: int,
+    notes: Notes,
+    votes: Votes | None,
+    *,
+    uses_present_list: bool = False,
+) -> None:
+    """Correct a resolution's vote totals, recusals and chair, and with `uses_present_list` also who attended.
 
-    The resolution must keep its quorum and majority among the members who attended at the time.
+    The resolution must keep its quorum and majority among the members who attended.
     """
     meeting, item = _writable_item(uow, meeting_id, item_id)
+    store_unrecorded_representatives(meeting)
+    _correct_resolution(uow, meeting, item, notes, votes, uses_present_list=uses_present_list)
+    mark_departures(meeting)
+
+
+def _correct_resolution(
+    uow: UnitOfWork, meeting: Meeting, item: AgendaItem, notes: Notes, votes: Votes | None, *, uses_present_list: bool
+) -> None:
     if (resolution := item.resolution) is None:
         raise errors.WrongStage
-    before = _vote_record(item)
+    before = _vote_record(item, resolution)
+    if uses_present_list:
+        resolution = with_present_list(meeting, resolution)
     _write_recusals(meeting, item, notes)
     seats = {
         member.seat: Presence.PRESENT if member.seat in resolution.attending else Presence.ABSENT
@@ -115,14 +144,14 @@ def correct_vote(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes, v
         _check_procedure(meeting, item, votes)
     except errors.NotCarried as error:
         raise errors.OutcomeWouldChange(field="in_favour") from error
-    if (after := _vote_record(item)) != before:
+    if (after := _vote_record(item, corrected)) != before:
         attest(uow.session, "vote_corrected", {"item": item.id, "before": before, "after": after}, by=uow.actor)
 
 
-def _vote_record(item: AgendaItem) -> str:
-    return dump_payload(
-        {"recused": item.recused, "chair": item.chair, "votes": item.resolution and item.resolution.votes}
-    )
+def _vote_record(item: AgendaItem, resolution: Resolution) -> str:
+    """Return what the audit trail keeps of a vote. It has only a hash of the representatives' names."""
+    attendance = {"attending": resolution.attending, "representatives": digest(resolution.representatives)}
+    return dump_payload({"recused": item.recused, "chair": item.chair, "votes": resolution.votes, **attendance})
 
 
 def _write_recusals(meeting: Meeting, item: AgendaItem, notes: Notes) -> None:
@@ -157,7 +186,8 @@ def resolve(
     label = pending_item.outcomes[outcome]
     comment, observations = (validate_text(text(answers, key), key) for key in ("comment", "observations"))
     wording = "\n".join(filter(None, (label, comment, observations)))
-    resolution = Resolution(wording, meeting.quorum(item), votes, meeting.quorum().voters)
+    sequence = max((earlier.sequence for earlier in meeting.resolutions), default=0) + 1
+    resolution = with_present_list(meeting, Resolution(wording, meeting.quorum(item), votes, sequence=sequence))
     item.outcome = outcome
     item.result = dump_payload(resolution)
     item.chair = item.chair or meeting.chair

@@ -15,7 +15,11 @@ from typing import TYPE_CHECKING, NamedTuple
 from sqlalchemy import delete
 
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.participation.invitations.errors import AlreadyCheckedIn, InvalidNumbers
+from saanphaen.workflows.participation.invitations.errors import (
+    AlreadyCheckedIn,
+    InvalidNumbers,
+    NoRepresentativeCheckedIn,
+)
 from saanphaen.workflows.participation.invitations.models import InvitationReply, WalkIn
 from saanphaen.workflows.participation.invitations.queries import (
     InviteeRecords,
@@ -26,8 +30,10 @@ from saanphaen.workflows.participation.invitations.queries import (
     name_key,
 )
 from saanphaen.workflows.participation.invitations.rules import (
+    get_or_create_contact,
     lock_meeting_for_staff,
     validate_choice,
+    validate_name,
     validate_uninvited_name,
 )
 from saanphaen.workflows.participation.opinions.rounds import Round
@@ -106,6 +112,16 @@ def set_presences(
     return conflicts
 
 
+def name_arrived_representative(uow: UnitOfWork, round_: Round, invitation_id: int, name: str) -> None:
+    """Enter or correct the name of a representative who is checked in. The invitee's reply stays as it is."""
+    lock_meeting_for_staff(uow, round_)
+    invitee = get_invitee(uow.session, round_.id, invitation_id)
+    if invitee.participation.presence != Presence.REPRESENTED:
+        raise NoRepresentativeCheckedIn(field="attending_representative")
+    name = validate_name(name, "attending_representative") if name.strip() else ""
+    get_or_create_contact(uow.session, invitee).arrived_representative = name
+
+
 def add_walk_in(uow: UnitOfWork, round_: Round, name: str, sector: str) -> bool:
     """Record somebody without an invitation. Return false if they are checked in already.
 
@@ -152,12 +168,15 @@ def _presence_on_arrival(invitee: InviteeRecords) -> str:
 
 
 def _record_presence(invitee: InviteeRecords, presence: str, arrived_at: dt.datetime | None = None) -> CheckIn:
-    """Store an invitee's presence.
+    """Store an invitee's presence, with the name that the reply gives to a representative at this moment.
 
     Only the check-in desk passes `arrived_at`, because the signed list may be entered days later.
     """
     participation = invitee.participation
-    if validate_choice(presence, Presence, "presence") == Presence.ABSENT:
+    validate_choice(presence, Presence, "presence")
+    if invitee.contact and presence != participation.presence:
+        invitee.contact.arrived_representative = invitee.representative if presence == Presence.REPRESENTED else ""
+    if presence == Presence.ABSENT:
         participation.presence = participation.arrived_at = None
         return CheckIn(CheckInResult.UNDONE, invitee)
     result = CheckInResult.REPEATED if participation.presence == presence else CheckInResult.ARRIVED

@@ -31,6 +31,13 @@ class InvalidEmail(DomainError):
     user_message = N_("Enter an email address such as office@example.go.th, or several with commas.")
 
 
+class NoRepresentativeCheckedIn(DomainError):
+    """Expected an invitee who is checked in through a representative."""
+
+    code = "invitation_no_representative_checked_in"
+    user_message = N_("No representative of this invitee is checked in. Check the representative in first.")
+
+
 class AlreadyCheckedIn(DomainError):
     """Somebody without an invitation was checked in under this name, for another sector."""
 

@@ -56,7 +56,8 @@ class InviteeContact(Base):
     __tablename__ = "invitation_contact"
 
     invitation_id: Mapped[Ref] = mapped_column(ForeignKey(Invitation.id, ondelete="CASCADE"), primary_key=True)
-    representative: Mapped[Txt] = mapped_column(default="")
+    representative: Mapped[Txt] = mapped_column(default="")  # as the reply names them
+    arrived_representative: Mapped[Txt] = mapped_column(default="", server_default="")  # as they were checked in
     email: Mapped[Txt] = mapped_column(default="")
     # The failed attempts. After sending, -n means that the mail server refused the last n addresses in `email`.
     attempts: Mapped[int] = mapped_column(default=0)

@@ -65,6 +65,13 @@ class InviteeRecords(NamedTuple):
         """The name of the person who comes in the invitee's place, if one was given."""
         return self.contact.representative if self.contact else ""
 
+    @property
+    def attending_representative(self) -> str:
+        """The name of the representative who was checked in. Until one is, it is the name in the reply."""
+        if self.contact and self.participation.presence == Presence.REPRESENTED:
+            return self.contact.arrived_representative
+        return self.representative
+
 
 class Headcount(NamedTuple):
     """The numbers of invitees and arrivals at a meeting."""
@@ -123,11 +130,15 @@ def list_invitees(session: Session, round_id: int, search: str = "") -> list[Inv
         abbreviation, dot, remainder = word.rpartition(".")
         word_key = name_key(word)
         parts = (name_key(abbreviation + dot), name_key(remainder))
-        keys = ((invitee, name_key(f"{invitee.invitation.name} {invitee.representative}")) for invitee in matches)
+        keys = ((invitee, _search_key(invitee)) for invitee in matches)
         matches = [
             invitee for invitee, key in keys if word in key or word_key in key or all(part in key for part in parts)
         ]
     return matches
+
+
+def _search_key(invitee: InviteeRecords) -> str:
+    return name_key(f"{invitee.invitation.name} {invitee.representative} {invitee.attending_representative}")
 
 
 def name_key(name: str) -> str:

@@ -2,6 +2,7 @@
 
 The arguments of `table` are the name, what anonymisation does to the rows, the text columns as `kind:column,…` groups,
 and a tuple of purpose, legal basis, readers and retention period. `BY_LAW` rows must be kept unchanged.
+An item's `result` names the representatives who were present at its resolution.
 """
 
 from __future__ import annotations

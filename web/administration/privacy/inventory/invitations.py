@@ -18,7 +18,7 @@ TABLES: Final = (
     table(
         "invitation_contact",
         Treatment.REPLACED,
-        "name:representative text:email",
+        "name:representative,arrived_representative text:email",
         ("inviting to a consultation", PUBLIC_TASK, _READERS, "SAANPHAEN_KEEP_CONTACTS days after the link expires"),
     ),
     table(

@@ -1,13 +1,13 @@
 """Builds the minutes of a committee meeting in Thai.
 
-They list the attendance and then each agenda item with its quorum, discussion and resolution. A meeting has a `sha256`
-only once its minutes are final.
+They list the attendance and then each agenda item with its quorum, voters, discussion and resolution. A meeting has a
+`sha256` only once its minutes are final.
 """
 
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Final
 
 from sqlalchemy.orm import Session
@@ -15,8 +15,9 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.organization.positions.capacities import names_of_people
 from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.participation.committees.attendance import Stay, present_at, present_now, stays, voters_on
 from saanphaen.workflows.participation.committees.minutes_format import MinutesFormat
-from saanphaen.workflows.participation.committees.models import AgendaItem, AgendaSection, Meeting, Member
+from saanphaen.workflows.participation.committees.models import AgendaItem, AgendaSection, Attendee, Meeting
 from saanphaen.workflows.participation.committees.quorum_and_votes import Presence, Quorum, Votes
 from saanphaen.workflows.participation.committees.seats import committee_name
 from saanphaen.workflows.plans.documents.print_orders import CODE_LENGTH
@@ -36,8 +37,9 @@ _BLANK: Final = "." * 50
 
 def build_minutes(session: Session, meeting: Meeting, today: dt.date, minutes_format: MinutesFormat) -> PrintableReport:
     """Return the minutes, which are marked as a draft until they are signed."""
-    blocks = [*_attendance_blocks(meeting), Heading(f"เริ่มประชุมเวลา {meeting.starts:%H.%M} น.")]
-    blocks += _agenda_blocks(meeting, minutes_format)
+    arrivals = stays(meeting) if minutes_format.names_voters else _seats_at_the_end(meeting)
+    blocks = [*_attendance_blocks(meeting, arrivals), Heading(f"เริ่มประชุมเวลา {meeting.starts:%H.%M} น.")]
+    blocks += _agenda_blocks(meeting, minutes_format, [stay.attendee for stay in arrivals])
     ends = f"{meeting.ends:%H.%M}" if meeting.ends else "." * 15
     names = names_of_people(session, [meeting.recorded_by, meeting.signed_by])
     blocks += [Heading(f"เลิกประชุมเวลา {ends} น."), f"ผู้จดรายงานการประชุม: {names.get(meeting.recorded_by, _BLANK)}"]
@@ -61,46 +63,83 @@ def introduce_item(item: AgendaItem, minutes_format: MinutesFormat) -> Iterator[
         yield "เอกสารของวาระนี้ปรับปรุงหลังออกหนังสือนัดประชุม"
 
 
-def _agenda_blocks(meeting: Meeting, minutes_format: MinutesFormat) -> Iterator[Block]:
+def _agenda_blocks(meeting: Meeting, minutes_format: MinutesFormat, everybody: Sequence[Attendee]) -> Iterator[Block]:
     for section, heading in HEADINGS.items():
         yield Heading(f"ระเบียบวาระที่ {section} {heading}")
         if not (items := meeting.items_in(section)):
             yield "ไม่มี"
         for item in items:
             yield Heading(f"{meeting.number_of(item)} {item.title}")
-            yield from (*introduce_item(item, minutes_format), *_describe_proceedings(meeting, item))
+            yield from introduce_item(item, minutes_format)
+            yield from _describe_participants(meeting, item, minutes_format, everybody)
+            yield from _describe_proceedings(item)
 
 
-def _attendance_blocks(meeting: Meeting) -> Iterator[Block]:
+def _seats_at_the_end(meeting: Meeting) -> list[Stay]:
+    """Return the attendance as minutes list it that became final before resolutions stored their voters."""
+    return [
+        Stay(
+            Attendee(member.seat, member.representative),
+            came_late=False,
+            left_early=member.presence == Presence.LEFT,
+            stepped_out=False,
+        )
+        for member in meeting.members
+        if member.presence != Presence.ABSENT
+    ]
+
+
+def _attendance_blocks(meeting: Meeting, arrivals: Sequence[Stay]) -> Iterator[Block]:
     columns = [ReportColumn("ที่", 6), ReportColumn("ตำแหน่ง", 40), ReportColumn("ชื่อ", 30), ReportColumn("หมายเหตุ", 24)]
-    for heading, absent in (("ผู้มาประชุม", False), ("ผู้ไม่มาประชุม", True)):
-        if members := [member for member in meeting.members if (member.presence == Presence.ABSENT) == absent]:
+    last_in_seat = {stay.attendee.seat: stay.attendee for stay in arrivals}
+    last_in_seat |= {attendee.seat: attendee for attendee in present_now(meeting)}
+    came = [_attendee_cells(meeting, stay, last_in_seat.get(meeting.chair)) for stay in arrivals]
+    absent = [[member.title, member.holder, ""] for member in meeting.members if member.seat not in last_in_seat]
+    for heading, rows in (("ผู้มาประชุม", came), ("ผู้ไม่มาประชุม", absent)):
+        if rows:
             yield Heading(heading)
-            yield ReportTable(
-                columns, [[number, *_member_cells(meeting, member)] for number, member in enumerate(members, 1)]
-            )
+            yield ReportTable(columns, [[number, *cells] for number, cells in enumerate(rows, 1)])
     if meeting.guests:
         yield Heading("ผู้เข้าร่วมประชุม")
         yield from filter(None, meeting.guests.splitlines())
 
 
-def _member_cells(meeting: Meeting, member: Member) -> list[str]:
-    """Return a member's position, name and the remarks that apply (chair, representative, left early)."""
+def _attendee_cells(meeting: Meeting, stay: Stay, chair: Attendee | None) -> list[str]:
+    """Return an attendee's position, name and remarks: chair, representative, came late, stepped out, left early."""
+    attendee = stay.attendee
+    member = meeting.members[attendee.seat - 1]
     remarks = {
-        "ประธานในที่ประชุม": member.seat == meeting.chair,
-        "ผู้แทน": bool(member.representative),
-        "ออกก่อนเลิกประชุม": member.presence == Presence.LEFT,
+        "ประธานในที่ประชุม": attendee == chair,
+        "ผู้แทน": bool(attendee.representative),
+        "มาหลังเริ่มประชุม": stay.came_late,
+        "ไม่อยู่ในที่ประชุมบางวาระ": stay.stepped_out,
+        "ออกก่อนเลิกประชุม": stay.left_early,
     }
-    return [member.title, member.representative or member.holder, " ".join(filter(remarks.get, remarks))]
+    return [member.title, attendee.representative or member.holder, " ".join(filter(remarks.get, remarks))]
 
 
-def _describe_proceedings(meeting: Meeting, item: AgendaItem) -> Iterator[str]:
+def _describe_participants(
+    meeting: Meeting, item: AgendaItem, minutes_format: MinutesFormat, everybody: Sequence[Attendee]
+) -> Iterator[str]:
+    """Yield who was recused from an item and who chaired it, its quorum, and who voted."""
     labels = {member.seat: member.label for member in meeting.members}
+    is_other_chair = item.chair not in {0, meeting.chair}
+    if minutes_format.names_voters:
+        present = present_at(meeting, item.resolution) if item.resolution else present_now(meeting)
+        labels |= {attendee.seat: meeting.label_of(attendee) for attendee in present}
+        has_chair_changed = sum(attendee.seat == item.chair for attendee in everybody) > 1
+        is_other_chair |= has_chair_changed
     if item.recused:
         yield f"กรรมการที่มีส่วนได้เสียและไม่ร่วมพิจารณา: {', '.join(labels[seat] for seat in item.recused)}"
-    if item.chair not in {0, meeting.chair}:
+    if is_other_chair:
         yield f"ประธานในวาระนี้: {labels[item.chair]}"
     yield _describe_quorum(meeting.quorum(item))
+    if minutes_format.names_voters and (voters := voters_on(meeting, item)):
+        names = "ผู้มาประชุมทุกคน" if voters == everybody else ", ".join(map(meeting.label_of, voters))
+        yield f"ผู้ร่วมลงมติ: {names}"
+
+
+def _describe_proceedings(item: AgendaItem) -> Iterator[str]:
     if item.discussion:
         yield from filter(None, f"สรุปการอภิปราย: {item.discussion}".splitlines())
     if resolution := item.resolution:

@@ -81,7 +81,8 @@ def hold_meeting(
         agenda.add_pending_items(uow, meeting_id, keys)
         meetings.call(uow, meeting_id)
         # Everybody attends, and one member sends a representative.
-        record_attendance(uow, meeting_id, Attendance([member.seat for member in meeting.members], {3: "ผู้แทน (สมมติ)"}))
+        seats = [member.seat for member in meeting.members]
+        record_attendance(uow, meeting_id, Attendance(seats, {3: "ผู้แทน (สมมติ)"}))
         agenda_items = pending_items_of(uow, meeting)
     for item_id, agenda_item in agenda_items.items():
         pause()
@@ -89,6 +90,8 @@ def hold_meeting(
             resolve(uow, meeting_id, item_id, answers[agenda_item.task.id] if agenda_item.task else {"outcome": "note"})
     pause()
     with engine.unit_of_work(secretary) as uow:
+        # The represented member arrives after the last resolution, so the minutes name both people.
+        record_attendance(uow, meeting_id, Attendance(seats, {}))
         meetings.close(uow, meeting_id, closing_time(uow.now))
         task = MEETING.open_task(uow, uow.session.get_one(Meeting, meeting_id), SIGN)
     assert task is not None

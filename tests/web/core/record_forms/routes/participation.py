@@ -2,7 +2,7 @@
 
 from saanphaen.web.participation.committees.forms import RescheduleForm, SeatsForm
 from saanphaen.web.participation.committees.session_forms import AttendanceForm, ItemForm
-from saanphaen.web.participation.invitations.forms import EmailForm, ReplyForm
+from saanphaen.web.participation.invitations.forms import ArrivalForm, EmailForm, ReplyForm
 from saanphaen.web.participation.opinions.forms import CorrectOpinionForm, ForumForm
 from saanphaen.web.participation.opinions.topics.forms import AssignmentForm
 from saanphaen.web.participation.stakeholders.forms import EditOrganisationForm, QuotasForm
@@ -10,6 +10,7 @@ from tests.web.core.record_forms.routes import ADDS, CHANGES_STATE, NoOverwrite,
 
 _REGISTER = "test_older_forms_of_the_register_keep_a_colleagues_values"
 _INVITEE = "test_an_older_page_does_not_replace_an_invitees_own_reply_or_address"
+_ARRIVAL = "test_a_changed_reply_does_not_rename_a_representative_who_is_checked_in"
 _MEETING = "test_older_forms_of_a_meeting_keep_a_colleagues_values"
 _NOTES = "test_older_pages_do_not_replace_attendance_or_notes"
 _TOPICS = "test_topics_are_renamed_merged_and_removed_and_a_reply_comes_after_the_end"
@@ -28,7 +29,11 @@ ROUTES = {
         "draft_version", "test_planning_names_who_is_missing_and_creates_no_work_for_invitees_without_accounts"
     ),
     "invitations.add": ADDS,
-    "invitations.change": (Versioned(ReplyForm, _INVITEE), Versioned(EmailForm, _INVITEE)),
+    "invitations.change": (
+        Versioned(ReplyForm, _INVITEE),
+        Versioned(EmailForm, _INVITEE),
+        Versioned(ArrivalForm, _ARRIVAL),
+    ),
     "invitations.arrive": NoOverwrite("It records who stands at the desk now, and answers with that person's state."),
     "invitations.walk_in": NoOverwrite("It adds or removes one visitor, and changes no stored value."),
     "invitations.save_list": OwnVersion("shown", "test_an_older_list_keeps_a_presence_that_the_desk_recorded"),

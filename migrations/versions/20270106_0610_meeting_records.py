@@ -1,0 +1,30 @@
+"""Record the representative who was checked in, and the withdrawal of a typed agenda item.
+
+After a downgrade, the minutes of a consultation take a representative's name from the reply again.
+"""
+
+from __future__ import annotations
+
+import sqlalchemy as sa
+from alembic import op
+
+revision = "20270106_0610"
+down_revision = "20270105_2200"
+branch_labels = None
+depends_on = None
+
+
+def upgrade() -> None:
+    op.add_column("committee_item", sa.Column("is_withdrawn", sa.Boolean(), nullable=False, server_default=sa.false()))
+    op.add_column(
+        "invitation_contact", sa.Column("arrived_representative", sa.Text(), nullable=False, server_default="")
+    )
+    op.execute(
+        "UPDATE invitation_contact SET arrived_representative = representative "
+        "WHERE invitation_id IN (SELECT invitation_id FROM invitation_participation WHERE presence = 'represented')"
+    )
+
+
+def downgrade() -> None:
+    op.drop_column("invitation_contact", "arrived_representative")
+    op.drop_column("committee_item", "is_withdrawn")
