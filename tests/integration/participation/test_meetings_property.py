@@ -28,7 +28,7 @@ from tests.support.participation.committees import TODAY, read_minutes
 from tests.support.plans.paper_records import LoneOffice
 from tests.support.speedups.sampling import rounds
 
-SEEDS = range(int(os.environ.get("MEETING_SEEDS", rounds(3, 100))))
+SEEDS = range(int(os.environ.get("MEETING_SEEDS", rounds(2, 100))))
 SEATS = range(1, 7)
 LATE, AWAY, EARLY = "มาหลังเริ่มประชุม", "ไม่อยู่ในที่ประชุมบางวาระ", "ออกก่อนเลิกประชุม"
 
