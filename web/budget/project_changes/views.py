@@ -186,7 +186,7 @@ def record(change_id: int) -> ResponseReturnValue:
 
 @blueprint.post("/project-changes/<int:change_id>/lower-compensation")
 @signed_in
-@describe_route(_l("Lower the compensation"), expect.UNIT_PLANNERS.checked)
+@describe_route(_l("Lower the compensation"), expect.UNIT_PLANNERS)
 def lower_compensation(change_id: int) -> ResponseReturnValue:
     """Lower a transferred compensation to what is still owed."""
     confirm_outcome(

@@ -54,7 +54,8 @@ def describe_route(
         expected: Who should be able to use the view, usually a constant of `expect`.
         post: The expectation for POST, if it differs from that for GET.
         post_label: The label for POST, if it differs from that for GET.
-        trace: What the application records about a GET request, which otherwise must write nothing.
+        trace: What the application records about a GET request, which otherwise may write only the hash of a
+            printed file.
         heading: The heading in the access table, if it differs from that of the blueprint.
     """
     description = _Description(

@@ -70,7 +70,7 @@ class ChangeSelection(QueryOrAction):
 
 @blueprint.get("/changes")
 @signed_in
-@describe_route(_l("The changes to the content of a plan"), expect.DRAFT_EDITORS)
+@describe_route(_l("The changes to the content of a plan"), expect.DRAFT_HISTORY_READERS)
 def changes(cycle: str, unit: str) -> str:
     """List the changes, newest first. `about` limits them to one object and its parts, and `person` to one author."""
     actor = current_user.actor
