@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import pytest
 from flask import Flask, render_template_string, url_for
 from flask_babel import force_locale
 
 from saanphaen.web.core.http.url_cache import with_query
+from saanphaen.web.core.text.formatting import quantity
 from tests.support.web import Office
 
 SHOWN = '{{ _("Search everything") }}|{{ _("done %(when)s", when=when) }}|{{ url_for("tasks.inbox") }}'
@@ -33,3 +35,9 @@ def test_addresses_follow_the_place_under_which_the_site_is_reached(office: Offi
     with office.app.test_request_context("/", environ_overrides={"SCRIPT_NAME": "/plan"}):
         for query in ({"q": "ก &=#+%/:~", "due": None, "seen": 0}, {"q": None}):
             assert with_query("tasks.inbox", **query) == url_for("tasks.inbox", **query)
+
+
+@pytest.mark.parametrize(("language", "expected"), [("th", "ร้อยละ 86.3"), ("en", "86.3%")])
+def test_a_percentage_follows_the_word_order_of_the_language(office, language, expected):
+    with office.app.test_request_context(), force_locale(language):
+        assert quantity("86.3", "ร้อยละ") == expected
