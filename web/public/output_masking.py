@@ -30,6 +30,7 @@ from saanphaen.workflows.core.personal_data.masking import PUBLIC_OUTPUT
 PUBLIC_ON_PURPOSE: Final = {
     "dataset_contact": "The office publishes its email address with its data.",
     "forum_notes": "The office tells citizens how to reach it about a meeting.",
+    "office_phone": "A planner has confirmed that this number in an answer is an office's.",
     "released_opinion": "A moderator has read and released exactly this wording.",
     "own_words": "The sender reads what they sent, on a page that is not shared.",
     "reference": "The digits of a random reference or a hash can look like a phone or ID number by chance.",

@@ -27,13 +27,12 @@ from saanphaen.workflows.budget.monitoring.releases.queries import released_prom
 from saanphaen.workflows.core.personal_data.masking import PUBLIC
 from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.participation.opinions import contacts, public_queries
-from saanphaen.workflows.participation.opinions.answers.report import answer_rows
+from saanphaen.workflows.participation.opinions.answers.report import answers_to_opinions
 from saanphaen.workflows.participation.opinions.errors import RoundNotOpen
 from saanphaen.workflows.participation.opinions.intake import public_submission
 from saanphaen.workflows.participation.opinions.intake.receipts import find_opinion, format_code
 from saanphaen.workflows.participation.opinions.public_stages import PublicStage, stage_progress_of
 from saanphaen.workflows.participation.opinions.rounds import Round
-from saanphaen.workflows.plans.models import OpinionGroup
 from saanphaen.workflows.plans.states import FINAL_STATES
 
 if TYPE_CHECKING:
@@ -146,9 +145,7 @@ def _render_receipt(read: Reading, code: str, form: OpinionForm) -> str:
         done=ReceiptQuery().done,
         place=thai_area_name(opinion.area) if opinion.area else "",
         entry=find_entry(session, round_, opinion.about, opinion.passage)[1],
-        group=answer_rows(session, round_, OpinionGroup.id == opinion.group_id)[0]
-        if is_answered and opinion.group_id
-        else None,
+        group=answers_to_opinions(session, round_, [opinion]).get(opinion.id),
         # the published progress of the projects that the answer promised
         promises=released_promises(session, opinion.group_id) if is_answered and opinion.group_id else [],
         is_over=round_.is_final or round_.document.state in FINAL_STATES,

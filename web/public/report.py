@@ -17,12 +17,13 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import public
 from saanphaen.web.participation.opinions.report_files import REPORT_FILE_RULE, load_report_content, report_download
 from saanphaen.web.public.blueprint import ROUND_PATH, blueprint, cacheable_response
-from saanphaen.web.public.output_masking import masked
+from saanphaen.web.public.output_masking import masked, public_on_purpose
 from saanphaen.web.public.paging import ListQuery, paginate_by_length
 from saanphaen.workflows.budget.monitoring.releases.queries import released_promises
 from saanphaen.workflows.participation.opinions import public_queries
 from saanphaen.workflows.participation.opinions.answers.groups import get_group
 from saanphaen.workflows.participation.opinions.answers.lost_effects import list_lost_effects
+from saanphaen.workflows.participation.opinions.answers.office_phones import office_phones_of_round
 from saanphaen.workflows.participation.opinions.answers.report import (
     answer_row_index,
     answer_rows,
@@ -90,6 +91,8 @@ def report_file(unit: str, cycle: str, number: int, suffix: str) -> Response:
     """Download the table as a file, or show a waiting page while the file is being generated."""
     with reading() as read:
         round_ = _published_round(read, unit, cycle, number)
+        for phone in office_phones_of_round(read.session, round_):
+            public_on_purpose(phone, "office_phone")
         forms = masked(load_report_content(read, round_))
         waiting_page = render_template("public/report_coming.html", heard=round_)
     response = report_download(forms, suffix)

@@ -1,6 +1,6 @@
-"""Emails the senders of opinions who left an address.
+"""Emails the citizens and invitees who gave opinions, if their address is known.
 
-They are notified when the answers are published, and when a promised change is dropped from the plan or restored.
+They are notified when the answers are published or corrected, and when a promised change is dropped or restored.
 
 Anybody can enter a stranger's address, so an email never contains text that the sender wrote.
 """
@@ -22,10 +22,13 @@ from typing_extensions import override
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.core.encryption import cipher_for_settings
-from saanphaen.web.core.outbound.smtp import compose_email
+from saanphaen.web.core.outbound.smtp import MailRefused, compose_email
 from saanphaen.web.notifications.delivery.email_queue import EmailQueue, Outcome
 from saanphaen.web.organization.accounts.invites.link_emails import has_mail
+from saanphaen.web.participation.invitations.page import personal_url
 from saanphaen.web.public.blueprint import full_address
+from saanphaen.workflows.core.typed_values.email_addresses import is_email_address, split_addresses
+from saanphaen.workflows.participation.invitations.queries import find_invitee
 from saanphaen.workflows.participation.opinions import contacts
 from saanphaen.workflows.participation.opinions.public_queries import as_public
 from saanphaen.workflows.participation.opinions.rounds import round_of
@@ -46,7 +49,7 @@ def encrypt_contact(settings: Settings, address: str, code: str) -> contacts.Enc
 
 
 class Teller(EmailQueue[tuple[int, str], contacts.DueEmail]):
-    """Emails citizens when the answers to their opinions are published."""
+    """Emails citizens and invitees when the answers to their opinions are published."""
 
     failure_event = offline_event = "telling_failed"
     failure_level = logging.ERROR
@@ -79,26 +82,17 @@ class Teller(EmailQueue[tuple[int, str], contacts.DueEmail]):
     @override
     def _compose(self, due: contacts.DueEmail, /) -> EmailMessage:
         settings = self._settings
-        cipher = cipher_for_settings(self._settings)
-        decrypted = [
-            (cipher.unseal(sealed, purpose=_PURPOSE).split(), is_admitted) for sealed, is_admitted in due.contacts
-        ]
-        (receiver, _code), _is_admitted = decrypted[0]
-        codes = [code for (address, code), is_admitted in decrypted if is_admitted and address == receiver]
         with self._engine.reading() as read:
             round_ = as_public(read.session, round_of(read.session, due.round_id), now=read.now)
-            subject = _("The answers to opinions on %(plan)s are published", plan=round_.document.title)
+            receivers, links = _for_invitee(read.session, due) if due.invitee_email else _for_citizen(settings, due)
+            subject = _subject(due, round_.document.title)
             message_id = f"answers.{due.round_id}.{due.mailbox}"
             if due.changed_at:
-                subject = _("%(plan)s has changed on a point that you raised", plan=round_.document.title)
                 message_id += f".{due.changed_at.timestamp():.0f}"
             lines = [
                 subject,
-                *(f"{_('Read your answer')}\n{full_address(url_for('public.receipt', code=code))}" for code in codes),
-                _("Do not forward this email: whoever has its links can withdraw your opinion."),
-                f"{_('Look up your answer with your receipt code')}\n{full_address(url_for('public.find_receipt'))}",
+                *links,
                 f"{_('What you said, what we did')}\n{full_address(url_for('public.report', **round_.at))}",
-                _("This address was given with an opinion. If that was not you, there is nothing to do."),
                 _(
                     "We email you the answer and delete the address %(days)s days later. If your opinion is accepted, "
                     "we keep it until the plan is final, to tell you of changes.",
@@ -108,9 +102,41 @@ class Teller(EmailQueue[tuple[int, str], contacts.DueEmail]):
             return compose_email(
                 sender=settings.mail_from,
                 name=round_.unit.name_th,
-                receivers=[receiver],
+                receivers=receivers,
                 subject=subject,
                 text="\n\n".join(lines),
                 message_id=message_id,
                 headers={"Auto-Submitted": "auto-generated"},
             )
+
+
+def _subject(due: contacts.DueEmail, plan: str) -> str:
+    if due.is_correction:
+        return str(_("The answer to your opinion on %(plan)s has been corrected", plan=plan))
+    if due.changed_at:
+        return str(_("%(plan)s has changed on a point that you raised", plan=plan))
+    return str(_("The answers to opinions on %(plan)s are published", plan=plan))
+
+
+def _for_citizen(settings: Settings, due: contacts.DueEmail) -> tuple[list[str], list[str]]:
+    """Return the receiver, and the paragraphs that lead to their receipts."""
+    cipher = cipher_for_settings(settings)
+    decrypted = [(cipher.unseal(sealed, purpose=_PURPOSE).split(), is_admitted) for sealed, is_admitted in due.contacts]
+    (receiver, _code), _is_admitted = decrypted[0]
+    codes = [code for (address, code), is_admitted in decrypted if is_admitted and address == receiver]
+    return [receiver], [
+        *(f"{_('Read your answer')}\n{full_address(url_for('public.receipt', code=code))}" for code in codes),
+        _("Do not forward this email: whoever has its links can withdraw your opinion."),
+        f"{_('Look up your answer with your receipt code')}\n{full_address(url_for('public.find_receipt'))}",
+        _("This address was given with an opinion. If that was not you, there is nothing to do."),
+    ]
+
+
+def _for_invitee(session: Session, due: contacts.DueEmail) -> tuple[list[str], list[str]]:
+    """Return the receivers, and their personal link unless staff have cancelled or replaced it."""
+    invitee = find_invitee(session, due.invitation_id) if due.invitation_id else None
+    links = [f"{_('Read your answer')}\n{personal_url(invitee)}"] if invitee and not invitee.link.revoked_at else []
+    receivers = [address for address in split_addresses(due.invitee_email) if is_email_address(address)]
+    if not receivers:
+        raise MailRefused("invalid_address", final=True)
+    return receivers, links

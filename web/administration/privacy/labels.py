@@ -145,6 +145,7 @@ TABLE_LABELS: Final[dict[str, LazyString]] = {
     "plan_invitation": _l("Invitations to consultations"),
     "plan_opinion": _l("Opinions and answers to them"),
     "plan_opinion_group": _l("Answers to topics of opinions"),
+    "opinion_correction": _l("Answers that were corrected"),
     "opinion_effect": _l("What accepted opinions have changed"),
     "opinion_loss_reason": _l("Reasons why a plan no longer follows an answer"),
     "opinion_act": _l("Work in a register of opinions"),

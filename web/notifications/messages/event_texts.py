@@ -76,7 +76,10 @@ def describe_answered_opinions(facts: Mapping[str, object], unit: str) -> str:
     if facts.get("withdrawn"):
         return str(_("%(unit)s has withdrawn its answers to your opinions, and will answer again.", unit=unit))
     counts = mapping(facts.get("answers"))
-    answers = ", ".join(f"{label} {counts[code]}" for code, label in labels.DISPOSITIONS.items() if code in counts)
+    outcomes = {**labels.DISPOSITIONS, "withheld": _("withheld with a reason")}
+    answers = ", ".join(f"{label} {counts[code]}" for code, label in outcomes.items() if code in counts)
+    if facts.get("corrected"):
+        return str(_("%(unit)s has corrected its answer to your opinion: %(answers)s.", unit=unit, answers=answers))
     return str(_("%(unit)s has answered your opinions on its draft: %(answers)s.", unit=unit, answers=answers))
 
 

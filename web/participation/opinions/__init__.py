@@ -16,6 +16,6 @@ from saanphaen.web.participation.opinions import (  # noqa: F401  # each adds it
 )
 from saanphaen.web.participation.opinions.task_panels import install_panels
 from saanphaen.web.participation.opinions.topics import actions as topics_actions  # noqa: F401
-from saanphaen.web.participation.opinions.topics import answers, effects, sorting  # noqa: F401  # each adds its pages
+from saanphaen.web.participation.opinions.topics import answers, corrections, effects, sorting  # noqa: F401
 
 __all__ = ["install_panels"]

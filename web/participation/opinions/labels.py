@@ -26,6 +26,10 @@ TOPIC_ACTIONS: Final = {
     "effect_dropped": _l("Remove this effect"),
     "loss_explained": _l("explained why a promised change was not kept"),
     "struck": _l("Redact personal data"),
+    "phones_confirmed": _l("Confirm the office's numbers"),
+    "corrected": _l("corrected the published answer"),
+    "moved_out": _l("moved opinions to another topic"),
+    "moved_in": _l("moved opinions here from another topic"),
     "replied": _l("recorded the office's reply"),
 }
 """The labels of the actions on a topic, other than answering it."""

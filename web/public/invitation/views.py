@@ -18,17 +18,21 @@ from saanphaen.web.core.inputs import Button, Code, Parameter, Query
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.organization.accounts.invites.link_emails import has_mail
 from saanphaen.web.participation.invitations import labels
 from saanphaen.web.participation.invitations.page import personal_url
 from saanphaen.web.public.blueprint import blueprint, private_response
 from saanphaen.web.public.forms import PublicForm
 from saanphaen.web.public.invitation.closed import link_closed
 from saanphaen.workflows.participation.invitations import replies
+from saanphaen.workflows.participation.invitations.comments import comments_of, invitee_awaiting_answers
 from saanphaen.workflows.participation.invitations.errors import InvalidEntry, MeetingClosed, TooManyComments
 from saanphaen.workflows.participation.invitations.queries import is_meeting_open
+from saanphaen.workflows.participation.opinions.answers.report import answers_to_opinions
 from saanphaen.workflows.participation.opinions.public_queries import as_public
 from saanphaen.workflows.participation.opinions.rounds import round_of
 from saanphaen.workflows.plans.queries.letters import invitation_of
+from saanphaen.workflows.plans.states import FINAL_STATES
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -56,7 +60,7 @@ class InvitationQuery(Query):
 @public
 @describe_route(_l("Your invitation to the consultation"), expect.PUBLIC_RECORD)
 def invitation(code: str) -> Response:
-    """Show the invitation of a valid link."""
+    """Show the invitation of a valid link, and the answers to its comments even after it has expired."""
     return _render_invitation(code, InvitationForm(), HTTPStatus.OK, outcome=InvitationQuery().done)
 
 
@@ -108,8 +112,11 @@ def _render_invitation(
     settings = composition().settings
     with reading() as read:
         invitee = replies.invitee_of_valid_link(read.session, code, settings.secret_key, read.now)
+        is_expired = invitee is None
+        invitee = invitee or invitee_awaiting_answers(read.session, code, settings.secret_key, read.now)
         if invitee is None:
             return link_closed()
+        comments = comments_of(read.session, invitee)
         round_ = round_of(read.session, invitee.invitation.consultation_id)
         details = invitation_of(read, round_.consultation)
         page = render_template(
@@ -120,8 +127,12 @@ def _render_invitation(
             code=code,
             expires_as_planned=invitee.link.is_valid(read.now),
             meeting_details=details,
-            is_open=is_meeting_open(read.session, round_),
-            comments=replies.comments_of(read.session, invitee),
+            is_expired=is_expired,
+            is_open=not is_expired and is_meeting_open(read.session, round_),
+            comments=comments,
+            answer_of=answers_to_opinions(read.session, round_, comments),
+            is_over=round_.is_final or round_.document.state in FINAL_STATES,
+            emails_answers=has_mail(settings) and bool(invitee.contact and invitee.contact.valid_addresses),
             qr=qr_code_svg(personal_url(invitee)),
             words=labels,
             outcome=outcome,

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
+from itertools import groupby
 from typing import Any, Final
 
 from saanphaen.engine import mended
@@ -121,3 +122,12 @@ STAFF: Final = Profile()
 
 PLAN_TEXT: Final = Profile(mistyped=False)
 """Masks imported lists, and a plan's texts for its partners. Both may contain codes of 13 digits."""
+
+
+def mask_around(text: str, phones: Collection[str], mask: Callable[[str], str]) -> str:
+    """Apply `mask` to all of a text but these phone numbers. The words before one are then not taken for a name."""
+    if not phones:
+        return mask(text)
+    runs = groupby(STAFF.split_by_data_kind(text), key=lambda part: bool(part[1]) and part[0] in phones)
+    texts = ((is_kept, "".join(piece for piece, _kind in parts)) for is_kept, parts in runs)
+    return "".join(run if is_kept else mask(run) for is_kept, run in texts)

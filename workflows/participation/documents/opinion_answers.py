@@ -6,13 +6,16 @@ and its proof shows the changed lines. An effect is lost if a later edition no l
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Iterator, Mapping
 from decimal import Decimal
 from typing import Final
 
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.participation.opinions.answers.changed_lines import ChangedLine
+from saanphaen.workflows.participation.opinions.answers.earlier_answers import list_corrections, report_before
 from saanphaen.workflows.participation.opinions.answers.effect_status import EffectState, EffectStatus
 from saanphaen.workflows.participation.opinions.answers.report import AnswerRow, answer_rows
 from saanphaen.workflows.participation.opinions.process.unanswered_check import tally_opinions
@@ -74,9 +77,11 @@ def status_lines(row: AnswerRow, status: EffectStatus) -> list[str]:
     return lines
 
 
-def build_answers_sheet(session: Session, round_: Round, edition: int | None = None) -> Sheet:
+def build_answers_sheet(
+    session: Session, round_: Round, edition: int | None = None, sealed_at: dt.datetime | None = None
+) -> Sheet:
     """Return the table. Its last column gives the status of the effects in `edition`, by default the current one."""
-    rows = answer_rows(session, round_, edition=edition)
+    rows = answer_rows(session, round_, edition=edition, sealed_at=sealed_at)
     consultation = round_.consultation
     status = next((effect_status for row in rows for _proof, effect_status in row.effects if effect_status), None)
     columns = list(_COLUMN_WIDTHS)
@@ -89,7 +94,7 @@ def build_answers_sheet(session: Session, round_: Round, edition: int | None = N
         form="" if consultation.published_at else "ร่าง ยังไม่เผยแพร่",
         name=name,
         title=[f"{TITLE} {name}", round_.document.title],
-        lines=list(_summary_lines(session, round_)),
+        lines=list(_summary_lines(session, round_, sealed_at)),
         tables=[Table([_COLUMN_WIDTHS[column] for column in columns], [headings], cells, SMALL_TEXT_SCALE)],
         notes=[],
         wide=True,
@@ -97,15 +102,16 @@ def build_answers_sheet(session: Session, round_: Round, edition: int | None = N
 
 
 def build_answers_annex(session: Session, consultation: Consultation, edition: Edition) -> Sheet:
-    """Return the table as an annex of an edition's plan book."""
+    """Return the table as an annex of an edition's plan book, without the corrections since its sealing."""
     document = session.get_one(Document, consultation.document_id)
-    return build_answers_sheet(session, Round(consultation, document), edition.number)
+    return build_answers_sheet(session, Round(consultation, document), edition.number, edition.sealed_at)
 
 
-def _summary_lines(session: Session, round_: Round) -> Iterator[tuple[str, str]]:
+def _summary_lines(session: Session, round_: Round, sealed_at: dt.datetime | None) -> Iterator[tuple[str, str]]:
     totals = tally_opinions(session, round_)
+    extra = report_before(list_corrections(session, round_) if sealed_at else (), sealed_at).extra_dispositions(session)
     counts = (
-        f"{OUTCOME_LABELS[disposition] if disposition else 'ไม่มีคำตอบ'} {count:,}"
+        f"{OUTCOME_LABELS[disposition] if disposition else 'ไม่มีคำตอบ'} {count + extra[disposition]:,}"
         for disposition, count in totals.dispositions.items()
     )
     yield "ความเห็นที่นำมาพิจารณา", f"{sum(totals.ways.values()):,} ข้อ ({' · '.join(counts)})"
@@ -131,6 +137,10 @@ def _summary_lines(session: Session, round_: Round) -> Iterator[tuple[str, str]]
 
 def _answer_cells(number: int, row: AnswerRow) -> list[Cell]:
     reason = [row.reason, row.passed_to and f"ส่งต่อให้ {row.passed_to}", row.reply and f"หน่วยงานตอบว่า {row.reply}"]
+    if row.earlier_answers:
+        reason.append(f"แก้ไขคำตอบเมื่อวันที่ {format_date_or_blank(day_of(row.earlier_answers[0].corrected_at))}")
+    if row.regrouped_at:
+        reason.append(f"แก้ไขการจัดความเห็นเข้าเรื่องเมื่อวันที่ {format_date_or_blank(day_of(row.regrouped_at))}")
     effects = [
         text
         for proof, _status in row.effects

@@ -17,6 +17,7 @@ from saanphaen.workflows.core.jobs import uncertain_attempts
 from saanphaen.workflows.core.typed_values.email_addresses import split_addresses
 from saanphaen.workflows.imports.readers.values.emails import read_typed_addresses
 from saanphaen.workflows.participation.invitations import links
+from saanphaen.workflows.participation.invitations.comments import address_answers
 from saanphaen.workflows.participation.invitations.contacts import email_key
 from saanphaen.workflows.participation.invitations.errors import InvalidEmail
 from saanphaen.workflows.participation.invitations.models import InviteeContact, Participation
@@ -97,6 +98,7 @@ def send_link(uow: UnitOfWork, round_: Round, invitation_id: int, email: str) ->
     if not email.strip() and invitee.contact and invitee.contact.email:
         invitee.contact.email = ""
         _cancel_email(uow.session, invitee.contact)
+        address_answers(uow.session, invitee, uow.now)
         return
     addresses = read_typed_addresses(email) if len(email) <= MAX_NAME_LENGTH else []
     if not addresses:
@@ -110,6 +112,7 @@ def send_link(uow: UnitOfWork, round_: Round, invitation_id: int, email: str) ->
     contact.email = ", ".join(addresses)
     _cancel_email(uow.session, contact)
     contact.send_at = uow.now
+    address_answers(uow.session, invitee, uow.now)
 
 
 def revoke_link(uow: UnitOfWork, round_: Round, invitation_id: int) -> bool:
@@ -129,6 +132,7 @@ def reissue_link(uow: UnitOfWork, round_: Round, invitation_id: int) -> None:
     invitee.link.expires_at = _expiry(round_, uow.now)
     if invitee.contact:
         _cancel_email(uow.session, invitee.contact)
+    address_answers(uow.session, invitee, uow.now)
 
 
 def _cancel_email(session: Session, contact: InviteeContact) -> None:

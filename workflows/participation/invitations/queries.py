@@ -157,6 +157,12 @@ def get_invitee(session: Session, round_id: int, invitation_id: int) -> InviteeR
     raise NotFound("There is no such invitation.")
 
 
+def find_invitee(session: Session, invitation_id: int) -> InviteeRecords | None:
+    """Return the invitee of an invitation, if it still exists."""
+    row = session.execute(_INVITEES.where(Invitation.id == invitation_id)).first()
+    return InviteeRecords(*row) if row else None
+
+
 def find_by_code(session: Session, code: str, secret: str) -> InviteeRecords | None:
     """Return the invitee of a genuine code, even if the link is expired or revoked."""
     link = find_link(session, code, secret, purpose=CONSULTATION_LINK_PURPOSE)

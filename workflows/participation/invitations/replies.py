@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import datetime as dt
 import secrets
-from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.participation.invitations.comments import address_answers, comment_key_prefix, comments_of
 from saanphaen.workflows.participation.invitations.errors import TooManyComments
 from saanphaen.workflows.participation.invitations.models import InvitationReply
 from saanphaen.workflows.participation.invitations.queries import (
@@ -28,7 +27,6 @@ from saanphaen.workflows.participation.invitations.rules import (
 from saanphaen.workflows.participation.opinions.register import NewOpinion, add_opinions
 from saanphaen.workflows.participation.opinions.rounds import Round, round_of
 from saanphaen.workflows.plans.consultation.consultations import BEFORE
-from saanphaen.workflows.plans.models import Opinion
 from saanphaen.workflows.plans.states import OpinionChannel, OpinionState
 
 if TYPE_CHECKING:
@@ -117,20 +115,8 @@ def add_comment(session: Session, invitee: InviteeRecords, text: str, subject: s
         sector=invitation.sector,
         speaker=invitation.name,
         on_what=subject,
-        once=_idempotency_prefix(invitee) + secrets.token_hex(12),
+        once=comment_key_prefix(invitee) + secrets.token_hex(12),
     )
     add_opinions(session, round_, [new_opinion])
+    address_answers(session, invitee, now)
     return True
-
-
-def comments_of(session: Session, invitee: InviteeRecords) -> Sequence[Opinion]:
-    """Return the comments that were sent with an invitee's link."""
-    conditions = (
-        Opinion.consultation_id == invitee.invitation.consultation_id,
-        Opinion.once.startswith(_idempotency_prefix(invitee)),
-    )
-    return session.scalars(select(Opinion).where(*conditions).order_by(Opinion.id)).all()
-
-
-def _idempotency_prefix(invitee: InviteeRecords) -> str:
-    return f"invitation/{invitee.invitation.id}/"

@@ -1,8 +1,8 @@
 """Stores the email addresses of senders who want to be notified of the answers, and queues the emails.
 
-The addresses are encrypted (`sealed`) and stored separately from the opinions. `mailbox` is a keyed hash of the
-address, so that a person with several opinions gets one email. `next_at` is when an email is due, and `told_at` is when
-the sender was first notified.
+Citizens and invitees share this queue. A citizen's address is encrypted (`sealed`). `mailbox` is a keyed hash of the
+address, or names the invitation, so that a person with several opinions gets one email. `next_at` is when an email is
+due, and `told_at` is when the sender was first notified.
 
 A sender whose opinion was withheld in a flood of spam gets no email.
 """
@@ -44,8 +44,11 @@ class DueEmail(NamedTuple):
     mailbox: str
     attempt: int
     contacts: Sequence[tuple[str, bool]]  # each encrypted contact, and whether its opinion was admitted
-    # Set if the email reports that a promised change was dropped from the plan or restored.
-    changed_at: dt.datetime | None = None
+    # Set if the email reports a corrected answer, or that a promised change was dropped from the plan or restored.
+    changed_at: dt.datetime | None
+    is_correction: bool
+    invitee_email: str  # empty for a citizen
+    invitation_id: int | None  # set if the email may carry the invitee's link
 
     @property
     def key(self) -> str:
@@ -61,14 +64,35 @@ def store_contact(session: Session, opinion: Opinion, contact: EncryptedContact,
     )
 
 
+def store_invitee_contact(
+    session: Session, opinion: Opinion, invitation_id: int, email: str, *, has_link: bool, now: dt.datetime
+) -> None:
+    """Store or remove the contact for an invitee's comment. `has_link` says that the link was sent to `email`."""
+    delete_contact(session, opinion)
+    if email:
+        session.add(
+            Contact(
+                opinion_id=opinion.id,
+                sealed="",
+                mailbox=f"invitation.{invitation_id}",
+                invitee_email=email,
+                invitation_id=invitation_id if has_link else None,
+                attempts=0,
+                given_at=now,
+                next_at=now,
+                follows_plan=True,
+            )
+        )
+
+
 def has_contacts(session: Session) -> bool:
-    """Return whether any sender's email address is stored."""
-    return session.scalar(select(Contact.opinion_id).limit(1)) is not None
+    """Return whether any citizen's email address is stored."""
+    return session.scalar(select(Contact.opinion_id).filter_by(invitee_email="").limit(1)) is not None
 
 
-def queue_update(session: Session, group_ids: Collection[int], *, now: dt.datetime) -> None:
-    """Queue an email that notifies the senders in these topics that the plan has changed since their answer."""
-    members = select(Opinion.id).where(Opinion.group_id.in_(group_ids), IS_ADMITTED)
+def queue_update(session: Session, condition: ColumnElement[bool], *, now: dt.datetime) -> None:
+    """Queue an email that tells the senders of these opinions that their answer or the plan has changed."""
+    members = select(Opinion.id).where(condition, IS_ADMITTED)
     session.execute(
         update(Contact).where(Contact.opinion_id.in_(members)).values(next_at=now, changed_at=now, attempts=0)
     )
@@ -123,22 +147,43 @@ def lease_email(
     )
     failures = session.scalars(statement.values(next_at=until)).all()
     query = (
-        select(Contact.sealed, IS_ADMITTED, Contact.changed_at)
+        select(
+            Contact.sealed,
+            IS_ADMITTED,
+            Contact.changed_at,
+            Contact.invitee_email,
+            Contact.invitation_id,
+            Opinion.corrected_at,
+        )
         .join_from(Contact, Opinion)
         .where(_mailbox_condition(*round_and_mailbox))
     )
     rows = session.execute(
         query.order_by(Contact.changed_at.desc().nulls_last(), Opinion.id).limit(MAX_OPINIONS_PER_EMAIL)
     ).all()
-    contacts = [(row[0], row[1]) for row in rows]
-    return DueEmail(*round_and_mailbox, max(failures) + 1, contacts, rows[0].changed_at) if failures else None
+    if not failures:
+        return None
+    latest = rows[0]
+    return DueEmail(
+        *round_and_mailbox,
+        attempt=max(failures) + 1,
+        contacts=[(row[0], row[1]) for row in rows],
+        changed_at=latest.changed_at,
+        is_correction=latest.changed_at is not None and latest.changed_at == latest.corrected_at,
+        invitee_email=latest.invitee_email,
+        invitation_id=latest.invitation_id,
+    )
 
 
 def record_attempt(
     session: Session, due: DueEmail, *, is_sent: bool, retry_at: dt.datetime | None, now: dt.datetime
 ) -> None:
     """Store when an email is to be retried. Without `retry_at`, mark it as sent or as given up."""
-    statement = update(Contact).where(_mailbox_condition(due.round_id, due.mailbox))
+    # A change that came while the email was being sent stays in the queue.
+    is_covered: ColumnElement[bool] = Contact.changed_at.is_(None)
+    if due.changed_at:
+        is_covered |= Contact.changed_at <= due.changed_at
+    statement = update(Contact).where(_mailbox_condition(due.round_id, due.mailbox), is_covered)
     if not is_sent:
         statement = statement.values(attempts=due.attempt if retry_at else _GIVEN_UP)
     notified_at = func.coalesce(Contact.told_at, literal(None if retry_at else now, Contact.told_at.type))

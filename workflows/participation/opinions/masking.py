@@ -1,6 +1,7 @@
 """Masks personal data in opinions, such as ID and phone numbers, according to the reader.
 
-Only the plan's drafters, who moderate the opinions, see everything. Partner organisations also see no names.
+Only the plan's drafters, who moderate the opinions, see everything. Partner organisations also see no names, and
+only the wording that a moderator has left for the public.
 
 Pass any row that you load yourself through `masked_row`, and search with `OpinionFilter.conditions`. A new task form
 field with citizens' words belongs in `_OPINION_FIELDS` of `masked_variables`.
@@ -33,7 +34,7 @@ def round_for_reader(session: Session, round_: Round, positions: Collection[str]
         return replace(round_, profile=None)
     if is_partner:
         names = compile_name_pattern(names_on_record(session, round_.document.id))
-        return replace(round_, profile=replace(PUBLIC, known_names=names))
+        return replace(round_, profile=replace(PUBLIC, known_names=names), is_read_by_partner=True)
     return replace(round_, profile=STAFF)
 
 
@@ -42,7 +43,10 @@ def masked_row(round_: Round, row: _Row) -> _Row:
     if round_.profile is None:
         return row
     values = {column.key: getattr(row, column.key) for column in row.__table__.columns}
-    masked = {name: round_.mask(value) if value and name in _FREE_TEXT else value for name, value in values.items()}
+    shown = dict(values)
+    if round_.is_read_by_partner and isinstance(row, Opinion):
+        shown["text"], shown["on_what"] = row.outside_words
+    masked = {name: round_.mask(value) if value and name in _FREE_TEXT else value for name, value in shown.items()}
     if "digest" in values and masked["text"] != values["text"]:
         masked |= {"digest": "", "alike": ""}  # a hash of the text would confirm a guessed number
     return row if masked == values else type(row)(**masked)

@@ -46,7 +46,34 @@ class Contact(Base):
     told_at: Mapped[Moment | None]  # when the email was sent or permanently refused
     # Whether the sender knows that the address may be kept to report later changes to the plan.
     follows_plan: Mapped[bool] = mapped_column(server_default=false())
-    changed_at: Mapped[Moment | None]  # When an effect of its opinion was last lost or restored.
+    changed_at: Mapped[Moment | None]  # When its answer was last corrected, or an effect was lost or restored.
+    # An invitee has no receipt, so `sealed` is empty. These are the invitation's addresses, which expire sooner.
+    invitee_email: Mapped[Txt] = mapped_column(server_default="")
+    # The invitation whose link was sent to these addresses, so that the email may repeat the link.
+    invitation_id: Mapped[int | None] = mapped_column(BIG)
+
+
+class AnswerCorrection(Base):
+    """A correction after publication, with the answer that it replaced.
+
+    It either gave a whole topic another answer, or moved one opinion to another topic.
+    """
+
+    __tablename__ = "opinion_correction"
+
+    id: Mapped[Key]
+    consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), index=True)  # read with its report
+    group_id: Mapped[Ref] = mapped_column(ForeignKey("plan_opinion_group.id"))  # the topic with the right answer
+    earlier_group_id: Mapped[Ref] = mapped_column(ForeignKey("plan_opinion_group.id"))
+    opinion_id: Mapped[int | None] = mapped_column(BIG)  # set if an opinion was moved
+    opens_topic: Mapped[bool]  # whether the topic was created for the moved opinion
+    # the earlier topic's name and answer
+    topic: Mapped[Txt]
+    disposition: Mapped[Txt]
+    reason: Mapped[Txt]
+    passed_to: Mapped[Txt]
+    reply: Mapped[Txt]
+    at: Mapped[Moment]
 
 
 class LossReason(Base):

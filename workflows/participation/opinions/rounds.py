@@ -38,6 +38,7 @@ class Round:
     document: Document
     _: KW_ONLY
     profile: Profile | None = STAFF  # the masking for the round's lists, which `round_for_reader` sets
+    is_read_by_partner: bool = False
 
     def mask(self, text: str) -> str:
         """Return a text as the round's reader may see it."""
@@ -55,7 +56,7 @@ class Round:
 
     @property
     def is_final(self) -> bool:
-        """Whether the round is published or closed, so that its answers can no longer change."""
+        """Whether the round is published or closed, so that only a correction can change an answer."""
         return bool(self.consultation.published_at or self.consultation.closed_at)
 
     @property

@@ -1,7 +1,7 @@
 """Indexes and finds opinions. The index holds neither their senders nor phone and ID numbers.
 
 A partner is an organisation with limited access to a plan. It finds only opinions from the consultation's tasks and
-from the topics assigned to it, with names masked.
+from the topics assigned to it, with names masked, and none that a moderator has decided not to show.
 """
 
 from __future__ import annotations
@@ -75,7 +75,11 @@ def find_opinions(
 
 def opinion_text(opinion: Opinion) -> str:
     """Return an opinion and its subject without phone and ID numbers."""
-    return " · ".join(STAFF.mask(text) for text in (opinion.text, opinion.on_what) if text.strip("-– "))
+    return _joined(opinion.text, opinion.on_what)
+
+
+def _joined(*texts: str) -> str:
+    return " · ".join(STAFF.mask(text) for text in texts if text.strip("-– "))
 
 
 def _find_as_partner(
@@ -89,7 +93,7 @@ def _find_as_partner(
     pattern_of = cache(lambda plan_id: compile_name_pattern(names_on_record(session, plan_id)))
     for opinion, plan_id, is_from_task in _partner_opinions(session, [hit.record for hit in hits], groups):
         profile = replace(STAFF if is_from_task else PUBLIC, known_names=pattern_of(plan_id))
-        text = opinion_text(opinion)
+        text = _joined(*opinion.outside_words)
         visible = " ".join(piece for piece, kind in profile.split_by_data_kind(text) if not kind)
         if translate:
             visible += f" {translate(visible)}"
@@ -113,7 +117,7 @@ def _partner_statement() -> Select[Opinion, int, bool]:
         select(Opinion, Consultation.document_id, FROM_TASKS)
         .join(Consultation)
         .where(Opinion.id.in_(bindparam("ids", expanding=True)), Opinion.state == OpinionState.IN)
-        .where(FROM_TASKS | Opinion.group_id.in_(topics))
+        .where(FROM_TASKS | Opinion.group_id.in_(topics), Opinion.public_text.is_distinct_from(""))
         .order_by(Opinion.id.desc())
     )
 

@@ -6,7 +6,7 @@ A partner is an outside office that contributes to a plan or is consulted on it.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import fields, is_dataclass, replace
 from typing import Any, Final, TypeVar, cast
 
@@ -14,7 +14,7 @@ from sqlalchemy import select, union
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.database.read_cache import once_per_reading
-from saanphaen.workflows.core.personal_data.masking import PLAN_TEXT
+from saanphaen.workflows.core.personal_data.masking import PLAN_TEXT, mask_around
 from saanphaen.workflows.core.personal_data.patterns import NO_PERSON, WORD_ENDS
 from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.imports.readers.values.name_titles import FORMS_OF_ADDRESS, split_title
@@ -37,6 +37,8 @@ _FREE_TEXT_FIELDS: Final = frozenset(
         "proof",
         "text",
         "on_what",
+        "outside_words",
+        "passed_to",
         "summary",
         "needs",
         "source",
@@ -71,9 +73,10 @@ class PartnerMask:
         """Return a view with its free text masked at any depth. Parts without free text are not copied."""
         return cast("_View", self._mask_value(view, ""))
 
-    def _mask_value(self, value: Any, field_name: object) -> Any:
+    def _mask_value(self, value: Any, field_name: object, office_phones: Collection[str] = ()) -> Any:
         if isinstance(value, str):
-            return self.mask_text(value) if value and field_name in _FREE_TEXT_FIELDS else value
+            is_free_text = value and field_name in _FREE_TEXT_FIELDS
+            return mask_around(value, office_phones, self.mask_text) if is_free_text else value
         if type(value) in {tuple, list}:
             masked_elements = [self._mask_value(element, field_name) for element in value]
             return (
@@ -86,14 +89,20 @@ class PartnerMask:
             return value | changed if changed else value
         if is_dataclass(value) and not isinstance(value, type):
             changed = self._mask_fields(
-                (field.name, getattr(value, field.name)) for field in fields(value) if field.init
+                ((field.name, getattr(value, field.name)) for field in fields(value) if field.init),
+                # The view of an answer lists the numbers that a planner has confirmed as an office's.
+                getattr(value, "office_phones", ()),
             )
             return replace(value, **changed) if changed else value
         return value
 
-    def _mask_fields(self, field_values: Iterable[tuple[str, object]]) -> dict[str, Any]:
+    def _mask_fields(
+        self, field_values: Iterable[tuple[str, object]], office_phones: Collection[str] = ()
+    ) -> dict[str, Any]:
         """Mask each field, and return only the fields that masking replaced."""
-        return {name: new for name, old in field_values if (new := self._mask_value(old, name)) is not old}
+        return {
+            name: new for name, old in field_values if (new := self._mask_value(old, name, office_phones)) is not old
+        }
 
 
 def compile_name_pattern(names: Iterable[str]) -> re.Pattern[str] | None:

@@ -1,11 +1,11 @@
-"""Notifies offices that their opinions on a draft have been answered, with one message per round."""
+"""Notifies offices that their opinions on a draft have been answered, once for each round and correction."""
 
 from __future__ import annotations
 
 import datetime as dt
 from collections import Counter
 
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.notifications.kinds import MessageKind
@@ -15,23 +15,50 @@ from saanphaen.workflows.organization.positions.capacities import holders_of_any
 from saanphaen.workflows.plans.access.partner_masking import PartnerMask, load_partner_mask
 from saanphaen.workflows.plans.consultation.consultations import invitations_of, office_positions_by_name
 from saanphaen.workflows.plans.models import Consultation, Document, Opinion
+from saanphaen.workflows.plans.states import OpinionState
 
 
 def notify_opinions_answered(
     session: Session, consultation: Consultation, document: Document, *, now: dt.datetime
 ) -> None:
     """Notify each invited office that has an inbox and gave opinions before or at the meeting."""
+    is_settled = Opinion.disposition.is_not(None) | (Opinion.state == OpinionState.WITHHELD)
+    _notify_offices(session, consultation, document, is_settled, key=_notification_key(consultation), now=now)
+
+
+def notify_answers_corrected(
+    session: Session,
+    consultation: Consultation,
+    document: Document,
+    correction_id: int,
+    is_corrected: ColumnElement[bool],
+    *,
+    now: dt.datetime,
+) -> None:
+    """Notify the offices whose opinions have got another answer."""
+    _notify_offices(session, consultation, document, is_corrected, key=f"answer corrected:{correction_id}", now=now)
+
+
+def _notify_offices(
+    session: Session,
+    consultation: Consultation,
+    document: Document,
+    condition: ColumnElement[bool],
+    *,
+    key: str,
+    now: dt.datetime,
+) -> None:
     offices = office_positions_by_name(invitations_of(session, consultation))
     opinions_by_position: dict[str, list[Opinion]] = {}
     query = select(Opinion).where(Opinion.consultation_id == consultation.id, Opinion.speaker.in_(offices))
-    for opinion in session.scalars(query.where(Opinion.disposition.is_not(None)).order_by(Opinion.id)):
+    for opinion in session.scalars(query.where(condition).order_by(Opinion.id)):
         opinions_by_position.setdefault(offices[opinion.speaker], []).append(opinion)
     mask = load_partner_mask(session, document.id)
     notices = {
         holder.person: Notice(
             person_id=holder.person,
             kind=MessageKind.OPINION_ANSWERED,
-            key=_notification_key(consultation),
+            key=key,
             facts={"business_key": document.plan_key, "group": holder.position, "as": "concerned"}
             | _summarize_answers(opinions_by_position[holder.position], mask),
         )
@@ -52,5 +79,6 @@ def _notification_key(consultation: Consultation) -> str:
 
 
 def _summarize_answers(opinions: list[Opinion], mask: PartnerMask) -> dict[str, object]:
-    counts = Counter(str(opinion.disposition) for opinion in opinions)
-    return {"answers": dict(counts), "reason": mask.mask_text(opinions[0].reason) if len(opinions) == 1 else ""}
+    counts = Counter(opinion.disposition or opinion.state for opinion in opinions)
+    facts = {"answers": dict(counts), "reason": mask.mask_text(opinions[0].reason) if len(opinions) == 1 else ""}
+    return {**facts, "corrected": True} if opinions[0].corrected_at else {**facts}

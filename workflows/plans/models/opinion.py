@@ -15,6 +15,9 @@ from saanphaen.engine import Base
 from saanphaen.workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
 from saanphaen.workflows.plans.states import OpinionState
 
+NOT_SHOWN: Final = "[ไม่แสดงข้อความ]"
+"""The placeholder, "text not shown", for an opinion that a moderator has decided not to show."""
+
 
 class OpinionGroup(Base):
     """A group of opinions that share one answer."""
@@ -38,6 +41,13 @@ class OpinionGroup(Base):
     answered_at: Mapped[Moment | None]
     answered_by: Mapped[Txt | None]
     revision: Mapped[int] = mapped_column(server_default="1")  # incremented when the answer or members change
+    # The phone numbers in the answer that a planner has confirmed as an office's, one on each line.
+    confirmed_phones: Mapped[Txt] = mapped_column(server_default="")
+
+    @property
+    def office_phones(self) -> list[str]:
+        """The phone numbers that every reader of the answer sees."""
+        return self.confirmed_phones.splitlines()
 
 
 class Opinion(Base):
@@ -87,6 +97,14 @@ class Opinion(Base):
     entered_by: Mapped[Txt | None]  # the official who typed or imported the opinion
     # read by group
     group_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_opinion_group.id"), index=True)
+    corrected_at: Mapped[Moment | None]  # when its published answer was last corrected
+
+    @property
+    def outside_words(self) -> tuple[str, str]:
+        """The text and the subject for outside organisations, before masking. They follow the moderator's decision."""
+        if self.public_text == "":
+            return NOT_SHOWN, self.on_what if self.about else ""
+        return self.public_text or self.text, self.on_what
 
 
 class Effect(Base):

@@ -18,7 +18,9 @@ from sqlalchemy import ColumnElement, select
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.personal_data.masking import SCREENING
 from saanphaen.workflows.participation.opinions.answers import agency_tasks, groups
+from saanphaen.workflows.participation.opinions.answers.corrections import CorrectedAnswer, correct_answer
 from saanphaen.workflows.participation.opinions.answers.effects import add_effect
+from saanphaen.workflows.participation.opinions.answers.office_phones import confirm_office_phones, phones_in_answer
 from saanphaen.workflows.participation.opinions.intake import (
     manual_entry,
     moderation,
@@ -31,7 +33,7 @@ from saanphaen.workflows.participation.opinions.public_queries import find_draft
 from saanphaen.workflows.participation.opinions.register import NewOpinion
 from saanphaen.workflows.participation.opinions.rounds import Round, get_round
 from saanphaen.workflows.plans.editions.required_files import AMEND_DRAFT_STEP, ANSWER_OPINIONS_STEP
-from saanphaen.workflows.plans.models import Effect, Opinion
+from saanphaen.workflows.plans.models import Effect, Opinion, OpinionGroup
 from saanphaen.workflows.plans.states import Disposition, EffectKind, OpinionChannel
 from saanphaen.workflows.simulation.replay.people import agency_position
 from saanphaen.workflows.simulation.replay.sample_plans import SampleSpec, invented_uid, load_sample
@@ -60,6 +62,8 @@ def with_last_years_opinions(
                     at=scene.at, key=scene.key, action=partial(action_before_step[scene.element], topics=topics)
                 )
         yield scene
+        if isinstance(scene, Scene) and scene.key.endswith(unit) and scene.element == AMEND_DRAFT_STEP.element_id:
+            yield EditingScene(at=scene.at, key=scene.key, action=partial(_correct_answers, topics=topics))
 
 
 def this_years_opinion_scenes(key: str, days: Sequence[dt.datetime], due: dt.date) -> Iterator[EditingScene]:
@@ -170,6 +174,19 @@ def _record_effects(uow: UnitOfWork, key: str, topics: Sequence[SampleSpec]) -> 
     for topic in (candidate for candidate in topics if "changed" in candidate):
         uid = invented_uid(round_.document.unit, topic["changed"])
         add_effect(uow, round_, Effect(group_id=_group_id_for(uow, round_, topic), kind=EffectKind.CHANGED, uid=uid))
+
+
+def _correct_answers(uow: UnitOfWork, key: str, topics: Sequence[SampleSpec]) -> None:
+    """Correct the published answers that a topic says were wrong, and confirm their phone numbers."""
+    round_ = get_round(uow.session, key)
+    for topic in (candidate for candidate in topics if "corrected" in candidate and round_.consultation.published_at):
+        group = uow.session.scalars(
+            select(OpinionGroup).filter_by(consultation_id=round_.id, topic=topic["topic"])
+        ).one()
+        disposition, *answer_texts = topic["corrected"]
+        answer = groups.GroupAnswer(Disposition(disposition), *answer_texts)
+        correct_answer(uow, round_, group.id, CorrectedAnswer(answer))
+        confirm_office_phones(uow, round_, group.id, phones_in_answer(group))
 
 
 def _group_id_for(uow: UnitOfWork, round_: Round, topic: SampleSpec) -> int:

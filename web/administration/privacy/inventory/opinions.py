@@ -32,7 +32,13 @@ TABLES: Final = (
     table(
         "plan_opinion_group",
         Treatment.REPLACED,
-        "plain:about,owner,disposition text:topic,reason,passed_to,reply person:answered_by",
+        "plain:about,owner,disposition text:topic,reason,passed_to,reply,confirmed_phones person:answered_by",
+        ("the answer to a group of opinions", PUBLIC_TASK, _READERS, ARCHIVED),
+    ),
+    table(
+        "opinion_correction",
+        Treatment.REPLACED,
+        "plain:disposition text:topic,reason,passed_to,reply",
         ("the answer to a group of opinions", PUBLIC_TASK, _READERS, ARCHIVED),
     ),
     table("opinion_receipt", Treatment.NONE, "plain:code_hash,counter", NO_PERSONAL_DATA),
@@ -45,7 +51,7 @@ TABLES: Final = (
     table(
         "opinion_contact",
         Treatment.DELETED,
-        "secret:sealed,mailbox",
+        "secret:sealed,mailbox text:invitee_email",
         (
             "telling a sender of the answers and of later changes",
             PUBLIC_TASK,

@@ -20,10 +20,11 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.record_forms import Form
 from saanphaen.web.participation.opinions.blueprint import blueprint
 from saanphaen.web.participation.opinions.current_round import RoundPage, load_round_for_editing
-from saanphaen.web.participation.opinions.topics.answers import GROUP_PATH, group_page
+from saanphaen.web.participation.opinions.topics.answers import GROUP_PATH, ask_about_phones, group_page
 from saanphaen.web.participation.opinions.topics.forms import (
     AnswerForm,
     AssignmentForm,
+    OfficePhonesForm,
     OfficeReplyForm,
     RedactionForm,
     TargetTopicForm,
@@ -31,7 +32,13 @@ from saanphaen.web.participation.opinions.topics.forms import (
     UnfinishedAnswer,
     flash_moved_opinions,
 )
-from saanphaen.workflows.participation.opinions.answers import agency_tasks, group_commands, groups, redaction
+from saanphaen.workflows.participation.opinions.answers import (
+    agency_tasks,
+    group_commands,
+    groups,
+    office_phones,
+    redaction,
+)
 from saanphaen.workflows.participation.opinions.errors import GroupRefused
 from saanphaen.workflows.plans.models import Opinion
 
@@ -170,6 +177,24 @@ def reply(cycle: str, unit: str, number: int, group_id: int) -> Response:
     if not saved:
         return _show_refused(round_page, group_id, "reply_form", form)
     confirm_edit(saved.result, _("The office's reply is saved."))
+    ask_about_phones(round_page, group_id)
+    return _redirect_to_group(round_page, group_id)
+
+
+@blueprint.post(f"{GROUP_PATH}/phones")
+@signed_in
+@describe_route(_l("Confirm the office's numbers"), expect.PLAN_DRAFTERS)
+def confirm_phones(cycle: str, unit: str, number: int, group_id: int) -> Response:
+    """Confirm which phone numbers in an answer are an office's, even if it is published."""
+    with reading() as read:
+        round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
+        form = OfficePhonesForm(round_page, groups.get_group(read.session, round_page.round, group_id))
+    saved = form.submit(
+        lambda uow: office_phones.confirm_office_phones(uow, round_page.round_in(uow), group_id, form.office_phones)
+    )
+    if not saved:
+        return _show_refused(round_page, group_id, "phones_form", form)
+    confirm_edit(saved.result, _("Only the ticked numbers are shown with the answer."))
     return _redirect_to_group(round_page, group_id)
 
 

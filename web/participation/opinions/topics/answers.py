@@ -15,7 +15,7 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import NotAuthorized, UnitOfWork
-from saanphaen.web.core.composition import Reading, directory, reading, transact
+from saanphaen.web.core.composition import Reading, current_or_new_reading, directory, reading, transact
 from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
@@ -33,6 +33,7 @@ from saanphaen.web.participation.opinions.queue import (
 from saanphaen.web.participation.opinions.topics.forms import (
     AnswerForm,
     AssignmentForm,
+    OfficePhonesForm,
     OfficeReplyForm,
     RedactionForm,
     TargetTopicForm,
@@ -48,6 +49,11 @@ from saanphaen.workflows.participation.opinions.answers.group_commands import (
     name_version,
     proposed_topic,
     rename_group,
+)
+from saanphaen.workflows.participation.opinions.answers.office_phones import (
+    has_unconfirmed_phones,
+    phones_in,
+    phones_in_answer,
 )
 from saanphaen.workflows.participation.opinions.answers.report import answer_rows
 from saanphaen.workflows.participation.opinions.classification.near_duplicates import cluster_near_group
@@ -100,6 +106,8 @@ def answer(cycle: str, unit: str, number: int, group_id: int) -> Response:
         return groups.answer_group(uow, round_, group_id, group_answer, revision=TopicAction().revision)
 
     status = _save(round_page, form, save_answer)
+    if not status and ask_about_phones(round_page, group_id):
+        return redirect(round_page.url("group", group_id=group_id), 303)
     with reading() as read:
         if status:
             return make_response(group_page(read, round_page, group_id, form), status)
@@ -154,6 +162,8 @@ def answer_single(cycle: str, unit: str, number: int, opinion_id: int) -> Respon
         is_repeated = all(getattr(group, key) == form.initial[key] for key in form.answer_keys())
         if status and not is_repeated:
             return make_response(group_page(read, round_page, opinion.group_id, form), status)
+        if ask_about_phones(round_page, group.id):
+            return redirect(round_page.url("group", group_id=group.id), 303)
         if form.stay:
             return redirect(round_page.url(_page_after_answer(round_page, form), group_id=opinion.group_id), 303)
         later = (IS_ADMITTED, Opinion.group_id.is_(None), Opinion.id > opinion_id)
@@ -209,10 +219,15 @@ def group_page(
         "merge_form": TargetTopicForm(),
         "reply_form": OfficeReplyForm({"reply": masked_group.reply}),
         "redaction_form": RedactionForm(),
+        "phones_form": OfficePhonesForm(round_page, opinion_group)
+        if round_page.is_drafter and phones_in_answer(opinion_group)
+        else None,
     }
     return round_page.render(
         "group.html",
         lost=next((row for row in published if row.losses), None),
+        published=next(iter(published), None),
+        may_correct=round_page.is_drafter and bool(published),
         heading=with_due_date(topics_left(unanswered_count), round_page, open_task_of_round(read, round_page))
         if unanswered_count
         else "",
@@ -240,6 +255,17 @@ def group_page(
         **(forms | refused_forms),
         **_form_suggestions(read, round_page),
     )
+
+
+def ask_about_phones(round_page: RoundPage, group_id: int) -> bool:
+    """Ask a drafter to confirm the phone numbers of a saved answer. Return whether there are any to ask about."""
+    with current_or_new_reading() as read:
+        if not (
+            round_page.is_drafter and has_unconfirmed_phones(groups.get_group(read.session, round_page.round, group_id))
+        ):
+            return False
+    flash(_("A phone number in this answer is masked. If it is an office's, tick it below."), "due")
+    return True
 
 
 def _page_after_answer(round_page: RoundPage, form: AnswerForm) -> str:
@@ -284,11 +310,12 @@ def _save(
     flash(_("The answer is saved. Opinions covered: %(count)s.", count=f"{opinion_count:,}"), "done")
     if not round_page.owner:  # A partner must not learn whether a name is on record.
         with reading() as read:
-            if load_partner_mask(read.session, round_page.round.document.id).find_personal_data(
-                f"{form.topic}\n{form.reason}"
-            ):
+            find = load_partner_mask(read.session, round_page.round.document.id).find_personal_data
+            # `ask_about_phones` deals with the phone numbers in the reason.
+            phones = phones_in(form.reason)
+            if find(form.topic) or any(piece not in phones for piece in find(form.reason)):
                 flash(
-                    _("The public will not see the name or number in that answer, even if it is an office's."),
+                    _("The public will not see the name or number in that answer."),
                     # the warning style
                     "due",
                 )

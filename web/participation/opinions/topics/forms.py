@@ -18,6 +18,7 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.inputs import Action, Button, Code, Parameter
 from saanphaen.web.core.record_forms import (
+    Checklist,
     Choice,
     EditForm,
     Form,
@@ -36,9 +37,10 @@ from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.participation.opinions import listing
 from saanphaen.workflows.participation.opinions.answers.group_commands import get_or_create_named_group
 from saanphaen.workflows.participation.opinions.answers.groups import MAX_NAME_LENGTH, GroupAnswer, get_group
+from saanphaen.workflows.participation.opinions.answers.office_phones import phones_in_answer
 from saanphaen.workflows.participation.opinions.errors import NothingChosen
 from saanphaen.workflows.participation.opinions.register import MAX_OPINION_LENGTH
-from saanphaen.workflows.participation.opinions.rounds import Round, lock_round_for_editing
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round, lock_round_for_editing
 from saanphaen.workflows.plans.content.assignments.assign_parts import assignable_offices
 from saanphaen.workflows.plans.models import OpinionGroup
 from saanphaen.workflows.plans.states import Disposition
@@ -163,6 +165,32 @@ class OfficeReplyForm(Form):
         height=3,
         hint=_l("Record it when it comes, also after publication. It is public with the answer."),
     )
+
+
+class OfficePhonesForm(EditForm[OpinionGroup]):
+    """The phone numbers in an answer that belong to an office."""
+
+    office_phones = Checklist[str](
+        _l("Which numbers in this answer are an office's?"),
+        required=False,
+        one_of=True,
+        hint=_l("Everybody can read the numbers that you tick. The others stay masked."),
+    )
+
+    def __init__(self, round_page: RoundPage, group: OpinionGroup) -> None:
+        super().__init__(group)
+        self.opened = round_page
+        self.change("office_phones", choices={phone: phone for phone in phones_in_answer(group)})
+
+    @override
+    def values_of(self, group: OpinionGroup, /) -> Mapping[str, object]:
+        return {"office_phones": [phone for phone in phones_in_answer(group) if phone in group.office_phones]}
+
+    @override
+    def lock(self, uow: UnitOfWork) -> OpinionGroup:
+        round_ = self.opened.round_in(uow)
+        lock_round(uow.session, round_)
+        return get_group(uow.session, round_, self.record.id)
 
 
 class RedactionForm(Form):

@@ -129,6 +129,21 @@ def answer_group(
         check_drafter(uow, round_)
     if round_.is_final:
         raise AnswersFinal
+    answer = validate_answer(answer)
+    is_new = not has_answer(group, answer)
+    if is_new:
+        if revision not in {None, group.revision}:
+            raise GroupChanged
+        write_answer(uow, round_, group, answer)
+    opinion_count = copy_answer_to_members(uow.session, group)
+    if is_new:
+        record_action(uow, round_, answer.disposition, count=opinion_count, text=answer.reason, group_id=group.id)
+    uow.session.flush()
+    return opinion_count
+
+
+def validate_answer(answer: GroupAnswer) -> GroupAnswer:
+    """Return an answer, cleaned for storage, or raise `AnswerRefused`."""
     is_passed_on = answer.disposition == Disposition.PASSED_ON
     reason = answer.reason.strip()
     passed_to = tidy(answer.passed_to) if is_passed_on else ""
@@ -136,24 +151,30 @@ def answer_group(
         raise AnswerRefused(field="reason")
     if is_passed_on and not 0 < len(passed_to) <= MAX_NAME_LENGTH:
         raise AnswerRefused(field="passed_to")
-    is_new = (group.disposition, group.reason, group.passed_to) != (answer.disposition, reason, passed_to)
-    if is_new:
-        if revision not in {None, group.revision}:
-            raise GroupChanged
-        ensure_specific_reason(uow.session, round_, reason)
-        if passed_to != group.passed_to:
-            group.reply = ""  # The reply came from another office. It remains in the history.
-        group.disposition = answer.disposition
-        group.reason = reason
-        group.passed_to = passed_to
-        group.answered_at = uow.now
-        group.answered_by = uow.actor.id
-        group.revision += 1
-    opinion_count = _update_opinions(uow.session, _answer_columns(group), Opinion.group_id == group.id)
-    if is_new:
-        record_action(uow, round_, answer.disposition, count=opinion_count, text=reason, group_id=group.id)
-    uow.session.flush()
-    return opinion_count
+    return GroupAnswer(answer.disposition, reason, passed_to)
+
+
+def has_answer(group: OpinionGroup, answer: GroupAnswer) -> bool:
+    """Return whether a group has this validated answer already."""
+    return (group.disposition, group.reason, group.passed_to) == (answer.disposition, answer.reason, answer.passed_to)
+
+
+def write_answer(uow: UnitOfWork, round_: Round, group: OpinionGroup, answer: GroupAnswer) -> None:
+    """Give a group of a locked round a validated answer, or raise `OnlyATemplate`."""
+    ensure_specific_reason(uow.session, round_, answer.reason)
+    if answer.passed_to != group.passed_to:
+        group.reply = ""  # The reply came from another office. It remains in the history.
+    group.disposition = answer.disposition
+    group.reason = answer.reason
+    group.passed_to = answer.passed_to
+    group.answered_at = uow.now
+    group.answered_by = uow.actor.id
+    group.revision += 1
+
+
+def copy_answer_to_members(session: Session, group: OpinionGroup) -> int:
+    """Copy a group's answer to its opinions, and return their number."""
+    return _update_opinions(session, _answer_columns(group), Opinion.group_id == group.id)
 
 
 def _answer_columns(group: OpinionGroup) -> dict[str, object]:

@@ -21,14 +21,17 @@ from saanphaen.workflows.participation.opinions.answers.effects import effects_o
 from saanphaen.workflows.participation.opinions.errors import EffectsLost, LossChanged, LossReasonRefused
 from saanphaen.workflows.participation.opinions.models import LossReason
 from saanphaen.workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
+from saanphaen.workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
 from saanphaen.workflows.plans.editions.lifecycle import get_edition
-from saanphaen.workflows.plans.models import Consultation, Document, Effect, OpinionGroup
+from saanphaen.workflows.plans.models import Consultation, Document, Effect, Opinion, OpinionGroup
 from saanphaen.workflows.plans.states import FINAL_STATES, EffectKind
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
 
-_CAN_BE_LOST: Final = Effect.proof.is_not(None) & (Effect.kind != EffectKind.OBSERVATION)
+# A topic that a correction no longer accepts promises nothing.
+_IS_PROMISED: Final = Effect.proof.is_not(None) & OpinionGroup.disposition.in_(ACCEPTING_DISPOSITIONS)
+_CAN_BE_LOST: Final = _IS_PROMISED & (Effect.kind != EffectKind.OBSERVATION)
 # `reported_loss` is None before the first check, empty if the effect was intact, and otherwise the hash of the loss.
 _UNCHECKED_OR_LOST: Final = Effect.reported_loss.is_distinct_from("")
 _POSSIBLY_LOST: Final = _UNCHECKED_OR_LOST | (Effect.kind == EffectKind.BOOK)
@@ -168,5 +171,5 @@ def _report_changes(session: Session, round_: Round, now: dt.datetime) -> None:
                 session.execute(delete(LossReason).filter_by(effect_id=effect.id, loss=effect.reported_loss))
         effect.reported_loss = loss
     if changed_group_ids:
-        contacts.queue_update(session, changed_group_ids, now=now)
+        contacts.queue_update(session, Opinion.group_id.in_(changed_group_ids), now=now)
     session.flush()

@@ -1,4 +1,4 @@
-"""Redacts final answers, so that an overlooked name can be removed although nothing can be added.
+"""Removes an overlooked name from a published answer, and from the earlier answers that corrections keep.
 
 An answer belongs to a group of opinions. Its effects are the changes that it promised in the plan, and their proofs
 quote the changed lines. The history records a redaction as "struck".
@@ -19,7 +19,7 @@ from saanphaen.workflows.participation.opinions.answers.effects import effects_o
 from saanphaen.workflows.participation.opinions.answers.groups import get_group
 from saanphaen.workflows.participation.opinions.answers.lost_effects import list_lost_effects
 from saanphaen.workflows.participation.opinions.answers.report import REDACTED, serialise_proof, stored_proof
-from saanphaen.workflows.participation.opinions.models import LossReason
+from saanphaen.workflows.participation.opinions.models import AnswerCorrection, LossReason
 from saanphaen.workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
 from saanphaen.workflows.plans.documents.public_book_recall import recall_public_books
 from saanphaen.workflows.plans.models import Observation, Opinion, OpinionGroup
@@ -66,8 +66,10 @@ def strike_phrase(uow: UnitOfWork, round_: Round, group_id: int, phrase: str) ->
 
     if target == mended(group.reason).strip():
         raise NothingStruck("Expected a name within the reason, but got all of it; choose fewer words.", field="words")
-    for name in ("topic", "reason", "passed_to", "reply"):
-        setattr(group, name, redact(getattr(group, name)))
+    earlier_answers = select(AnswerCorrection).filter_by(consultation_id=round_.id, earlier_group_id=group.id)
+    for answer in (group, *uow.session.scalars(earlier_answers)):
+        for name in ("topic", "reason", "passed_to", "reply"):
+            setattr(answer, name, redact(getattr(answer, name)))
     _redact_effects(uow, round_, group, redact)
     for opinion in uow.session.scalars(select(Opinion).filter_by(group_id=group.id)):
         opinion.reason = group.reason

@@ -19,7 +19,12 @@ from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor, attest
-from saanphaen.workflows.participation.opinions.answers.effects import ConsultationDiff, effects_of, ensure_effects
+from saanphaen.workflows.participation.opinions.answers.effects import (
+    ConsultationDiff,
+    EffectProof,
+    effects_of,
+    ensure_effects,
+)
 from saanphaen.workflows.participation.opinions.answers.report import answer_rows, serialise_proof
 from saanphaen.workflows.participation.opinions.comment_period import ensure_comment_period_over
 from saanphaen.workflows.participation.opinions.errors import RoundStillActive
@@ -132,7 +137,7 @@ def settle_open_rounds(session: Session, plan_key: str, *, announces: bool, acto
 
 
 def publish(session: Session, round_: Round, *, edition: int | None, actor: Actor, now: dt.datetime) -> None:
-    """Make the answers final and public, with the edition that resulted from them.
+    """Make the answers public, with the edition that resulted from them.
 
     The caller must have checked the preconditions.
     """
@@ -140,9 +145,7 @@ def publish(session: Session, round_: Round, *, edition: int | None, actor: Acto
     diff = ConsultationDiff(session, round_, edition)
     for effect in effects_of(session, round_, NEEDS_EFFECT):
         if proof := diff.proof_of(effect):
-            effect.proof = serialise_proof(proof)
-            if effect.kind == EffectKind.OBSERVATION:
-                effect.observation_id = _add_remark(session, round_, effect, now)
+            publish_effect(session, round_, effect, proof, now)
     # A published answer remains even if its last opinion is withdrawn. The answer of an already empty group is not
     # published.
     session.execute(
@@ -159,6 +162,13 @@ def publish(session: Session, round_: Round, *, edition: int | None, actor: Acto
     if rows:
         attest(session, PUBLISHED, {"round": consultation.round, "opinions": count, "sha256": sha256}, by=actor)
     session.flush()
+
+
+def publish_effect(session: Session, round_: Round, effect: Effect, proof: EffectProof, now: dt.datetime) -> None:
+    """Store an effect's proof, and record a promise for a later plan as a remark."""
+    effect.proof = serialise_proof(proof)
+    if effect.kind == EffectKind.OBSERVATION:
+        effect.observation_id = _add_remark(session, round_, effect, now)
 
 
 def _add_remark(session: Session, round_: Round, effect: Effect, now: dt.datetime) -> int:

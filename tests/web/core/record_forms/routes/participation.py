@@ -4,7 +4,8 @@ from saanphaen.web.participation.committees.forms import RescheduleForm, SeatsFo
 from saanphaen.web.participation.committees.session_forms import AttendanceForm, ItemForm
 from saanphaen.web.participation.invitations.forms import ArrivalForm, EmailForm, ReplyForm
 from saanphaen.web.participation.opinions.forms import CorrectOpinionForm, ForumForm
-from saanphaen.web.participation.opinions.topics.forms import AssignmentForm
+from saanphaen.web.participation.opinions.topics.corrections import AnswerCorrectionForm
+from saanphaen.web.participation.opinions.topics.forms import AssignmentForm, OfficePhonesForm
 from saanphaen.web.participation.stakeholders.forms import EditOrganisationForm, QuotasForm
 from tests.web.core.record_forms.routes import ADDS, CHANGES_STATE, NoOverwrite, OwnVersion, Versioned
 
@@ -74,6 +75,9 @@ ROUTES = {
     "opinions.merge": OwnVersion("revision", _TOPICS),
     "opinions.remove": OwnVersion("revision", _TOPICS),
     "opinions.reply": OwnVersion("revision", _TOPICS),
+    "opinions.correct_answer": Versioned(AnswerCorrectionForm, "test_a_repeat_or_a_colleagues_correction_does_no_harm"),
+    "opinions.confirm_phones": Versioned(OfficePhonesForm, "test_only_a_confirmed_number_is_shown"),
+    "opinions.move_published": NoOverwrite("It moves only opinions that are still in the topic that the page showed."),
     "opinions.give": Versioned(AssignmentForm, _NAME),
     "opinions.take_back": OwnVersion("position", "test_an_older_page_does_not_recall_a_topic_from_another_office"),
     "opinions.answer": OwnVersion("revision", "test_what_happened_meanwhile_is_shown_beside_what_was_typed"),
