@@ -23,7 +23,8 @@ FROM invitation_contact AS contact
 JOIN plan_invitation AS invitation ON invitation.id = contact.invitation_id
 JOIN plan_opinion AS comment ON comment.consultation_id = invitation.consultation_id AND comment.way = 'invited'
     AND comment.once LIKE 'invitation/' || CAST(invitation.id AS TEXT) || '/%'
-WHERE contact.email <> '' AND comment.state <> 'withdrawn' AND comment.id NOT IN (SELECT opinion_id FROM opinion_contact)
+WHERE contact.email <> '' AND comment.state <> 'withdrawn'
+    AND comment.id NOT IN (SELECT opinion_id FROM opinion_contact)
 """
 
 

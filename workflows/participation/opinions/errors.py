@@ -51,11 +51,11 @@ class ClosingOrderIncomplete(DomainError):
 
 
 class AnswersFinal(DomainError):
-    """Expected an active round, but it has ended; its answers stay as they are."""
+    """Expected an active round, but it has ended; a published answer can only be corrected."""
 
     code = "answers_final"
     status = HTTPStatus.CONFLICT
-    user_message = N_("This round has ended, so its answers do not change any more.")
+    user_message = N_("This round has ended. Only a correction on the topic's page can change a published answer.")
 
 
 class GroupRefused(DomainError):

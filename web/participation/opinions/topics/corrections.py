@@ -34,10 +34,11 @@ from saanphaen.workflows.plans.states import Disposition, EffectKind
 _NEW_TOPIC: Final = "new"
 _MAX_TOPICS: Final = 5000
 _IS_OLD_TOPIC: Final = f'into != "{_NEW_TOPIC}"'
+_IS_NOT_ACCEPTED: Final = 'disposition != "accepted" and disposition != "partly"'
 _HIDDEN_IF: Final = {
     "passed_to": 'disposition != "passed_on"',
-    "effect": 'disposition != "accepted" and disposition != "partly"',
-    "effect_text": '(disposition != "accepted" and disposition != "partly") or (effect != "book" and effect != "observation")',
+    "effect": _IS_NOT_ACCEPTED,
+    "effect_text": f'({_IS_NOT_ACCEPTED}) or (effect != "book" and effect != "observation")',
 }
 """The FEEL condition under which each dependent field of an answer is hidden."""
 
@@ -83,7 +84,7 @@ class AnswerCorrectionForm(EditForm[OpinionGroup]):
     merges = False
 
     def __init__(self, read: Reading, round_page: RoundPage, group: OpinionGroup) -> None:
-        super().__init__(group, self.values_of(group))
+        super().__init__(group)
         self.opened = round_page
         has_effect = corrections.has_published_effect(read, round_page.round, group.id)
         _add_answer_fields(self, {} if has_effect else _possible_effects(read, round_page))
@@ -125,7 +126,7 @@ class RightTopicForm(Form):
 def correct_answer(cycle: str, unit: str, number: int, group_id: int) -> ResponseReturnValue:
     """Replace a topic's published answer."""
     with reading() as read:
-        round_page, group = _published_topic(read, cycle, unit, number, group_id)
+        round_page, group = _load_topic(read, cycle, unit, number, group_id)
         form = AnswerCorrectionForm(read, round_page, group)
     if saved := form.submit(
         lambda uow: corrections.correct_answer(uow, round_page.round_in(uow), group_id, _typed_answer(form))
@@ -142,7 +143,7 @@ def correct_answer(cycle: str, unit: str, number: int, group_id: int) -> Respons
 def move_published(cycle: str, unit: str, number: int, group_id: int, opinion_id: int) -> ResponseReturnValue:
     """Move an opinion whose answer is published, with its identical copies, to another topic."""
     with reading() as read:
-        round_page, group = _published_topic(read, cycle, unit, number, group_id)
+        round_page, group = _load_topic(read, cycle, unit, number, group_id)
         found = listing.list_opinions(read.session, round_page.round, IS_ADMITTED, Opinion.id == opinion_id, limit=1)
         if not found:
             raise PlanNotFound(f"Expected an opinion {opinion_id} in {round_page.round.key}, but there is none.")
@@ -165,10 +166,7 @@ def move_published(cycle: str, unit: str, number: int, group_id: int, opinion_id
     return redirect(round_page.url("group", group_id=target_id), 303)
 
 
-def _published_topic(
-    read: Reading, cycle: str, unit: str, number: int, group_id: int
-) -> tuple[RoundPage, OpinionGroup]:
+def _load_topic(read: Reading, cycle: str, unit: str, number: int, group_id: int) -> tuple[RoundPage, OpinionGroup]:
     round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
     group = get_group(read.session, round_page.round, group_id)
-    corrections.ensure_published(round_page.round, group)
     return round_page, group

@@ -78,14 +78,9 @@ def lock_published_topic(uow: UnitOfWork, round_: Round, group_id: int) -> Opini
     check_drafter(uow, round_)
     lock_round(uow.session, round_)
     group = groups.get_group(uow.session, round_, group_id)
-    ensure_published(round_, group)
-    return group
-
-
-def ensure_published(round_: Round, group: OpinionGroup) -> None:
-    """Raise `AnswerNotPublished` unless the public can read a topic's answer."""
     if not (round_.consultation.published_at and group.disposition):
         raise AnswerNotPublished
+    return group
 
 
 def has_published_effect(read: UnitOfWork, round_: Round, group_id: int) -> bool:
