@@ -183,7 +183,7 @@ def test_a_comment_from_before_the_upgrade_gets_its_email(mailing, mail_server, 
     comment_as_invitee(mailing, "ขอถนน")
     group_opinions(mailing, "ควัน", all_opinions(mailing), "declined", RIGHT)
     database = open_database(database_url)
-    downgrade(database, "20270105_2200")
+    downgrade(database, "20270106_0630")
     upgrade(database, engine_only=False)
     database.dispose()
     assert rows(mailing, Contact.invitee_email, Contact.follows_plan) == [("invitee@example.com", False)]
