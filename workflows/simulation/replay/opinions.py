@@ -18,7 +18,6 @@ from sqlalchemy import ColumnElement, select
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.personal_data.masking import SCREENING
 from saanphaen.workflows.participation.opinions.answers import agency_tasks, groups
-from saanphaen.workflows.participation.opinions.answers.corrections import CorrectedAnswer, correct_answer
 from saanphaen.workflows.participation.opinions.answers.effects import add_effect
 from saanphaen.workflows.participation.opinions.answers.office_phones import confirm_office_phones, phones_in_answer
 from saanphaen.workflows.participation.opinions.intake import (
@@ -29,6 +28,7 @@ from saanphaen.workflows.participation.opinions.intake import (
     receipts,
 )
 from saanphaen.workflows.participation.opinions.intake.rate_limits import Doubt, SubmissionSource
+from saanphaen.workflows.participation.opinions.process.corrections import CorrectedAnswer, correct_answer
 from saanphaen.workflows.participation.opinions.public_queries import find_draft
 from saanphaen.workflows.participation.opinions.register import NewOpinion
 from saanphaen.workflows.participation.opinions.rounds import Round, get_round

@@ -18,18 +18,18 @@ from saanphaen.workflows.organization.models import Person
 from saanphaen.workflows.participation.documents.opinion_answers import build_answers_annex
 from saanphaen.workflows.participation.invitations import issuing
 from saanphaen.workflows.participation.opinions import contacts
-from saanphaen.workflows.participation.opinions.answers.corrections import (
+from saanphaen.workflows.participation.opinions.answers.groups import GroupAnswer
+from saanphaen.workflows.participation.opinions.answers.lost_effects import list_lost_effects
+from saanphaen.workflows.participation.opinions.answers.redaction import redact_phrase
+from saanphaen.workflows.participation.opinions.intake import moderation, public_text
+from saanphaen.workflows.participation.opinions.models import AnswerCorrection, Contact
+from saanphaen.workflows.participation.opinions.process.corrections import (
     AnswerNotPublished,
     CorrectedAnswer,
     NewTopic,
     correct_answer,
     move_published_opinions,
 )
-from saanphaen.workflows.participation.opinions.answers.groups import GroupAnswer
-from saanphaen.workflows.participation.opinions.answers.lost_effects import list_lost_effects
-from saanphaen.workflows.participation.opinions.answers.redaction import redact_phrase
-from saanphaen.workflows.participation.opinions.intake import moderation, public_text
-from saanphaen.workflows.participation.opinions.models import AnswerCorrection, Contact
 from saanphaen.workflows.plans.editions.lifecycle import get_edition
 from saanphaen.workflows.plans.models import Observation, Opinion, OpinionGroup
 from saanphaen.workflows.plans.models.opinion import NOT_SHOWN
@@ -183,7 +183,7 @@ def test_a_comment_from_before_the_upgrade_gets_its_email(mailing, mail_server, 
     comment_as_invitee(mailing, "ขอถนน")
     group_opinions(mailing, "ควัน", all_opinions(mailing), "declined", RIGHT)
     database = open_database(database_url)
-    downgrade(database, "20270106_0630")
+    downgrade(database, "20270106_0610")
     upgrade(database, engine_only=False)
     database.dispose()
     assert rows(mailing, Contact.invitee_email, Contact.follows_plan) == [("invitee@example.com", False)]

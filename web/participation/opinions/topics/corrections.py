@@ -24,9 +24,9 @@ from saanphaen.web.participation.opinions.current_round import RoundPage, load_r
 from saanphaen.web.participation.opinions.topics.answers import GROUP_PATH, ask_about_phones
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.participation.opinions import listing
-from saanphaen.workflows.participation.opinions.answers import corrections
 from saanphaen.workflows.participation.opinions.answers.effects import MAX_EFFECT_LENGTH, ConsultationDiff
 from saanphaen.workflows.participation.opinions.answers.groups import MAX_NAME_LENGTH, GroupAnswer, get_group
+from saanphaen.workflows.participation.opinions.process import corrections
 from saanphaen.workflows.plans.errors import PlanNotFound
 from saanphaen.workflows.plans.models import IS_ADMITTED, Opinion, OpinionGroup
 from saanphaen.workflows.plans.states import Disposition, EffectKind
