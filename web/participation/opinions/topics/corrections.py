@@ -122,7 +122,7 @@ class RightTopicForm(Form):
 
 @blueprint.route(f"{GROUP_PATH}/correction", methods=["GET", "POST"])
 @signed_in
-@describe_route(_l("Correct the answer"), expect.PLAN_DRAFTERS.checked)
+@describe_route(_l("Correct the answer"), expect.PLAN_DRAFTERS, post=expect.PLAN_DRAFTERS.checked)
 def correct_answer(cycle: str, unit: str, number: int, group_id: int) -> ResponseReturnValue:
     """Replace a topic's published answer."""
     with reading() as read:
@@ -139,7 +139,7 @@ def correct_answer(cycle: str, unit: str, number: int, group_id: int) -> Respons
 
 @blueprint.route(f"{GROUP_PATH}/opinions/<int:opinion_id>/move", methods=["GET", "POST"])
 @signed_in
-@describe_route(_l("Move to the right topic"), expect.PLAN_DRAFTERS.checked)
+@describe_route(_l("Move to the right topic"), expect.PLAN_DRAFTERS, post=expect.PLAN_DRAFTERS.checked)
 def move_published(cycle: str, unit: str, number: int, group_id: int, opinion_id: int) -> ResponseReturnValue:
     """Move an opinion whose answer is published, with its identical copies, to another topic."""
     with reading() as read:
