@@ -180,9 +180,11 @@ def test_links_and_contacts_outlast_a_postponement(product):
 
     record_minutes(product)
     product.clock.advance(days=14)
-    assert visit(product, link).status_code == 200
+    without_comment = links_of(product)[1]
+    assert visit(product, without_comment).status_code == 200
     product.clock.advance(days=1)
-    assert (visit(product, link).status_code, representatives_after_purge()) == (404, ["นางสมมติ"])
+    assert (visit(product, without_comment).status_code, representatives_after_purge()) == (404, ["นางสมมติ"])
+    assert WISH in visit(product, link).text
     product.clock.advance(days=30)
     assert representatives_after_purge() == []
 
