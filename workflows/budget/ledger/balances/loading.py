@@ -63,6 +63,8 @@ def load_budgets(
     session: Session, year_ids: Collection[int], *, all_sheets: bool = True, without_statement: int | None = None
 ) -> dict[int, YearPosition]:
     """Return positions that have their budgets and all dated facts, but neither recalls nor spending yet."""
+    if not year_ids:
+        return {}
     session.flush()
     statements = statements_in_force(session, year_ids, without_statement=without_statement)
     if not all_sheets:
