@@ -10,8 +10,9 @@ from lxml import html
 from saanphaen.workflows.core.database.payloads import dump_payload
 from saanphaen.workflows.participation.committees import agenda, meetings
 from saanphaen.workflows.participation.committees.models import AgendaItem, Meeting
+from saanphaen.workflows.participation.committees.pending_items import list_pending_items
 from saanphaen.workflows.participation.committees.quorum_and_votes import Votes
-from saanphaen.workflows.participation.committees.resolutions import Attendance, record_attendance
+from saanphaen.workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession, read_minutes
 from tests.support.plans.paper_records import LoneOffice
@@ -43,6 +44,7 @@ def test_a_representative_who_voted_stays_in_the_minutes_when_the_member_arrives
     sitting.resolve(ITEM, votes=Votes(2, 2, casting=True))
     if is_from_earlier_release:
         store_as_an_earlier_release(office, sitting)
+    assert LISTED_MALEE in voters_on_page(browser, f"/meetings/{sitting.id}/items/{sitting.item(ITEM).id}")
 
     form = OpenForm(browser, f"/meetings/{sitting.id}/attendance", "guests")
     assert form.send({"present": ["1", "2", "3", "4"], "representative_3": ""}).status_code == 303
@@ -71,6 +73,9 @@ def test_minutes_that_an_earlier_release_signed_gain_no_remarks_or_voters(office
     left = {"ออกก่อนเลิกประชุม"}
     assert list(minutes.came.values()) == [{"ประธานในที่ประชุม"}, set(), {"ผู้แทน", *left}, left, set()]
     assert minutes.voters == {}
+    browser = office.browser("secretary")
+    assert "มาหลังเริ่มประชุม" not in browser.get(f"/meetings/{sitting.id}").text
+    assert voters_on_page(browser, f"/meetings/{sitting.id}/items/{sitting.item(ITEM).id}") == []
 
 
 def test_a_wrong_name_and_a_forgotten_tick_are_corrected_in_a_resolution(office):
@@ -112,6 +117,23 @@ def test_an_item_that_was_typed_again_waits_once_until_it_is_withdrawn(office):
 
     assert first.waiting == []
     assert "ผู้เสนอขอถอน" in browser.get(f"/meetings/{second_id}").text
+
+
+def test_a_special_meeting_in_between_does_not_settle_the_same_item_of_a_later_day(office):
+    MeetingInSession(office).resolve(ITEM)
+    next_week = replace(TODAY, day=TODAY.day + dt.timedelta(days=7))
+    with office.engine.unit_of_work(office.actor("secretary")) as uow:
+        regular = meetings.plan_meeting(uow, office.unit, "2/2569", next_week)
+        special = meetings.plan_meeting(uow, office.unit, "พิเศษ 1/2569", TODAY)
+        for meeting in (regular, special):
+            agenda.add_free_item(uow, meeting.id, "รายงานการเบิกจ่าย")
+        meetings.call(uow, special.id)
+        record_attendance(uow, special.id, Attendance([1, 2, 3, 4], {}))
+        resolve(uow, special.id, special.items[0].id, {"outcome": "note"})
+
+        meetings.cancel(uow, regular.id, "น้ำท่วม")
+
+        assert [item.title for item in list_pending_items(uow, office.unit)] == ["รายงานการเบิกจ่าย"]
 
 
 def test_a_postponed_meeting_forgets_the_closing_time_of_its_returned_minutes(office):

@@ -29,6 +29,7 @@ from saanphaen.web.processes.tasks.inbox_page.other_positions import position_fo
 from saanphaen.workflows.participation.committees.agenda import refresh_item_versions
 from saanphaen.workflows.participation.committees.attendance import present_at, present_now, voters_on
 from saanphaen.workflows.participation.committees.errors import NotWaiting
+from saanphaen.workflows.participation.committees.minutes_format import minutes_name_voters
 from saanphaen.workflows.participation.committees.models import OPEN_STAGES, Meeting
 from saanphaen.workflows.participation.committees.pending_items import (
     PendingItem,
@@ -145,7 +146,7 @@ def _render_item(
         meeting=meeting,
         item=agenda_item,
         notes=notes,
-        voters=voters_on(meeting, agenda_item),
+        voters=voters_on(meeting, agenda_item) if minutes_name_voters(meeting) else [],
         has_attendance_changed=resolution is not None and present_at(meeting, resolution) != present_now(meeting),
         may_record=attendance_refusal(read, meeting, waiting) is None,
         form=form,

@@ -30,6 +30,7 @@ from saanphaen.workflows.core.calendar import BANGKOK, day_of
 from saanphaen.workflows.participation.committees import agenda, meetings
 from saanphaen.workflows.participation.committees.attendance import stays
 from saanphaen.workflows.participation.committees.meeting_list import count_meetings, list_meetings
+from saanphaen.workflows.participation.committees.minutes_format import minutes_name_voters
 from saanphaen.workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting
 from saanphaen.workflows.participation.committees.pending_items import (
     list_pending_items,
@@ -134,7 +135,7 @@ def _meeting_page(
             meeting.unit,
             meeting=meeting,
             is_open=is_open,
-            stays=stays(meeting),
+            stays=stays(meeting) if minutes_name_voters(meeting) else [],
             versions={key: pending_item_version(read, pending_item) for key, pending_item in pending_items.items()},
             waiting=[
                 pending_item

@@ -1,4 +1,4 @@
-"""Decides which digits and edition codes a meeting's minutes use.
+"""Decides which digits and edition codes a meeting's minutes use, and whether they name the voters.
 
 Final minutes keep the format in which they were signed. Digits are Thai or Arabic. An edition code is the short code
 that is printed on a sealed (read-only) edition of a plan to identify it.
@@ -37,8 +37,15 @@ class MinutesFormat:
 def minutes_format_of(session: Session, meeting: Meeting) -> MinutesFormat:
     """Return the stored format of final minutes, or the current format of a draft."""
     # Only final minutes have a hash.
-    if not meeting.sha256:
-        return current_format(session, meeting)
+    return _stored_format(meeting) if meeting.sha256 else current_format(session, meeting)
+
+
+def minutes_name_voters(meeting: Meeting) -> bool:
+    """Return whether the minutes name voters and late arrivals. Those that an earlier release made final do not."""
+    return not meeting.sha256 or _stored_format(meeting).names_voters
+
+
+def _stored_format(meeting: Meeting) -> MinutesFormat:
     return load_payload(meeting.minutes_format, MinutesFormat) if meeting.minutes_format else MinutesFormat()
 
 

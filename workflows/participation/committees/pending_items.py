@@ -174,8 +174,8 @@ def is_resolution_task(read: UnitOfWork, task: Task, unit: str) -> bool:
 def _waiting_free_items(session: Session, unit: str) -> Iterator[PendingItem]:
     """Yield the unit's unsettled free items, oldest first.
 
-    The latest agenda item with the same heading and words stands for the earlier ones, whether it was carried over or
-    typed again.
+    An item that was carried over is listed once. One that was typed again with the same heading and words replaces the
+    earlier one, unless its meeting is on an earlier day.
     """
     later = aliased(AgendaItem)
     later_meeting = aliased(Meeting)
@@ -183,6 +183,7 @@ def _waiting_free_items(session: Session, unit: str) -> Iterator[PendingItem]:
         later_meeting.unit == unit,
         later.meeting_id == later_meeting.id,
         later.meeting_id > AgendaItem.meeting_id,
+        (later.source == AgendaItem.source) | (later_meeting.day >= Meeting.day),
         later.source.startswith(FREE_ITEM_PREFIX),
         later.section == AgendaItem.section,
         later.title == AgendaItem.title,

@@ -76,7 +76,7 @@ def _agenda_blocks(meeting: Meeting, minutes_format: MinutesFormat, everybody: S
 
 
 def _seats_at_the_end(meeting: Meeting) -> list[Stay]:
-    """Return the attendance as minutes list it that became final before resolutions stored their voters."""
+    """Return each seat as it was filled at the end, for the final minutes of earlier releases."""
     return [
         Stay(
             Attendee(member.seat, member.representative),
