@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
+
 import sqlalchemy as sa
 from alembic import op
 
@@ -17,7 +20,7 @@ _WITHDRAWN = "SELECT entry_key FROM entry_note WHERE kind = 'task_note'"
 def upgrade() -> None:
     op.add_column("survey", sa.Column("instance_id", sa.Text(), nullable=False, server_default=""))
     op.create_index(op.f("ix_survey_instance_id"), "survey", ["instance_id"])
-    with op.batch_alter_table("case_note") as notes:
+    with _without_references(), op.batch_alter_table("case_note") as notes:
         notes.drop_constraint(_ONE_ANSWER, type_="unique")
     op.create_index(op.f("ix_case_note_answers_id"), "case_note", ["answers_id"])
     op.execute(
@@ -34,8 +37,24 @@ def downgrade() -> None:
         " WHERE later.answers_id = case_note.answers_id AND later.id > case_note.id)"
     )
     op.drop_index(op.f("ix_case_note_answers_id"), "case_note")
-    with op.batch_alter_table("case_note") as notes:
+    with _without_references(), op.batch_alter_table("case_note") as notes:
         notes.create_unique_constraint(_ONE_ANSWER, ["answers_id"])
     op.drop_index(op.f("ix_survey_instance_id"), "survey")
     op.drop_column("survey", "instance_id")
     op.execute("DELETE FROM data_conversion WHERE number = 28")
+
+
+@contextmanager
+def _without_references() -> Iterator[None]:
+    """Clear the references to notes for a while. SQLite copies the table, and cannot drop one that rows refer to."""
+    connection = op.get_bind()
+    references = (("case_note", "answers_id"), ("case_file", "note_id")) if connection.dialect.name == "sqlite" else ()
+    cleared = []
+    for name, column in references:
+        table = sa.table(name, sa.column("id"), sa.column(column))
+        rows = connection.execute(sa.select(table).where(table.c[column].is_not(None))).all()
+        cleared += [table.update().where(table.c.id == key).values({column: note_id}) for key, note_id in rows]
+        connection.execute(table.update().values({column: None}))
+    yield
+    for restoring in cleared:
+        connection.execute(restoring)
