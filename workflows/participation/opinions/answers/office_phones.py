@@ -29,6 +29,12 @@ def phones_in_answer(group: OpinionGroup) -> list[str]:
     return phones_in(group.reason, group.passed_to, group.reply)
 
 
+def public_phones(group: OpinionGroup) -> list[str]:
+    """Return the confirmed numbers that a topic's answer still has. Only these are exempt on public pages."""
+    confirmed = group.office_phones
+    return [phone for phone in phones_in_answer(group) if phone in confirmed] if confirmed else []
+
+
 def has_unconfirmed_phones(group: OpinionGroup) -> bool:
     """Return whether a topic's answer has a phone number that its readers will not see."""
     return not set(phones_in_answer(group)) <= set(group.office_phones)
@@ -37,7 +43,7 @@ def has_unconfirmed_phones(group: OpinionGroup) -> bool:
 def office_phones_of_round(session: Session, round_: Round) -> list[str]:
     """Return the confirmed numbers of all of a round's answers."""
     query = select(OpinionGroup).where(OpinionGroup.consultation_id == round_.id, OpinionGroup.confirmed_phones != "")
-    return [phone for group in session.scalars(query) for phone in group.office_phones]
+    return [phone for group in session.scalars(query) for phone in public_phones(group)]
 
 
 def confirm_office_phones(uow: UnitOfWork, round_: Round, group_id: int, phones: Collection[str]) -> bool:

@@ -30,6 +30,7 @@ from saanphaen.workflows.participation.opinions.answers.earlier_answers import (
 )
 from saanphaen.workflows.participation.opinions.answers.effect_status import EffectCheck, EffectStatus
 from saanphaen.workflows.participation.opinions.answers.effects import ConsultationDiff, EffectProof, effects_of
+from saanphaen.workflows.participation.opinions.answers.office_phones import public_phones
 from saanphaen.workflows.participation.opinions.answers.unreleased_baselines import UnreleasedBaselines
 from saanphaen.workflows.participation.opinions.models import AnswerCorrection, OpinionHistoryEntry
 from saanphaen.workflows.participation.opinions.rounds import Round
@@ -144,7 +145,7 @@ def answer_rows(
 
     def row_of(group: OpinionGroup, count: int) -> AnswerRow:
         answer = earlier.answers.get(group.id) or group
-        phones = [] if sealed_at else group.office_phones
+        phones = [] if sealed_at else public_phones(group)
         return AnswerRow(
             id=group.id,
             count=count + earlier.extra_opinions[group.id],
