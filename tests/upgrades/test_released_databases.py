@@ -170,7 +170,8 @@ def test_whatever_people_have_written_survives_the_way_up_and_down(long_released
     before = filling.rows(url, tables)
 
     upgrade_schema(url)
-    filling.fill(url, "new", _LATER_WORDS)
+    # A downgrade removes the events that a partner has forgotten, so one new event is not among them.
+    filling.fill(url, "new", _LATER_WORDS | {("proposal_event", "forgotten_in"): ""})
     downgrade_schema(url, long_released.manifest["revision"])
 
     after = filling.rows(url, tables)

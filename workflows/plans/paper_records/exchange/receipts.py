@@ -29,6 +29,7 @@ from saanphaen.workflows.plans.paper_records.exchange.queries import (
     latest_received,
     latest_stating_file,
 )
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
 from saanphaen.workflows.plans.states import FINAL_STATES
 
 if TYPE_CHECKING:
@@ -123,10 +124,10 @@ def note_restore(uow: UnitOfWork) -> dict[str, list[str]]:
 
     A restored installation cannot know what it has forgotten, so no partner's statement is confirmed any longer.
     """
-    plans = select(Document).where(Document.state.not_in(sorted(FINAL_STATES))).order_by(Document.id)
+    plans = select(Document).where(DEVELOPMENT_PLAN, Document.state.not_in(sorted(FINAL_STATES))).order_by(Document.id)
     exchanges = {}
     for plan in uow.session.scalars(plans).all():
-        partners = [] if plan.is_action_plan else exchange_partners(uow.session, plan, uow.now)
+        partners = exchange_partners(uow.session, plan, uow.now)
         for partner in partners:
             if proposals := shared_proposals(uow.session, plan, partner):
                 _owe_file(uow, plan, partner, ResendReason.RESTORE).is_restored = True
