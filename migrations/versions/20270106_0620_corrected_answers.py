@@ -1,5 +1,6 @@
 """Keep corrected answers and offices' phone numbers, and queue the answers to invitees' earlier comments.
 
+Answers that are already published are not emailed now, but their corrections will be.
 After a downgrade, the corrected answers stand without the earlier ones, and invitees get no email.
 """
 
@@ -17,10 +18,12 @@ _BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 # A comment's key reads like "invitation/12/4f0c…".
 _ADDRESS_COMMENTS = """
 INSERT INTO opinion_contact (opinion_id, sealed, mailbox, attempts, given_at, next_at, invitee_email, invitation_id)
-SELECT comment.id, '', 'invitation.' || CAST(invitation.id AS TEXT), 0, comment.given_at, comment.given_at,
+SELECT comment.id, '', 'invitation.' || CAST(invitation.id AS TEXT), 0, comment.given_at,
+    CASE WHEN consultation.published_at IS NULL THEN comment.given_at END,
     contact.email, CASE WHEN contact.sent_at IS NOT NULL OR contact.send_at IS NOT NULL THEN invitation.id END
 FROM invitation_contact AS contact
 JOIN plan_invitation AS invitation ON invitation.id = contact.invitation_id
+JOIN plan_consultation AS consultation ON consultation.id = invitation.consultation_id
 JOIN plan_opinion AS comment ON comment.consultation_id = invitation.consultation_id AND comment.way = 'invited'
     AND comment.once LIKE 'invitation/' || CAST(invitation.id AS TEXT) || '/%'
 WHERE contact.email <> '' AND comment.state <> 'withdrawn'

@@ -244,6 +244,7 @@ class ObservationState(StrEnum):
 
     OPEN = "open"
     CLOSED = "closed"
+    WITHDRAWN = "withdrawn"  # a promise from a consultation that a corrected answer no longer makes
 
 
 class CarriedBy(StrEnum):

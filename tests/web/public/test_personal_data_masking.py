@@ -21,7 +21,7 @@ from saanphaen.web.administration.privacy.table_descriptions import ColumnKind
 from saanphaen.web.public import output_masking
 from saanphaen.workflows.core.richtext.blocks import Block, Run
 from saanphaen.workflows.plans.content.objects.kinds import Project, Section
-from saanphaen.workflows.plans.content.publication import editions as public_editions
+from saanphaen.workflows.plans.content.storage import cache as content_cache
 from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.participation.opinions import (
@@ -180,8 +180,8 @@ def leaks(output):
 
 
 def test_no_text_field_of_the_demo_leaks(tmp_path_factory, monkeypatch):
-    monkeypatch.setattr(public_editions, "sealed_bytes", planted_edition)
-    monkeypatch.setattr(public_editions, "_contents", Cache(100))
+    monkeypatch.setattr(content_cache, "sealed_bytes", planted_edition)
+    monkeypatch.setattr(content_cache, "_sealed", Cache(100))
     with demo_app(tmp_path_factory) as app:
         engine = app.extensions["saanphaen"].engine
         plant_everywhere(engine)

@@ -67,10 +67,12 @@ def _hide_opinions(uow: UnitOfWork, later: Decisions, *, is_complete: bool) -> i
         if (row := rows.get((opinion.id, opinion.given_at))) is None:
             continue
         is_withheld = row["state"] == OpinionState.WITHHELD
+        # Partners read a text that nobody has reviewed, so a decision not to show it counts too.
+        loses_readers = bool(opinion.public_text) or row["public_text"] == ""
         if is_withheld and is_complete:
             round_ = round_of(uow.session, opinion.consultation_id)
             count += exclude_opinions(uow, round_, [opinion.id], row["ground"], row["ground_note"])
-        elif (is_withheld or is_complete) and opinion.public_text and opinion.public_text != row["public_text"]:
+        elif (is_withheld or is_complete) and loses_readers and opinion.public_text != row["public_text"]:
             opinion.public_text = row["public_text"]
             count += 1
     return count

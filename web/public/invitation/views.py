@@ -25,7 +25,11 @@ from saanphaen.web.public.blueprint import blueprint, private_response
 from saanphaen.web.public.forms import PublicForm
 from saanphaen.web.public.invitation.closed import link_closed
 from saanphaen.workflows.participation.invitations import replies
-from saanphaen.workflows.participation.invitations.comments import comments_of, invitee_awaiting_answers
+from saanphaen.workflows.participation.invitations.comments import (
+    comments_of,
+    invitee_awaiting_answers,
+    is_answered_by_email,
+)
 from saanphaen.workflows.participation.invitations.errors import InvalidEntry, MeetingClosed, TooManyComments
 from saanphaen.workflows.participation.invitations.queries import is_meeting_open
 from saanphaen.workflows.participation.opinions.answers.report import answers_to_opinions
@@ -132,7 +136,7 @@ def _render_invitation(
             comments=comments,
             answer_of=answers_to_opinions(read.session, round_, comments),
             is_over=round_.is_final or round_.document.state in FINAL_STATES,
-            emails_answers=has_mail(settings) and bool(invitee.contact and invitee.contact.valid_addresses),
+            emails_answers=has_mail(settings) and is_answered_by_email(invitee),
             qr=qr_code_svg(personal_url(invitee)),
             words=labels,
             outcome=outcome,

@@ -12,6 +12,7 @@ from saanphaen.workflows.participation.invitations.models import InviteeContact
 from saanphaen.workflows.participation.invitations.queries import InviteeRecords, find_by_code, is_link_valid
 from saanphaen.workflows.participation.opinions.contacts import store_invitee_contact
 from saanphaen.workflows.participation.opinions.rounds import round_of
+from saanphaen.workflows.plans.consultation.consultations import office_positions_by_name
 from saanphaen.workflows.plans.models import Opinion
 
 
@@ -37,6 +38,12 @@ def address_answers(session: Session, invitee: InviteeRecords, now: dt.datetime)
     has_link = bool(contact and (contact.sent_at or contact.send_at))
     for comment in comments_of(session, invitee):
         store_invitee_contact(session, comment, invitee.invitation.id, email, has_link=has_link, now=now)
+
+
+def is_answered_by_email(invitee: InviteeRecords) -> bool:
+    """Return whether an invitee can expect an email. An office with an inbox is notified there instead."""
+    has_inbox = bool(office_positions_by_name([invitee.invitation]))
+    return not has_inbox and bool(invitee.contact and invitee.contact.valid_addresses)
 
 
 def invitee_awaiting_answers(session: Session, code: str, secret: str, now: dt.datetime) -> InviteeRecords | None:

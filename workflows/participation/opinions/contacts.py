@@ -98,6 +98,17 @@ def queue_update(session: Session, condition: ColumnElement[bool], *, now: dt.da
     )
 
 
+def skip_notified_offices(
+    session: Session, offices: Collection[str], condition: ColumnElement[bool], *, now: dt.datetime
+) -> None:
+    """Drop the queued emails about these opinions for the invited offices that were notified in their inboxes."""
+    comments = select(Opinion.id).where(condition, Opinion.speaker.in_(offices))
+    statement = update(Contact).where(Contact.opinion_id.in_(comments), Contact.invitee_email != "")
+    session.execute(
+        statement.values(next_at=None, told_at=func.coalesce(Contact.told_at, literal(now, Contact.told_at.type)))
+    )
+
+
 def delete_contact(session: Session, opinion: Opinion) -> None:
     """Delete the contact for an opinion, if it has one."""
     session.execute(delete(Contact).where(Contact.opinion_id == opinion.id))

@@ -20,10 +20,10 @@ from saanphaen.workflows.plans.states import OpinionState
 
 def notify_opinions_answered(
     session: Session, consultation: Consultation, document: Document, *, now: dt.datetime
-) -> None:
-    """Notify each invited office that has an inbox and gave opinions before or at the meeting."""
+) -> set[str]:
+    """Notify each invited office that has an inbox and gave opinions. Return the names of those that were reached."""
     is_settled = Opinion.disposition.is_not(None) | (Opinion.state == OpinionState.WITHHELD)
-    _notify_offices(session, consultation, document, is_settled, key=_notification_key(consultation), now=now)
+    return _notify_offices(session, consultation, document, is_settled, key=_notification_key(consultation), now=now)
 
 
 def notify_answers_corrected(
@@ -34,9 +34,11 @@ def notify_answers_corrected(
     is_corrected: ColumnElement[bool],
     *,
     now: dt.datetime,
-) -> None:
-    """Notify the offices whose opinions have got another answer."""
-    _notify_offices(session, consultation, document, is_corrected, key=f"answer corrected:{correction_id}", now=now)
+) -> set[str]:
+    """Notify the offices whose opinions have got another answer. Return the names of those that were reached."""
+    return _notify_offices(
+        session, consultation, document, is_corrected, key=f"answer corrected:{correction_id}", now=now
+    )
 
 
 def _notify_offices(
@@ -47,13 +49,14 @@ def _notify_offices(
     *,
     key: str,
     now: dt.datetime,
-) -> None:
+) -> set[str]:
     offices = office_positions_by_name(invitations_of(session, consultation))
     opinions_by_position: dict[str, list[Opinion]] = {}
     query = select(Opinion).where(Opinion.consultation_id == consultation.id, Opinion.speaker.in_(offices))
     for opinion in session.scalars(query.where(condition).order_by(Opinion.id)):
         opinions_by_position.setdefault(offices[opinion.speaker], []).append(opinion)
     mask = load_partner_mask(session, document.id)
+    holders = list(holders_of_any(session, opinions_by_position, now))
     notices = {
         holder.person: Notice(
             person_id=holder.person,
@@ -62,9 +65,10 @@ def _notify_offices(
             facts={"business_key": document.plan_key, "group": holder.position, "as": "concerned"}
             | _summarize_answers(opinions_by_position[holder.position], mask),
         )
-        for holder in holders_of_any(session, opinions_by_position, now)
+        for holder in holders
     }
     notify(session, list(notices.values()), now=now)
+    return {opinion.speaker for holder in holders for opinion in opinions_by_position[holder.position]}
 
 
 def withdraw_answer_notifications(session: Session, consultation: Consultation, *, now: dt.datetime) -> None:
@@ -80,5 +84,6 @@ def _notification_key(consultation: Consultation) -> str:
 
 def _summarize_answers(opinions: list[Opinion], mask: PartnerMask) -> dict[str, object]:
     counts = Counter(opinion.disposition or opinion.state for opinion in opinions)
-    facts = {"answers": dict(counts), "reason": mask.mask_text(opinions[0].reason) if len(opinions) == 1 else ""}
-    return {**facts, "corrected": True} if opinions[0].corrected_at else {**facts}
+    reason = mask.mask_text(opinions[0].reason) if len(opinions) == 1 else ""
+    facts: dict[str, object] = {"answers": dict(counts), "reason": reason}
+    return facts | {"corrected": True} if opinions[0].corrected_at else facts

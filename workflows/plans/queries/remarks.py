@@ -237,6 +237,7 @@ def _remarks_statement(kind: str, *conditions: ColumnElement[bool]) -> Select[Ob
     remark_ids = (
         select(Observation.id)
         .where(Observation.unit.in_(bindparam("units")), remarks_in_family(kind), *conditions)
+        .where(Observation.state != ObservationState.WITHDRAWN)
         .order_by(Observation.state != ObservationState.OPEN, Observation.due_fiscal_year, Observation.id)
         .limit(bindparam("limit"))
         .correlate(None)

@@ -16,7 +16,8 @@ from saanphaen.web.public.worker import Teller
 from saanphaen.workflows.notifications.channels import Channel
 from saanphaen.workflows.organization.models import Person
 from saanphaen.workflows.participation.documents.opinion_answers import build_answers_annex
-from saanphaen.workflows.participation.invitations import issuing
+from saanphaen.workflows.participation.invitations import issuing, replies
+from saanphaen.workflows.participation.invitations.queries import get_invitee
 from saanphaen.workflows.participation.opinions import contacts
 from saanphaen.workflows.participation.opinions.answers.groups import GroupAnswer
 from saanphaen.workflows.participation.opinions.answers.lost_effects import list_lost_effects
@@ -31,8 +32,9 @@ from saanphaen.workflows.participation.opinions.process.corrections import (
     move_published_opinions,
 )
 from saanphaen.workflows.plans.editions.lifecycle import get_edition
-from saanphaen.workflows.plans.models import Observation, Opinion, OpinionGroup
+from saanphaen.workflows.plans.models import Invitation, Observation, Opinion, OpinionGroup
 from saanphaen.workflows.plans.models.opinion import NOT_SHOWN
+from saanphaen.workflows.plans.queries.remarks import observations
 from saanphaen.workflows.plans.states import Disposition
 from tests.support.budget.promises import BEFORE, promise, resolve, set_budget
 from tests.support.pages.edit_forms import OpenForm
@@ -177,15 +179,46 @@ def test_an_invitee_is_answered_after_the_link_has_expired_but_never_gets_a_repl
     assert len(all_opinions(mailing)) == 4
 
 
+def test_an_office_that_comments_through_its_link_is_told_once(mailing, mail_server):
+    comment_as_office(mailing, "ควันกระทบการท่องเที่ยว")
+    with round_transaction(mailing) as (uow, round_):
+        chamber = uow.session.scalar(select(Invitation.id).filter_by(unit=CHAMBER.partition("@")[2]))
+        issuing.send_link(uow, round_, chamber, "link@example.com")
+        replies.add_comment(uow.session, get_invitee(uow.session, round_.id, chamber), SMOKE, "", uow.now)
+    group = group_opinions(mailing, "ฝาย", all_opinions(mailing), "declined", WRONG)
+    publish(mailing)
+    answers = emails_by_receiver(mailing, mail_server)
+    correct(mailing, group)
+
+    for emails in (answers, emails_by_receiver(mailing, mail_server)):
+        assert (len(emails["office"]), "link" in emails) == (1, False)
+
+
+def repeat_the_upgrade(database_url):
+    database = open_database(database_url)
+    downgrade(database, "20270106_0610")
+    upgrade(database, engine_only=False)
+    database.dispose()
+
+
+@pytest.mark.both_databases
+def test_the_upgrade_emails_no_published_answer_but_its_correction(mailing, mail_server, database_url):
+    comment_as_invitee(mailing, SMOKE, "invitee@example.com")
+    group = group_opinions(mailing, "ฝาย", all_opinions(mailing), "declined", WRONG)
+    publish(mailing)
+    repeat_the_upgrade(database_url)
+
+    assert "invitee" not in emails_by_receiver(mailing, mail_server)
+    correct(mailing, group)
+    assert len(emails_by_receiver(mailing, mail_server)["invitee"]) == 1
+
+
 @pytest.mark.both_databases
 def test_a_comment_from_before_the_upgrade_gets_its_email(mailing, mail_server, database_url):
     link, _invitation = comment_as_invitee(mailing, SMOKE, "invitee@example.com")
     comment_as_invitee(mailing, "ขอถนน")
     group_opinions(mailing, "ควัน", all_opinions(mailing), "declined", RIGHT)
-    database = open_database(database_url)
-    downgrade(database, "20270106_0610")
-    upgrade(database, engine_only=False)
-    database.dispose()
+    repeat_the_upgrade(database_url)
     assert rows(mailing, Contact.invitee_email, Contact.follows_plan) == [("invitee@example.com", False)]
     publish(mailing)
 
@@ -307,7 +340,7 @@ def test_an_opinion_moves_to_a_new_or_a_published_topic(hearing):
     assert rows(hearing, Opinion.group_id, Opinion.reason) == [(group, WRONG)] * 2
 
 
-def test_a_correction_that_accepts_needs_an_effect(hearing):
+def test_a_correction_that_accepts_needs_an_effect_and_its_promise_follows_the_answer(hearing):
     receipt = send_public_opinion(hearing, SMOKE)
     group = group_opinions(hearing, "ควัน", all_opinions(hearing), "declined", WRONG)
     publish(hearing)
@@ -319,6 +352,10 @@ def test_a_correction_that_accepts_needs_an_effect(hearing):
 
     assert "ตั้งงบในปีถัดไป" in public_page_text(hearing, receipt)
     assert rows(hearing, Observation.text) == [("ควัน: ตั้งงบในปีถัดไป",)]
+    for disposition, states in ((Disposition.DECLINED, []), (Disposition.ACCEPTED, ["open"])):
+        correct(hearing, group, RIGHT, disposition)
+        with hearing.engine.reading() as read:
+            assert [remark.state for remark in observations(read.session, "TH-52")] == states
 
 
 def test_corrections_leave_a_sealed_editions_annex_and_end_a_promise(hearing):

@@ -19,6 +19,7 @@ from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor, attest
+from saanphaen.workflows.participation.opinions import contacts
 from saanphaen.workflows.participation.opinions.answers.effects import (
     ConsultationDiff,
     EffectProof,
@@ -43,6 +44,7 @@ from saanphaen.workflows.plans.models import (
     Document,
     Effect,
     Observation,
+    Opinion,
     OpinionGroup,
 )
 from saanphaen.workflows.plans.states import EffectKind, ObservationState
@@ -79,14 +81,13 @@ def ensure_publishable(session: Session, round_: Round, edition: int | None, now
 
 
 def publish_answers(session: Session, round_: Round, edition: int | None, *, actor: Actor, now: dt.datetime) -> None:
-    """Publish a round, unless it is already published, and notify the invited offices.
+    """Publish a round, unless it is already published.
 
     The errors of `ensure_publishable` can be raised.
     """
     if round_.consultation.published_at is None:
         ensure_publishable(session, round_, edition, now)
         publish(session, round_, edition=edition, actor=actor, now=now)
-        notify_opinions_answered(session, round_.consultation, round_.document, now=now)
 
 
 def publish_later(uow: UnitOfWork, round_: Round) -> bool:
@@ -137,7 +138,7 @@ def settle_open_rounds(session: Session, plan_key: str, *, announces: bool, acto
 
 
 def publish(session: Session, round_: Round, *, edition: int | None, actor: Actor, now: dt.datetime) -> None:
-    """Make the answers public, with the edition that resulted from them.
+    """Make the answers public, with the edition that resulted from them, and notify the invited offices.
 
     The caller must have checked the preconditions.
     """
@@ -161,6 +162,8 @@ def publish(session: Session, round_: Round, *, edition: int | None, actor: Acto
     session.add(OpinionHistoryEntry(consultation_id=round_.id, act="published", count=count, text=sha256, **author))
     if rows:
         attest(session, PUBLISHED, {"round": consultation.round, "opinions": count, "sha256": sha256}, by=actor)
+    offices = notify_opinions_answered(session, consultation, round_.document, now=now)
+    contacts.skip_notified_offices(session, offices, Opinion.consultation_id == round_.id, now=now)
     session.flush()
 
 

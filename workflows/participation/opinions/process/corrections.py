@@ -22,8 +22,8 @@ from saanphaen.workflows.participation.opinions.process.closing import publish_e
 from saanphaen.workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
 from saanphaen.workflows.plans.consultation.answer_notifications import notify_answers_corrected
 from saanphaen.workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
-from saanphaen.workflows.plans.models import IS_ADMITTED, Effect, Opinion, OpinionGroup
-from saanphaen.workflows.plans.states import EffectKind
+from saanphaen.workflows.plans.models import IS_ADMITTED, Effect, Observation, Opinion, OpinionGroup
+from saanphaen.workflows.plans.states import EffectKind, ObservationState
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -98,6 +98,7 @@ def correct_answer(uow: UnitOfWork, round_: Round, group_id: int, corrected: Cor
         return False
     correction = _record_of(uow, group, group)
     _publish_answer(uow, round_, group, corrected)
+    _update_promise_remarks(uow, group)
     count = groups.copy_answer_to_members(uow.session, group)
     uow.session.add(correction)
     record_action(uow, round_, "corrected", count=count, text=group.reason, group_id=group.id)
@@ -164,6 +165,14 @@ def _publish_answer(uow: UnitOfWork, round_: Round, group: OpinionGroup, correct
     record_action(uow, round_, "effect_named", count=0, text=proof.name, group_id=group.id)
 
 
+def _update_promise_remarks(uow: UnitOfWork, group: OpinionGroup) -> None:
+    """Withdraw the unanswered remarks of a topic's promises if it is no longer accepted, and reopen them if it is."""
+    promised = select(Effect.observation_id).filter_by(group_id=group.id)
+    statement = update(Observation).where(Observation.id.in_(promised), Observation.state != ObservationState.CLOSED)
+    is_accepted = group.disposition in ACCEPTING_DISPOSITIONS
+    uow.session.execute(statement.values(state=ObservationState.OPEN if is_accepted else ObservationState.WITHDRAWN))
+
+
 def _record_of(
     uow: UnitOfWork,
     earlier: OpinionGroup,
@@ -194,4 +203,7 @@ def _notify_senders(
     session.flush()
     session.execute(update(Opinion).where(is_corrected).values(corrected_at=uow.now))
     contacts.queue_update(session, is_corrected, now=uow.now)
-    notify_answers_corrected(session, round_.consultation, round_.document, correction.id, is_corrected, now=uow.now)
+    offices = notify_answers_corrected(
+        session, round_.consultation, round_.document, correction.id, is_corrected, now=uow.now
+    )
+    contacts.skip_notified_offices(session, offices, is_corrected, now=uow.now)
