@@ -16,7 +16,7 @@ from saanphaen.workflows.participation.opinions.models import Contact
 from saanphaen.workflows.participation.opinions.rounds import round_of
 from saanphaen.workflows.participation.partnerships.models import Partnership
 from saanphaen.workflows.plans.access.withheld_files import set_withheld
-from saanphaen.workflows.plans.models import Document, Opinion, OpinionGroup, PlanFile
+from saanphaen.workflows.plans.models import IS_ADMITTED, Document, Opinion, OpinionGroup, PlanFile
 from saanphaen.workflows.plans.states import FileRole
 from tests.integration.administration.operations.conftest import Installation, succeed, working
 from tests.support.pages.task_targets.demo_run import copy_of_demo
@@ -48,6 +48,7 @@ def unpublish(uow):
     exclude_opinions(uow, round_of(session, withheld.consultation_id), [withheld.id], "personal", "มีชื่อบุคคล")
     withdraw(session, round_of(session, withdrawn.consultation_id), withdrawn)
     hidden.public_text = ""
+    first(Opinion, IS_ADMITTED, Opinion.public_text.is_(None)).public_text = ""
     group = first(OpinionGroup, OpinionGroup.reason != "")
     strike_phrase(uow, round_of(session, group.consultation_id), group.id, group.reason[:6])
     book = first(PlanFile, PlanFile.role == FileRole.PLAN)

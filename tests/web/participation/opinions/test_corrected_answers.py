@@ -340,7 +340,7 @@ def test_an_opinion_moves_to_a_new_or_a_published_topic(hearing):
     assert rows(hearing, Opinion.group_id, Opinion.reason) == [(group, WRONG)] * 2
 
 
-def test_a_correction_that_accepts_needs_an_effect_and_its_promise_follows_the_answer(hearing):
+def test_a_correction_that_accepts_needs_an_effect(hearing):
     receipt = send_public_opinion(hearing, SMOKE)
     group = group_opinions(hearing, "ควัน", all_opinions(hearing), "declined", WRONG)
     publish(hearing)
