@@ -24,6 +24,7 @@ from saanphaen.workflows.participation.opinions.answers.lost_effects import list
 from saanphaen.workflows.participation.opinions.answers.redaction import redact_phrase
 from saanphaen.workflows.participation.opinions.intake import moderation, public_text
 from saanphaen.workflows.participation.opinions.models import AnswerCorrection, Contact
+from saanphaen.workflows.participation.opinions.process.closing import publish_later
 from saanphaen.workflows.participation.opinions.process.corrections import (
     AnswerNotPublished,
     CorrectedAnswer,
@@ -192,6 +193,19 @@ def test_an_office_that_comments_through_its_link_is_told_once(mailing, mail_ser
 
     for emails in (answers, emails_by_receiver(mailing, mail_server)):
         assert (len(emails["office"]), "link" in emails) == (1, False)
+
+
+def test_an_office_is_told_of_answers_that_are_published_after_the_round(mailing, mail_server):
+    comment_as_office(mailing, SMOKE)
+    group_opinions(mailing, "ควัน", all_opinions(mailing), "declined", RIGHT)
+    mailing.clock.advance(days=11)
+    mailing.act(LAMPANG, "hold_meeting", {"held_on": mailing.day(), "summary": "สรุป"})
+    with round_transaction(mailing) as (uow, round_):
+        round_.consultation.closed_at = uow.now
+    with round_transaction(mailing) as (uow, round_):
+        publish_later(uow, round_)
+
+    assert len(emails_by_receiver(mailing, mail_server)["office"]) == 1
 
 
 def repeat_the_upgrade(database_url):
