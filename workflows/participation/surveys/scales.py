@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from functools import lru_cache
 from os.path import commonprefix
@@ -27,11 +27,22 @@ SCALES: Final = (
     *(tuple(map(str, range(low, high + 1))) for high in (5, 10) for low in (1, 0)),
 )
 """Each scale from its lowest level to its highest."""
-# The number beside a level's name, as in "4 = good" or "good (4)".
-LEVEL_NUMBER: Final = re.compile(r"^(10|\d) ?[-=.]? ?(?=[^\d\W])|(?<=\D) ?\((10|\d)\)$")
-# An answer that gives no rating, such as "ไม่ทราบ/ไม่ตอบ" or "don't know". It is matched without spaces.
+# These only show a rating's direction. In an imported file, their words do not make a column a rating.
+_ORDERED_WORDS: Final = (
+    *((f"ไม่{word}มาก", f"ไม่{word}", "เฉย ๆ", word, f"{word}มาก") for word in ("พอใจ", "พึงพอใจ")),
+    ("ต่ำมาก", "ต่ำ", "ปานกลาง", "สูง", "สูงมาก"),
+)
+_NUMBERED_LEVELS: Final = (
+    re.compile(r"(?P<number>10|\d) ?\((?P<name>\D+)\)"),  # "4 (good)"
+    re.compile(r"(?P<number>10|\d) ?[-=.:)]? ?(?P<name>[^\d\W].*)"),  # "4 = good"
+    re.compile(r"(?P<name>.*?[^\d ]) ?\((?P<number>10|\d)\)"),  # "good (4)"
+    re.compile(r"(?P<name>\D+?)(?: ?[=:] ?| )(?P<number>10|\d)"),  # "good = 4" or "good 4"
+)
+# An answer that gives no rating, such as "ไม่ทราบ/ไม่ตอบ" or "don't know", but not "ไม่รู้สึกปลอดภัย" (I feel unsafe).
+# It is matched without spaces.
 _NOT_RATED: Final = re.compile(
-    r"(?:ไม่(?:ทราบ|รู้|ตอบ|ประสงค์|ขอตอบ|ระบุ|เกี่ยวข้อง|มีข้อมูล|(?:มี|แสดง|ออก)ความ(?:คิด)?เห็น|(?:เคย|ได้)(?:ใช้|รับ)บริการ|สามารถประเมิน)"
+    r"(?:ไม่แน่ใจ(?:\W|หรือ))?(?:ไม่(?:ทราบ|(?:รู้|ตอบ)(?=$|[/,(]|หรือ)|ประสงค์|ขอตอบ|ระบุ|เกี่ยวข้อง|มีข้อมูล"
+    r"|(?:มี|แสดง|ออก)ความ(?:คิด)?เห็น|(?:เคย|ได้)(?:ใช้|รับ)บริการ|สามารถประเมิน)"
     r"|ประเมินไม่ได้|don.?tknow|donotknow|noopinion|notapplicable).*|n/a"
 )
 _UNSURE: Final = frozenset({"ไม่แน่ใจ", "notsure", "unsure"})  # a level only if it stands between other levels
@@ -39,16 +50,26 @@ _MISSING_CODES: Final = frozenset({"9", "99"})  # what typists enter for an unan
 _MAX_SCORE_DIGITS: Final = 6
 SCORES: Final = range(10**_MAX_SCORE_DIGITS)
 _SCALE_KEYS: Final = tuple(tuple(map(comparison_key, scale)) for scale in SCALES)
+_ORDERS: Final = (*_SCALE_KEYS, *(tuple(map(comparison_key, words)) for words in _ORDERED_WORDS))
+# The scales that end in a superlative or a round number, and so have no room for a further level.
+_CLOSED_SCALES: Final = tuple(set(keys) for keys in _SCALE_KEYS if keys[-1].endswith(("ที่สุด", "อย่างยิ่ง", "5", "10")))
+
+
+def without_number(text: str) -> str:
+    """Return a level's name without the number beside it."""
+    return match["name"] if (match := _numbered_level(text)) else text
 
 
 def level_name(text: str) -> str:
     """Return the key by which a level is compared. It has no number beside the name."""
-    return comparison_key(LEVEL_NUMBER.sub("", text))
+    return comparison_key(without_number(text))
 
 
 def rated_levels(names: AbstractSet[str]) -> set[str]:
     """Return the names without those that give no rating."""
     levels = {name for name in names if not _NOT_RATED.fullmatch(name)}
+    # Beside "ทราบดี" (I know it well), "ไม่ทราบ" is the lowest level.
+    levels |= {name for name in names - levels if any(level.startswith(name.removeprefix("ไม่")) for level in levels)}
     is_one_to_five = set("345") <= levels - _MISSING_CODES <= set("12345")
     return levels - _MISSING_CODES if is_one_to_five else levels
 
@@ -69,6 +90,7 @@ def propose_scores(options: tuple[str, ...]) -> Scores:
     levels = rated_levels(set(names))
     rated = [index for index, name in enumerate(names) if name in levels]
     rated = [index for index in rated if names[index] not in _UNSURE or index not in (rated[0], rated[-1])]
+    rated = _within_scale({index: options[index] for index in rated})
     ranks = _known_ranks([names[index] for index in rated])
     numbers = [number for index in rated if (number := _number_of(options[index])) is not None]
     has_numbers = len(set(numbers)) == len(rated)
@@ -96,10 +118,26 @@ def scores_after_edit(before: tuple[str, ...], scores: Scores, after: tuple[str,
     return tuple((reworded | kept).get(option, score) for option, score in zip(after, proposed, strict=True))
 
 
+def _within_scale(options: Mapping[int, str]) -> list[int]:
+    """Return the indexes without those of the options before or after a whole scale, such as "skip" after 0 to 10."""
+    numbers = {index: str(number) for index, text in options.items() if (number := _number_of(text)) not in (None, 99)}
+    keys = numbers or {index: level_name(text) for index, text in options.items()}
+    present = set(keys.values())
+    for scale in _CLOSED_SCALES:
+        if scale == present or (scale < present and not numbers):
+            inside = [index for index, key in keys.items() if key in scale]
+            return [index for index in options if inside[0] <= index <= inside[-1]]
+    return list(options)
+
+
+def _numbered_level(text: str) -> re.Match[str] | None:
+    return next((match for pattern in _NUMBERED_LEVELS if (match := pattern.fullmatch(text))), None)
+
+
 def _number_of(option: str) -> int | None:
     if option.isdecimal() and len(option) <= _MAX_SCORE_DIGITS:
         return int(option)
-    return int(match[1] or match[2]) if (match := LEVEL_NUMBER.search(option)) else None
+    return int(match["number"]) if (match := _numbered_level(option)) else None
 
 
 def _known_ranks(names: Sequence[str]) -> list[int] | None:
@@ -107,7 +145,7 @@ def _known_ranks(names: Sequence[str]) -> list[int] | None:
     # The stem is a word such as "เหมาะสม" in "เหมาะสมมาก" and "เหมาะสมน้อย".
     stem = commonprefix(list(names))  # noqa: RUF071 (these are not paths)
     spellings = (names, [name.removeprefix(stem) for name in names])
-    matches = ([scale.index(name) for name in spelt if name in scale] for spelt in spellings for scale in _SCALE_KEYS)
+    matches = ([scale.index(name) for name in spelt if name in scale] for spelt in spellings for scale in _ORDERS)
     places = max(matches, key=len)
     if len(set(places)) <= 1:
         return None

@@ -42,11 +42,11 @@ from saanphaen.workflows.participation.surveys.questions import (
 from saanphaen.workflows.participation.surveys.replies import NewReply
 from saanphaen.workflows.participation.surveys.scales import (
     FIVE_LEVELS,
-    LEVEL_NUMBER,
     SCALES,
     level_name,
     rated_levels,
     scale_of,
+    without_number,
 )
 from saanphaen.workflows.plans.states import Sector
 
@@ -119,7 +119,7 @@ class AnswerReader:
         if self._kind is QuestionKind.TEXT or not cell:
             return Answer(text=cell) if cell and not is_no_comment(cell) else None
         if number := self._option_number(cell) or (
-            self._kind is QuestionKind.RATING and self._option_number(LEVEL_NUMBER.sub("", cell))
+            self._kind is QuestionKind.RATING and self._option_number(without_number(cell))
         ):
             return Answer((number,))
         if self._kind is not QuestionKind.MULTIPLE:
