@@ -14,6 +14,7 @@ from saanphaen.web.api.common.problems import install_problems
 from saanphaen.web.api.v2 import routes as v2
 from saanphaen.web.core.composition import EXTENSION, Composition
 from saanphaen.web.core.http.address_log import install_address_log
+from saanphaen.web.core.http.security_headers import require_https
 from saanphaen.web.core.runtime.application import Application
 from saanphaen.web.core.runtime.logs import install_request_logging
 
@@ -44,4 +45,4 @@ def _add_headers(response: Response) -> Response:
     response.headers.setdefault("Cache-Control", "no-store")
     response.headers.setdefault("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
     response.headers.setdefault("X-Content-Type-Options", "nosniff")
-    return response
+    return require_https(response)

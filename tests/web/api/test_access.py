@@ -118,3 +118,12 @@ def test_another_province_reaches_nothing_through_v1(office):
         else:
             assert ours.json["items"], rule
             assert theirs.json["items"] == [], rule
+
+
+def test_answers_over_https_forbid_plain_http(api):
+    client = api.product.app.test_client()
+
+    for path in ("/api/v1/openapi.json", "/api/v1/nothing", "/v2/topology", "/oauth/token"):
+        secure, plain = (client.get(path, base_url=f"{scheme}://localhost").headers for scheme in ("https", "http"))
+        assert secure["Strict-Transport-Security"] == "max-age=31536000; includeSubDomains"
+        assert "Strict-Transport-Security" not in plain

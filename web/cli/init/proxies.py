@@ -11,6 +11,7 @@ from saanphaen.web.core.config.databases import sqlite_file, url_without_pooler
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.core.error_pages.server_errors import SERVER_ERRORS, ServerError
 from saanphaen.web.core.http.request_limits import MAX_REQUEST_LINE
+from saanphaen.web.core.http.security_headers import HTTPS_ONLY
 
 _NGINX: Final = """\
 # Saanphaen behind nginx: /etc/nginx/conf.d/saanphaen.conf
@@ -27,6 +28,10 @@ map $request_uri $saanphaen_section {{
     "~^(/[a-z]*(?:-[a-z]+)?)(?:[/?]|$)" $1;
     default -;
 }}
+map $https $saanphaen_https_only {{
+    on "{https_only}";
+    default "";
+}}
 log_format saanphaen '$time_iso8601 $request_id $request_method $saanphaen_section $status $body_bytes_sent '
                      '$request_time upstream="$upstream_addr" upstream_status="$upstream_status"';
 server {{
@@ -36,6 +41,9 @@ server {{
     ssl_certificate     /etc/ssl/certs/saanphaen.pem;
     ssl_certificate_key /etc/ssl/private/saanphaen.key;
     ssl_protocols TLSv1.2 TLSv1.3;
+    # for every response, including the errors that never reach the application
+    proxy_hide_header Strict-Transport-Security;
+    add_header Strict-Transport-Security $saanphaen_https_only always;
     access_log /var/log/nginx/saanphaen.log saanphaen;
     # nginx adds the IP address, URL and Referer to every error about a request, and that format cannot be changed.
     error_log /dev/null emerg;
@@ -76,6 +84,7 @@ _ERROR_PAGE: Final = """\
         internal;
         default_type "text/html; charset=utf-8";
         add_header Cache-Control no-store always;
+        add_header Strict-Transport-Security $saanphaen_https_only always;
         return 200 '{html}';
     }}
 """
@@ -116,6 +125,7 @@ def nginx_file(settings: Settings) -> str:
         limit=settings.upload_limit,
         header_buffer=2 * MAX_REQUEST_LINE,
         error_pages="".join(map(_error_page, SERVER_ERRORS)),
+        https_only=HTTPS_ONLY,
         listens=port,
         port_typed="" if port == _HTTPS else f":{port}",
     )

@@ -28,6 +28,7 @@ HEADERS = {
     "Cross-Origin-Opener-Policy": "same-origin",
     "Cross-Origin-Resource-Policy": "same-origin",
 }
+HTTPS_ONLY = "max-age=31536000; includeSubDomains"  # the value of Strict-Transport-Security
 
 
 _DEFAULT_HEADERS = (
@@ -46,14 +47,19 @@ def security_headers_for(endpoint: str) -> tuple[tuple[str, str], ...]:
     return ("Content-Security-Policy", _policy(endpoint)), *_DEFAULT_HEADERS
 
 
+def require_https(response: Response) -> Response:
+    """Tell a client that came over HTTPS to use nothing else for a year."""
+    if request.is_secure:
+        response.headers.setdefault("Strict-Transport-Security", HTTPS_ONLY)
+    return response
+
+
 def _add_headers(response: Response) -> Response:
     existing_names = {name.lower() for name, _value in response.headers}
     for name, value in security_headers_for(request.endpoint or ""):
         if name.lower() not in existing_names:
             response.headers.add(name, value)
-    if request.is_secure:
-        response.headers.setdefault("Strict-Transport-Security", "max-age=31536000; includeSubDomains")
-    return response
+    return require_https(response)
 
 
 @cache

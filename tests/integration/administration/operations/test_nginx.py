@@ -183,6 +183,16 @@ def test_an_operators_rate_limit_does_not_log_the_visitor(tmp_path):
     assert_private(logs(tmp_path))
 
 
+def test_every_answer_over_https_forbids_plain_http_once(site, tmp_path):
+    # The application answers the first URL, the built-in server the second, and nginx itself the others.
+    urls = ("/sign-in", f"/tasks?q={quote('ก' * 1900)}", f"/tasks?q={quote('ก' * 5000)}", "/_errors/url_too_long")
+    with nginx(tmp_path, site.port) as (secure, plain):
+        for url in urls:
+            sent = secure.send(url).headers.get_all("Strict-Transport-Security")
+            assert sent == ["max-age=31536000; includeSubDomains"]
+            assert "Strict-Transport-Security" not in plain.send(url).headers
+
+
 def test_nginx_explains_its_own_errors_on_both_ports(tmp_path):
     url = SECRET_URLS[0]
     with refusing_port() as closed, nginx(tmp_path, closed) as clients:
