@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import hashlib
 from http.cookies import SimpleCookie
 
 import pytest
+from flask import session
 from flask.sessions import SecureCookieSessionInterface
+from flask_wtf.csrf import generate_csrf
+from itsdangerous import URLSafeSerializer, URLSafeTimedSerializer
 from markupsafe import Markup
 
 from tests.support.organization.accounts import Accounts, attempt_sign_in
@@ -49,17 +53,27 @@ def test_an_answer_to_an_older_request_brings_no_older_token_back(office: Accoun
 
 
 @pytest.mark.parametrize("length", [10, 3_000])
-def test_cookies_are_signed_as_flask_signs_them(office: Accounts, length: int) -> None:
+def test_cookies_are_signed_as_flask_signs_them_but_with_sha_256(office: Accounts, length: int) -> None:
     app = office.another_process()
-    own, flasks = (
-        maker.get_signing_serializer(app) for maker in (app.session_interface, SecureCookieSessionInterface())
-    )
+    standard = SecureCookieSessionInterface()
+    standard.digest_method = hashlib.sha256
+    own, flasks = (maker.get_signing_serializer(app) for maker in (app.session_interface, standard))
     said = {"language": "th", "_flashes": [("done", "ก" * length)]}
 
     assert own.loads(flasks.dumps(said)) == flasks.loads(own.dumps(said)) == said
     assert len(own.dumps(said)) < 1_500, "browsers keep 4,096 bytes"
     odd = {"half": "\ud800", "large": 2**70, "markup": Markup("<b>")}
     assert flasks.loads(own.dumps(odd)) == odd
+
+
+def test_form_tokens_and_other_signed_texts_use_sha_256(office: Accounts) -> None:
+    app = office.another_process()
+    with app.test_request_context():
+        token, secret = generate_csrf(), session["csrf_token"]
+    sha_256 = {"digest_method": hashlib.sha256}
+
+    assert URLSafeTimedSerializer(app.secret_key, "wtf-csrf-token", signer_kwargs=sha_256).loads(token) == secret
+    assert URLSafeSerializer("key").dumps(1) == URLSafeSerializer("key", signer_kwargs=sha_256).dumps(1)
 
 
 # -- where signing in leads -------------------------------------------------------------------------------------------

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import hashlib
+
 from flask import Flask, Request, Response, has_request_context, request
 from flask.sessions import SecureCookieSession, SecureCookieSessionInterface, SessionMixin
 from typing_extensions import override
@@ -18,6 +20,8 @@ SECURE_COOKIE_NAME = f"__Host-{COOKIE_NAME}"
 
 class Cookie(SecureCookieSessionInterface):
     """The session interface. It marks the cookie Secure for every TLS request, even if not configured to."""
+
+    digest_method = staticmethod(hashlib.sha256)  # Flask's default is SHA-1
 
     def __init__(self, settings: Settings) -> None:
         self._always_secure = settings.cookie_secure

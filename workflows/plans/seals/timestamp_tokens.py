@@ -6,7 +6,6 @@ valid signature, and must fit into 32 kB together with the seal.
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Callable
 from typing import Any, Final
 
@@ -45,6 +44,6 @@ class CheckingTimeStamper(TimeStamper):
         answered = (imprint["hash_algorithm"]["algorithm"], imprint["hashed_message"], fields["nonce"].native)
         if answered != (md_algorithm, message_digest, nonce):
             raise TimestampRequestError("Expected a timestamp for this request, but its hash or nonce differs.")
-        if not is_signed(token["content"], "tst_info", [record], hashlib.algorithms_available):
+        if not is_signed(token["content"], "tst_info", [record]):
             raise TimestampRequestError("Expected a timestamp with its service's signature, but it does not fit.")
         return token

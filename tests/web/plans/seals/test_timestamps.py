@@ -1,5 +1,6 @@
 """A seal asks for one timestamp, and embeds only a token that answers its request (RFC 3161, 2.2 and 2.4.2)."""
 
+import copy
 import hashlib
 import io
 
@@ -38,6 +39,12 @@ def key_identifier(_issuer_and_serial_number):
     return cms.SignerIdentifier({"subject_key_identifier": timestamper().tsa_cert.key_identifier})
 
 
+def signed_with_sha_1(query):
+    outdated = copy.copy(timestamper())
+    outdated.override_md = "sha1"
+    return outdated.request_tsa_response(tsp.TimeStampReq.load(query)).dump()
+
+
 def broken(_query):
     raise RuntimeError("a text that may be personal")
 
@@ -56,6 +63,7 @@ UNUSABLE = {
     "another hash": service(request={("message_imprint", "hashed_message"): bytes(32)}),
     "another hash algorithm": service(request={("message_imprint", "hash_algorithm"): {"algorithm": "sha512"}}),
     "wrong signature": service(reply={(*SIGNER, "signature"): bytes(256)}),
+    "weak hash": signed_with_sha_1,
     "no certificate": service(reply={CERTIFICATES: []}),
     "token that does not fit": service(reply={CERTIFICATES: lambda chain: [chain[0].chosen] * 80}),
     "web page": lambda _query: b"<html>",
@@ -65,6 +73,7 @@ REASONS = {
     "rejection": "TimestampRequestError: Expected a timestamp, but the status is rejection.",
     "another nonce": "TimestampRequestError: Expected a timestamp for this request, but its hash or nonce differs.",
     "wrong signature": "TimestampRequestError: Expected a timestamp with its service's signature, but it does not fit.",
+    "weak hash": "ValueError",
     "unexpected error": "RuntimeError",
 }
 
