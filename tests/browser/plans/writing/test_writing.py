@@ -84,6 +84,29 @@ def test_two_see_where_the_other_writes_and_what_a_comment_is_about(
     product.close()
 
 
+def test_signing_out_deletes_the_text_that_only_the_browser_has(prepared: Path, tmp_path: Path, desk: Page) -> None:
+    product = open_drafting(prepared, tmp_path)
+    uid = add_content_object(product, chapter("สภาพทั่วไป", "ฝุ่นเกินมาตรฐาน 68 วัน"))
+    with served(product.app) as address:
+        sign_in(desk, address, person=product.holder(WRITERS).actor.id)
+        desk.goto(f"{address}{DESK}/{uid}")
+        desk.wait_for_selector("#blocks[contenteditable]")
+        desk.route("**/content/*", lambda route: route.abort() if route.request.method == "POST" else route.fallback())
+        type_after(desk, 0, "ที่พิมพ์ตอนสายหลุด")
+        save(desk, "เก็บไว้ในเครื่องนี้")
+        desk.once("dialog", lambda question: question.accept())
+        desk.goto(f"{address}{DESK}")
+        assert "ตอนสายหลุด" in desk.evaluate("JSON.stringify({ ...localStorage })")
+
+        with desk.expect_navigation():
+            desk.locator("form[data-sign-out]").first.evaluate("(form) => form.requestSubmit()")
+
+        assert desk.evaluate("Object.keys(localStorage)") == []
+        # htmx notes the path of the sign-in page.
+        assert set(desk.evaluate("Object.keys(sessionStorage)")) <= {"htmx-current-path-for-history"}
+    product.close()
+
+
 def test_nothing_is_lost_of_what_two_write(prepared: Path, tmp_path: Path, desk: Page, phone: Page) -> None:
     product = open_drafting(prepared, tmp_path)
     uid = add_content_object(product, chapter("สภาพทั่วไป", "ฝุ่นเกินมาตรฐาน 68 วัน", "ชุมชนมีเครื่องมือครบ"))

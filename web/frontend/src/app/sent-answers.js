@@ -21,7 +21,6 @@ export function startSentAnswers() {
 
   document.addEventListener("submit", ({ target, defaultPrevented }) => {
     const form = /** @type {HTMLFormElement} */ (target);
-    if (form.matches("[data-sign-out]")) return writeStored(KEY, null);
     if (defaultPrevented || !isRestorable(form)) return;
     const entries = [...new FormData(form)].filter(([name, value]) => !TRANSIENT_FIELDS.includes(name) && typeof value === "string");
     const names = fieldsOf(form).filter((field) => field.name && !field.disabled).map(({ name }) => name);
@@ -40,7 +39,7 @@ export function startSentAnswers() {
 // An edit form has autocomplete="off" itself, because it must show the stored values.
 /** @param {HTMLFormElement} form */
 function isRestorable(form) {
-  return form.matches("[method=post]:not([autocomplete=off], [hx-post])") && !form.querySelector(SECRETS);
+  return form.matches("[method=post]:not([autocomplete=off], [hx-post], [data-sign-out])") && !form.querySelector(SECRETS);
 }
 
 // Old answers must not be sent with a newer hidden version, or without a row that the page no longer has.

@@ -43,7 +43,7 @@ export function unsavedEdits(diagram) {
   };
 }
 
-/** Delete the edits that have expired or are another person's, and delete all of them when the user signs out. */
+/** Delete the edits that have expired or are another person's. */
 export function startUnsavedDiagrams() {
   /** @param {(key: string) => boolean} isUnwanted */
   const discard = (isUnwanted) => {
@@ -51,5 +51,4 @@ export function startUnsavedDiagrams() {
   };
   discard((key) => Date.now() - readStored(key, "localStorage")?.storedAt > KEPT_FOR_MS);
   if (person) discard((key) => !key.startsWith(OWN_PREFIX));
-  document.addEventListener("submit", ({ target }) => /** @type {Element} */ (target).matches("[data-sign-out]") && discard(() => true), true);
 }

@@ -49,7 +49,6 @@ export function startUnsentComments() {
   window.addEventListener("submit", ({ target, defaultPrevented }) => {
     if (!(target instanceof HTMLElement) || defaultPrevented) return;
     if (target.matches("[data-comment-on]")) keepComment(target, "");
-    if (target.matches("[data-sign-out]")) writeStored(KEY, null);
   });
   document.addEventListener("htmx:load", restoreComments);
 }

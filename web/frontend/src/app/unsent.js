@@ -3,7 +3,7 @@
 // responded. A form with [data-keep-on-device] also has a copy in localStorage.
 
 import { isDisconnected } from "./line.js";
-import { readStored, writeStored } from "./stored-values.js";
+import { readStored, storedKeys, writeStored } from "./stored-values.js";
 
 const KEY = "unsent";
 const KEPT_FOR = 2 * 60 * 60 * 1000;
@@ -54,8 +54,8 @@ export function startUnsent() {
     ({ target }) => {
       if (!target.matches("[data-sign-out]")) return;
       editedFields.clear();
-      writeSnapshots([]);
-      writeSnapshots([], DEVICE);
+      // This also deletes what other modules keep, such as the unsaved text of a plan.
+      for (const storage of ["sessionStorage", DEVICE]) for (const key of storedKeys("", storage)) writeStored(key, null, storage);
     },
     true,
   );

@@ -1,4 +1,4 @@
-// Keeps unsaved text in localStorage, per user, until the server has saved it.
+// Keeps unsaved text in localStorage, per user, until the server has saved it or the user signs out.
 
 const USER_PREFIX = `writing:${document.documentElement.dataset.person}:`;
 
