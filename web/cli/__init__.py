@@ -49,6 +49,7 @@ COMMAND_MODULES: Final = {
     "references": "saanphaen.web.cli.importing.references",
     "replay": "saanphaen.web.cli.replay",
     "restore": "saanphaen.web.cli.administration.restore",
+    "revoke-links": "saanphaen.web.cli.keys.revoke_links",
     "scope": "saanphaen.web.cli.administration.scope",
     "secret": "saanphaen.web.cli.administration.secret",
     "serve": "saanphaen.web.cli.serve",
@@ -66,7 +67,7 @@ The areas do not declare their commands, because reading a declaration imports F
 """
 HELP_GROUPS: Final = {
     "Try, install and look after Saanphaen": ("demo", "init", "doctor", "backup", "restore"),
-    "Run an installation": ("serve", "worker", "db", "scope", "secret", "time", "accept-loss"),
+    "Run an installation": ("serve", "worker", "db", "scope", "secret", "revoke-links", "time", "accept-loss"),
     "Accounts, audit and personal data": ("users", "service-accounts", "audit", "documents", "privacy"),
     "Import data": (
         "read",

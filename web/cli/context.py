@@ -114,6 +114,7 @@ def prepare_service(settings: Settings) -> None:
         DatabaseUnavailable: There is no installation, or the service may not use the database file.
     """
     from saanphaen.web.administration.restores.unfinished import ensure_restore_finished
+    from saanphaen.web.cli.keys.replacement import move_to_current_keys
     from saanphaen.web.core.config.running_processes import register_running_process, unregister_running_process
     from saanphaen.web.core.runtime.logs import configure_logging, log
 
@@ -121,6 +122,7 @@ def prepare_service(settings: Settings) -> None:
     ensure_installed(settings.database_url)
     ensure_restore_finished(settings.database_url)
     adopt_data_folder(settings)
+    move_to_current_keys(settings)
     if settings.sign_in_providers:
         from saanphaen.web.cli.sign_in_upgrade import upgrade_sign_in
 

@@ -1,4 +1,4 @@
-"""The part of an upgrade or key rotation that needs the settings, which migrations cannot read."""
+"""The part of an upgrade that needs the settings, which migrations cannot read."""
 
 from __future__ import annotations
 

@@ -8,10 +8,8 @@ Anybody can enter a stranger's address, so an email never contains text that the
 from __future__ import annotations
 
 import datetime as dt
-import hmac
 import logging
 from email.message import EmailMessage
-from typing import Final
 
 import structlog
 from flask import url_for
@@ -31,18 +29,12 @@ from saanphaen.workflows.participation.opinions.public_queries import as_public
 from saanphaen.workflows.participation.opinions.rounds import round_of
 
 log = structlog.get_logger(__name__)
-_PURPOSE: Final = "contact for an opinion"
 
 
 def encrypt_contact(settings: Settings, address: str, code: str) -> contacts.EncryptedContact:
-    """Encrypt an address with its receipt code. All spellings of one mailbox get the same keyed hash."""
-    name, _at, domain = address.rpartition("@")
-    name = name.partition("+")[0]
-    mailbox = f"{_PURPOSE}:{name.replace('.', '') if domain == 'gmail.com' else name}@{domain}"
-    mailbox_hash = hmac.digest(settings.secret_key.encode(), mailbox.encode(), "sha256")[:16].hex()
-    return contacts.EncryptedContact(
-        cipher_for_settings(settings).seal(f"{address} {code}", purpose=_PURPOSE), mailbox_hash
-    )
+    """Encrypt an address with its receipt code."""
+    sealed = cipher_for_settings(settings).seal(f"{address} {code}", purpose=contacts.CONTACT_PURPOSE)
+    return contacts.EncryptedContact(sealed, contacts.hash_mailbox(address, settings.secret_key))
 
 
 class Teller(EmailQueue[tuple[int, str], contacts.DueEmail]):
@@ -81,7 +73,8 @@ class Teller(EmailQueue[tuple[int, str], contacts.DueEmail]):
         settings = self._settings
         cipher = cipher_for_settings(self._settings)
         decrypted = [
-            (cipher.unseal(sealed, purpose=_PURPOSE).split(), is_admitted) for sealed, is_admitted in due.contacts
+            (cipher.unseal(sealed, purpose=contacts.CONTACT_PURPOSE).split(), is_admitted)
+            for sealed, is_admitted in due.contacts
         ]
         (receiver, _code), _is_admitted = decrypted[0]
         codes = [code for (address, code), is_admitted in decrypted if is_admitted and address == receiver]

@@ -56,7 +56,7 @@ def test_a_guessed_recovery_code_opens_nothing(office: Accounts, code: str) -> N
 @pytest.mark.both_databases
 def test_under_another_key_recovery_codes_still_open(office: Accounts) -> None:
     authenticator, codes = enrol(office, office.sign_in())
-    office.configure(factor_key="another key of this installation")
+    office.configure(secret_key="another key of this installation")
     browser = submit_password(office)
 
     answer = browser.post("/sign-in/code", {"code": office.code(authenticator, steps=1)})

@@ -10,11 +10,11 @@ from contextlib import closing
 import pytest
 from lxml import html
 from openpyxl import Workbook
+from pypdf import PdfReader
 from sqlalchemy import select
 
 from saanphaen.engine import TaskFollowed
 from saanphaen.web.conversions.steps import step_021_open_returns as step_021
-from saanphaen.web.plans.attachments.images import send_archive
 from saanphaen.workflows.budget.action_plans.proposals.answers import return_proposals
 from saanphaen.workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
 from saanphaen.workflows.budget.action_plans.proposals.editing import RequestEdit, edit_requests, withdraw_proposals
@@ -26,7 +26,7 @@ from saanphaen.workflows.plans.content.annual.requests import basis_of, requeste
 from saanphaen.workflows.plans.content.assignments import open_returns
 from saanphaen.workflows.plans.content.checks.findings import Gap, list_open_findings
 from saanphaen.workflows.plans.content.checks.funding_findings import PartnerRequest
-from saanphaen.workflows.plans.content.errors import StructureReadOnly
+from saanphaen.workflows.plans.content.errors import ImageUnavailable, StructureReadOnly
 from saanphaen.workflows.plans.content.history.undo import undo
 from saanphaen.workflows.plans.content.models import ContentChange
 from saanphaen.workflows.plans.content.objects.codec import to_json
@@ -34,7 +34,10 @@ from saanphaen.workflows.plans.content.objects.issue_numbers import numbered_iss
 from saanphaen.workflows.plans.content.objects.kinds import Issue, Project, Section
 from saanphaen.workflows.plans.content.objects.values import Kind, Link
 from saanphaen.workflows.plans.content.publication.rule import pictures_of
-from saanphaen.workflows.plans.content.queries import edition_content, working_copy
+from saanphaen.workflows.plans.content.queries import content_file, edition_content, working_copy
+from saanphaen.workflows.plans.content.storage import image_uses
+from saanphaen.workflows.plans.documents.book_jobs import book_manuscript
+from saanphaen.workflows.plans.documents.forms import BookFormat
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.models import Document, FileRead
 from tests.acceptance.story import A_PDF
@@ -70,6 +73,17 @@ def do(office, command, *arguments, by="planner", **options):
 
 def request(office, uid="weir"):
     return do(office, working_copy).items[uid].body.request
+
+
+def reads_of(office, evidence):
+    query = select(FileRead.person_id, FileRead.name, FileRead.way).filter_by(sha256=evidence.sha256)
+    with office.engine.reading() as read:
+        return read.session.execute(query.order_by(FileRead.id)).all()
+
+
+def archive_url(office):
+    with office.engine.reading() as read:
+        return f"/plans/{office.key}/files/{content_file(read, office.key, 1)[1].id}/content?part=archive"
 
 
 def found(response, path):
@@ -198,8 +212,9 @@ def test_evidence_is_validated_kept_from_other_offices_and_sealed(office):
         assert evidence.sha256 not in pictures_of(read.session, get_document(read.session, office.key), 1)
     assert office.browser("governor").get(as_image).status_code == 404
     sealed = do(office, edition_content, 1)
-    with office.app.test_request_context(), send_archive(sealed.file, "a.zip") as response:
-        archive = zipfile.ZipFile(io.BytesIO(b"".join(response.response)))
+    with office.browser("governor").get(archive_url(office)) as response:
+        archive = zipfile.ZipFile(io.BytesIO(response.data))
+    assert reads_of(office, evidence) == [("governor", "แบบ.pdf", "saved")] * 2
     assert archive.read(f"evidence/{evidence.sha256}.pdf") == A_PDF
     assert (basis_of(sealed.content).source_edition, basis_of(sealed.content).envelope) == (1, ENVELOPE)
 
@@ -221,18 +236,43 @@ def test_a_read_of_a_file_that_two_plans_share_is_logged_for_each(office):
     assert sorted(logged.document_id for logged in office.rows(FileRead)) == sorted([first, second])
 
 
-def test_a_photo_that_is_evidence_is_an_image_only_if_a_chapter_shows_it(office):
+def attach_photo(office):
+    """Attach a photograph as evidence. Return it, its URL as a picture, and a chapter that would show it."""
     do(office, propose_from_plan, ["road"])
     planner, page = office.browser("planner"), url(office, "proposals/road")
     planner.post(page, form_of(planner, page) | {"works": "other", "file.": (io.BytesIO(picture()), "a.png")})
     (evidence,) = request(office, "road").evidence
-    as_image = f"/plans/{office.key}/content/images/{evidence.sha256}"
+    chapter = Section(name="ภาพ", blocks=rich_blocks(Image(sha256=evidence.sha256, pixel_width=9, pixel_height=9)))
+    return evidence, f"/plans/{office.key}/content/images/{evidence.sha256}", chapter
 
-    assert planner.get(as_image).status_code == 404
-    do(office, withdraw_proposals, ["road"])
-    assert planner.get(as_image).status_code == 404
-    do(office, commands.add, Section(blocks=rich_blocks(Image(sha256=evidence.sha256, pixel_width=9, pixel_height=9))))
-    assert planner.get(as_image).data == picture()
+
+def test_a_photo_that_is_or_was_evidence_enters_no_chapter(office):
+    _evidence, as_image, chapter = attach_photo(office)
+
+    for is_withdrawn in (False, True):
+        if is_withdrawn:
+            do(office, withdraw_proposals, ["road"])
+        with pytest.raises(ImageUnavailable):
+            do(office, commands.add, chapter)
+        assert office.browser("planner").get(as_image).status_code == 404
+
+
+def test_evidence_that_a_chapter_already_shows_is_logged_and_is_neither_public_nor_printed(office, monkeypatch):
+    evidence, as_image, chapter = attach_photo(office)
+    with monkeypatch.context() as earlier_release:
+        earlier_release.setattr(image_uses, "is_evidence", lambda *_arguments: False)
+        do(office, commands.add, chapter)
+
+    assert office.browser("planner").get(as_image).data == picture()
+    office.play_to("sign_submission")
+    assert office.browser("governor").get(as_image).data == picture()
+
+    assert reads_of(office, evidence) == [("planner", "a.png", "shown"), ("governor", "a.png", "shown")]
+    with office.engine.reading() as read:
+        assert pictures_of(read.session, get_document(read.session, office.key), 1) == frozenset()
+        manuscript = book_manuscript(read.session, content_file(read, office.key, 1)[1], site="", now=read.now)
+    books = manuscript.print_book(pytest.fail, files=office.app.extensions["saanphaen"].files)[0]
+    assert not any(page.images for page in PdfReader(io.BytesIO(books[BookFormat.PDF])).pages)
 
 
 @pytest.mark.parametrize(

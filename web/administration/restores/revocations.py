@@ -59,6 +59,7 @@ def _end_password_links(session: Session, later: Decisions) -> int:
 def _revoke_personal_links(session: Session, later: Decisions, *, is_complete: bool) -> int:
     """Revoke links, and give reissued ones their new code, which is the one on the latest letter."""
     rows = {(row["id"], row["purpose"]): row for row in later.rows("invitation_link")}
+    later_key = next((row["fingerprint"] for row in later.rows("invitation_link_key")), None)
     count = 0
     for link in session.scalars(select(PersonalLink)):
         row = rows.get((link.id, link.purpose))
@@ -68,6 +69,8 @@ def _revoke_personal_links(session: Session, later: Decisions, *, is_complete: b
         is_reissued = row["salt"] != link.salt and is_complete
         if is_revoked or is_reissued:
             link.salt = row["salt"]
+            link.code_offset = row.get("code_offset")
+            link.earlier_key = row.get("earlier_key") or later_key
             link.revoked_at = moment(row["revoked_at"])
             count += 1
     return count

@@ -27,7 +27,8 @@ def upgrade(revision: str) -> None:
     """Upgrade the schema to this version of Saanphaen, then convert the data that earlier versions stored.
 
     In an empty database, create the tables. If the command is interrupted, run it again, and it continues. It also
-    finishes the restore of an older backup, or one that was interrupted.
+    finishes the restore of an older backup, or one that was interrupted, and it moves stored secrets and personal links
+    from a replaced key to the current one.
     """
     from saanphaen.engine import current_revision, has_only_engine_tables, head_revision
     from saanphaen.engine import upgrade as upgrade_schema
@@ -45,22 +46,27 @@ def upgrade(revision: str) -> None:
         without_revision = "engine tables only" if embedded else "empty"
         print_line(f"Upgraded: {before or without_revision} → {after}.")
     converted = []
+    moved_count = 0
     if before is not None and after == head_revision():
         from saanphaen.web.cli.administration.restore_report import finish_and_report
         from saanphaen.web.cli.data_upgrade import upgrade_data
+        from saanphaen.web.cli.keys.replacement import move_to_current_keys
         from saanphaen.web.cli.sign_in_upgrade import upgrade_sign_in
 
         settings = read_settings()
         upgrade_sign_in(settings, from_revision=before)
         converted = upgrade_data(settings)
         finish_and_report(url, settings)
+        moved_count = move_to_current_keys(settings)
         _check_published_files(settings)
     if (settings := read_settings()).data_dir.is_dir():
         adopt_data_folder(settings)
         _report_foreign_data_folder(settings)
+    if moved_count:
+        print_line(f"Secrets and personal links moved to the current key: {moved_count}.")
     if converted:
         print_line("Converted the data of earlier versions.")
-    elif before == after:
+    elif before == after and not moved_count:
         print_line(f"Nothing to do: the database is at {after}.")
 
 

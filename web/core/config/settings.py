@@ -61,8 +61,8 @@ class Settings:
 
     # --- Web server
     secret_key: str = field(default="", repr=False)
-    """The key that signs cookies, at least 32 characters long. The web server requires it except in demo mode.
-    `saanphaen secret` generates one."""
+    """The [key](docs/administration/keys.md) that signs cookies and links, at least 32 characters long. The web server
+    requires it except in demo mode. `saanphaen secret` generates one."""
     site_url: str = ""
     """The site's public URL, used for links in notifications and QR codes on printed forms. Without it, notifications
     have no links and forms have no QR code."""
@@ -122,11 +122,11 @@ class Settings:
     """Who must use two-factor authentication: a list of roles (`system_admin`) or roles in one area (`governor@TH-52`),
     or `*` for everyone. `saanphaen init` sets it to `system_admin` for a new installation."""
     previous_key: str = field(default="", repr=False)
-    """The replaced factor key or secret key, while you [move ThaID links to a new
-    key](docs/organization/sign-in.md#citizen-numbers)."""
+    """The old secret key or factor key, while you [replace it](docs/administration/keys.md#replace-a-key). It opens no
+    session or token."""
     factor_key: str = field(default="", repr=False)
-    """The key that encrypts two-factor secrets, at least 32 characters long. If it is unset, the secret key is used.
-    Before you change the secret key, set this to the old one."""
+    """The key that encrypts stored secrets, such as those of authenticators, at least 32 characters long. If it is
+    unset, the secret key is used."""
     single_administrator: bool = False
     """With `1`, an administrator can make changes without [two-person
     approval](docs/organization/access-control.md), even when other administrators exist."""

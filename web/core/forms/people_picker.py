@@ -21,7 +21,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import Reading, directory, reading
 from saanphaen.web.core.display.acting_orders import absence_notes
-from saanphaen.web.core.encryption import SealBroken, current_cipher
+from saanphaen.web.core.encryption import SealBroken, form_cipher
 from saanphaen.web.core.inputs import Action, Code
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -58,7 +58,7 @@ class People:
     @property
     def sealed(self) -> str:
         """The encrypted criteria, which the page's script sends with each search."""
-        return current_cipher().seal(json.dumps(asdict(self.among)), purpose=_purpose())
+        return form_cipher().seal(json.dumps(asdict(self.among)), purpose=_purpose())
 
     @property
     def sought(self) -> str:
@@ -128,7 +128,7 @@ class Positions:
     def sealed(self) -> str:
         """The encrypted criteria, which the page's script sends with each search."""
         criteria = {"homes": self.homes, "without": self.without}
-        return current_cipher().seal(json.dumps(criteria), purpose=_purpose())
+        return form_cipher().seal(json.dumps(criteria), purpose=_purpose())
 
     @property
     def sought(self) -> str:
@@ -170,7 +170,7 @@ class Offices:
     @property
     def sealed(self) -> str:
         """The encrypted criteria, which the page's script sends with each search."""
-        return current_cipher().seal(json.dumps({"kinds": self.kinds}), purpose=_purpose())
+        return form_cipher().seal(json.dumps({"kinds": self.kinds}), purpose=_purpose())
 
     @property
     def sought(self) -> str:
@@ -259,7 +259,7 @@ def search() -> Response:
     """Return the matches for a picker's script. It uses POST to keep names out of URLs."""
     sent = PickerSearch()
     try:
-        among = current_cipher().unseal(sent.among, purpose=_purpose())
+        among = form_cipher().unseal(sent.among, purpose=_purpose())
     except SealBroken:
         abort(422)
     with reading() as read:

@@ -56,7 +56,7 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
     query = ContentQuery()
     if query.part == "archive":
         log_file_access(file, FileAccessMethod.SAVED, is_continuation=False)
-        return send_archive(content_bytes, f"{cycle}-{unit}-{edition.number}.zip")
+        return send_archive(document.id, content_bytes, f"{cycle}-{unit}-{edition.number}.zip")
     log_file_access(file, FileAccessMethod.SHOWN, is_continuation=bool(request.query_string))
     if (uid := query.object_uid) in content.items or query.part == "remarks":
         remarks_url = url_for("plans.plan", cycle=cycle, unit=unit, tab="observations")

@@ -17,6 +17,7 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.text.formatting import file_size
+from saanphaen.web.plans.attachments.files import log_file_access
 from saanphaen.web.plans.attachments.images import send_image
 from saanphaen.web.plans.attachments.read_permissions import readable_contents
 from saanphaen.web.plans.plan_page.page import require_visible_plan
@@ -24,8 +25,11 @@ from saanphaen.web.plans.working_copy import reads_working_copy, resolve_plan_ac
 from saanphaen.web.plans.writing.views import blueprint, visible_plan_key
 from saanphaen.workflows.core.files.errors import FileRefused, ImageRefused
 from saanphaen.workflows.core.files.reencoding import MAX_BYTES, MAX_PIXELS, reencode
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod, UnattachedFile
+from saanphaen.workflows.plans.content.annual.requests import evidence_files
 from saanphaen.workflows.plans.content.assignments.assigned_content import assigned_content
 from saanphaen.workflows.plans.content.queries import load_working_copy
+from saanphaen.workflows.plans.content.storage.image_uses import is_evidence
 from saanphaen.workflows.plans.content.storage.images import (
     MAX_UPLOADED_BYTES,
     UPLOAD_RETENTION,
@@ -35,6 +39,7 @@ from saanphaen.workflows.plans.content.storage.images import (
     register_store_finder,
 )
 from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan_and_share
+from saanphaen.workflows.plans.models import Document
 
 register_store_finder(lambda: composition().files if has_request_context() else None)
 
@@ -66,8 +71,12 @@ def upload_image(cycle: str, unit: str) -> Response:
 def image(cycle: str, unit: str, sha256: str) -> Response:
     """Serve an image. One that the user may not see is answered like one that does not exist."""
     with reading() as read:
-        if not _may_see(read, cycle, unit, sha256):
+        document, has_parts = resolve_plan_access(read, cycle, unit)
+        if not _may_see(read, document, sha256, has_parts=has_parts):
             abort(HTTPStatus.NOT_FOUND)
+        evidence = _as_evidence(read, document, sha256)
+    if evidence:
+        log_file_access(evidence, FileAccessMethod.SHOWN, is_continuation=False)
     return send_image(sha256, "no-store")
 
 
@@ -92,9 +101,16 @@ def refusal_text(error: ImageRefused) -> str:
     return str(texts[str(error.facts["reason"])])
 
 
-def _may_see(read: Reading, cycle: str, unit: str, sha256: str) -> bool:
+def _as_evidence(read: Reading, document: Document, sha256: str) -> UnattachedFile | None:
+    """Return a picture as the access log names it, if it is also evidence. Once nothing cites it, its hash names it."""
+    if not is_evidence(read.session, document.id, sha256):
+        return None
+    cited = evidence_files(load_working_copy(read.session, document)).get(sha256)
+    return UnattachedFile(document.id, cited.file_name if cited else sha256, sha256)
+
+
+def _may_see(read: Reading, document: Document, sha256: str, *, has_parts: bool) -> bool:
     """Return whether an image is in a working copy or an edition that the user may read."""
-    document, has_parts = resolve_plan_access(read, cycle, unit)
     actor = current_user.actor
     parts = (
         assigned_content(read, document, load_working_copy(read.session, document), actor).items if has_parts else None

@@ -4,7 +4,7 @@ A link's code is its ID followed by an 80-bit HMAC. It consists of digits, so th
 layout.
 
 The HMAC's key comes from the installation's secret key. Letters can thus be printed again while the database alone
-reveals no link, but a new secret key invalidates all links.
+reveals no link. `link_keys` keeps the codes when that key is replaced.
 """
 
 from __future__ import annotations
@@ -37,8 +37,18 @@ def new_link(purpose: str, expires_at: dt.datetime) -> PersonalLink:
 
 def link_code(link: PersonalLink, secret: str) -> str:
     """Return the code of a stored link."""
-    mac = hmac.digest(secret.encode(), f"personal link:{link.purpose}:{link.id}:{link.salt}".encode(), "sha256")
-    return f"{link.id:0{_ID_DIGITS}}{int.from_bytes(mac) % 10**_MAC_DIGITS:0{_MAC_DIGITS}}"
+    digits = (_mac(link, secret) + int(link.code_offset or 0)) % 10**_MAC_DIGITS
+    return f"{link.id:0{_ID_DIGITS}}{digits:0{_MAC_DIGITS}}"
+
+
+def move_to_key(link: PersonalLink, old_secret: str, new_secret: str) -> None:
+    """Make a new secret key give the code that the old one gave.
+
+    The stored offset is the difference between two HMACs, so it reveals neither the code nor the old key.
+    """
+    offset = int(link.code_offset or 0) + _mac(link, old_secret) - _mac(link, new_secret)
+    link.code_offset = str(offset % 10**_MAC_DIGITS)
+    link.earlier_key = None
 
 
 def find_link(session: Session, code: str, secret: str, *, purpose: str) -> PersonalLink | None:
@@ -65,5 +75,16 @@ def revoke(link: PersonalLink, now: dt.datetime) -> bool:
 
 def reissue(link: PersonalLink) -> None:
     """Give a link a new code, which makes the previous one useless."""
-    link.salt = secrets.token_hex(16)
+    change_code(link)
     link.revoked_at = None
+
+
+def change_code(link: PersonalLink) -> None:
+    """Give a link a new code that owes nothing to earlier keys. A revoked link stays revoked."""
+    link.salt = secrets.token_hex(16)
+    link.code_offset = link.earlier_key = None
+
+
+def _mac(link: PersonalLink, secret: str) -> int:
+    message = f"personal link:{link.purpose}:{link.id}:{link.salt}"
+    return int.from_bytes(hmac.digest(secret.encode(), message.encode(), "sha256"))

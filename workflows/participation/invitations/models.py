@@ -32,10 +32,22 @@ class PersonalLink(Base):
     salt: Mapped[Txt]
     expires_at: Mapped[Moment]
     revoked_at: Mapped[Moment | None]
+    code_offset: Mapped[Txt | None]  # digits that keep the code the same under a new key; see `link_keys`
+    # The fingerprint of the key that the link needs, if it is not the one in `LinkKey`. A starting service seeks it.
+    earlier_key: Mapped[Txt | None] = mapped_column(index=True)
 
     def is_valid(self, now: dt.datetime) -> bool:
         """Return whether the link is neither revoked nor expired."""
         return self.revoked_at is None and now < self.expires_at
+
+
+class LinkKey(Base):
+    """The fingerprint of the secret key with which the services last started. The table has at most one row."""
+
+    __tablename__ = "invitation_link_key"
+
+    id: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    fingerprint: Mapped[Txt]
 
 
 class Participation(Base):

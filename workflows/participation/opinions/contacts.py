@@ -10,6 +10,7 @@ A sender whose opinion was withheld in a flood of spam gets no email.
 from __future__ import annotations
 
 import datetime as dt
+import hmac
 from collections.abc import Collection, Sequence
 from typing import Final, NamedTuple
 
@@ -22,6 +23,7 @@ from saanphaen.workflows.plans.consultation.consultations import ACCEPTING_DISPO
 from saanphaen.workflows.plans.models import IS_ADMITTED, Consultation, Document, Opinion
 from saanphaen.workflows.plans.states import FINAL_STATES, OpinionState
 
+CONTACT_PURPOSE: Final = "contact for an opinion"  # what the encryption and the keyed hash are bound to
 MAX_OPINIONS_PER_EMAIL: Final = 50
 _MAX_WAIT: Final = dt.timedelta(days=730)  # for a round that never comes, or never ends
 _IS_NOTIFIABLE: Final = IS_ADMITTED | ((Opinion.state == OpinionState.WITHHELD) & (Opinion.burst == ""))
@@ -51,6 +53,14 @@ class DueEmail(NamedTuple):
     def key(self) -> str:
         """The key of this email in `uncertain_attempts`."""
         return f"answers:{self.round_id}:{self.mailbox}:{self.changed_at or ''}"
+
+
+def hash_mailbox(address: str, secret: str) -> str:
+    """Return a keyed hash that is the same for all spellings of one mailbox."""
+    name, _at, domain = address.rpartition("@")
+    name = name.partition("+")[0]
+    mailbox = f"{CONTACT_PURPOSE}:{name.replace('.', '') if domain == 'gmail.com' else name}@{domain}"
+    return hmac.digest(secret.encode(), mailbox.encode(), "sha256")[:16].hex()
 
 
 def store_contact(session: Session, opinion: Opinion, contact: EncryptedContact, *, now: dt.datetime) -> None:

@@ -27,9 +27,10 @@ def test_an_authenticator_that_the_key_does_not_decrypt_is_named_and_both_remedi
     status, message = checks(healthy)["stored_secrets"]
     assert (status, "somchai" in message) == ("failing", True)
 
-    healthy.environment["SAANPHAEN_FACTOR_KEY"] = old_key
-    assert checks(healthy)["stored_secrets"][0] == "good"
-    del healthy.environment["SAANPHAEN_FACTOR_KEY"]
+    healthy.environment["SAANPHAEN_PREVIOUS_KEY"] = old_key
+    found = checks(healthy)
+    assert (found["stored_secrets"][0], found["previous_key"][0]) == ("good", "warning")
+    del healthy.environment["SAANPHAEN_PREVIOUS_KEY"]
     assert healthy("users", "reset-totp", "somchai").exit_code == 0
     assert "stored_secrets" not in checks(healthy)
 

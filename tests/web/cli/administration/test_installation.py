@@ -54,6 +54,7 @@ SPEAK_OF_ONE = {
     "calendar withdraw": ("1", "--note", "x"),
     "clocks explain": ("--start", "2026-12-24", "--days", "3", "--unit", "working"),
     "plans register": ("--unit", "TH-55", "--period", "2566-2570", "--approved-on", "2022-04-05", "--letter", "x"),
+    "revoke-links": ("--yes",),
     "scope": (),
     "content carry-over": ("FY2571-NEW/TH-52",),
     "content diff": ("FY2571-NEW/TH-52@1", "FY2571-NEW/TH-52@2"),

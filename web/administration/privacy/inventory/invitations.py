@@ -13,7 +13,8 @@ from saanphaen.web.administration.privacy.table_descriptions import Treatment
 
 _READERS: Final = "the plan's drafters"
 TABLES: Final = (
-    table("invitation_link", Treatment.NONE, "plain:purpose,salt", NO_PERSONAL_DATA),
+    table("invitation_link", Treatment.NONE, "plain:purpose,salt,code_offset,earlier_key", NO_PERSONAL_DATA),
+    table("invitation_link_key", Treatment.NONE, "plain:fingerprint", NO_PERSONAL_DATA),
     table("invitation_participation", Treatment.NONE, "plain:reply,presence", NO_PERSONAL_DATA),
     table(
         "invitation_contact",

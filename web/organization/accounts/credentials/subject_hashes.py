@@ -20,12 +20,12 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from saanphaen.web.core.config.settings import Settings
-from saanphaen.web.core.encryption import SealBroken, SecretCipher, cipher_for_settings
+from saanphaen.web.core.encryption import SealBroken, cipher_for_settings
 from saanphaen.web.organization.accounts.models import Identity, SubjectKey
 
 _PREFIX: Final = "hmac/"  # followed by the id of the key, a slash and the hash
 _IS_HASHED: Final = Identity.subject.startswith(_PREFIX)
-_PURPOSE: Final = "subject key"
+SUBJECT_KEY_PURPOSE: Final = "subject key"
 _THAID: Final = ".dopa.go.th"
 _CITIZEN_DIGITS: Final = 13
 
@@ -54,14 +54,12 @@ def stored_subject_forms(session: Session, settings: Settings, issuer: str, subj
 
 
 def protect_links(session: Session, settings: Settings) -> None:
-    """Hash the links of earlier releases, and encrypt the hash keys with the current key."""
+    """Hash the links of earlier releases."""
     if not (settings.factor_key or settings.secret_key):
         return
     for link in unprotected_links(session):
         link.shown = display_name(link.issuer, link.subject, link.shown)
         link.subject = stored_subject_forms(session, settings, link.issuer, link.subject)[0]
-    for row, key in _readable_keys(session, settings):
-        row.sealed = cipher_for_settings(settings).seal(key, purpose=_PURPOSE)
     session.flush()
 
 
@@ -89,17 +87,16 @@ def _numbers_in(text: str) -> list[str]:
 def _readable_keys(session: Session, settings: Settings) -> list[tuple[SubjectKey, str]]:
     """Return the hash keys that one of the configured secrets can decrypt, newest first."""
     keys = []
+    cipher = cipher_for_settings(settings)
     for row in session.scalars(select(SubjectKey).order_by(SubjectKey.id.desc())):
-        for secret in filter(None, (settings.factor_key, settings.secret_key, settings.previous_key)):
-            with suppress(SealBroken):
-                keys.append((row, SecretCipher(secret).unseal(row.sealed, purpose=_PURPOSE)))
-                break
+        with suppress(SealBroken):
+            keys.append((row, cipher.unseal(row.sealed, purpose=SUBJECT_KEY_PURPOSE)))
     return keys
 
 
 def _new_key(session: Session, settings: Settings) -> list[tuple[SubjectKey, str]]:
     key = secrets.token_urlsafe(32)
-    row = SubjectKey(sealed=cipher_for_settings(settings).seal(key, purpose=_PURPOSE))
+    row = SubjectKey(sealed=cipher_for_settings(settings).seal(key, purpose=SUBJECT_KEY_PURPOSE))
     session.add(row)
     session.flush()
     return [(row, key)]

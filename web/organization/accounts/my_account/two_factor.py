@@ -15,7 +15,7 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import composition, reading, transact
 from saanphaen.web.core.display.qr_codes import qr_code_svg
-from saanphaen.web.core.encryption import SealBroken, current_cipher
+from saanphaen.web.core.encryption import SealBroken, current_cipher, form_cipher
 from saanphaen.web.core.inputs import Action, Code
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -79,7 +79,7 @@ def set_up_submit() -> str | tuple[str, int] | Response:
     account_id = current_user.account_id
     session_id = current_user.session_id
     try:
-        secret = current_cipher().unseal(SetUpAction().secret, purpose=_purpose())
+        secret = form_cipher().unseal(SetUpAction().secret, purpose=_purpose())
     except SealBroken:
         flash(_("This page has expired. Start again with a new QR code."), "due")
         return redirect(url_for("own_factor.set_up", next=LinkedNextPage().url() or None), code=303)
@@ -155,7 +155,7 @@ def _set_up_page(secret: str, problem: str = "") -> str:
         qr_code=qr_code_svg(uri),
         address=uri,
         secret_text=grouped(secret),
-        encrypted_secret=current_cipher().seal(secret, purpose=_purpose()),
+        encrypted_secret=form_cipher().seal(secret, purpose=_purpose()),
         problem=problem,
         is_required=_is_needed(),
         next_url=LinkedNextPage().url(),

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import Select, select
+from sqlalchemy import Select, delete, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import OFFICE_OPENS, day_of, moment_of
@@ -22,6 +22,7 @@ from saanphaen.workflows.participation.opinions.answers.groups import regroup
 from saanphaen.workflows.participation.opinions.errors import ManualEntryRefused, OpinionRefused, RoundNotOpen
 from saanphaen.workflows.participation.opinions.intake import receipts
 from saanphaen.workflows.participation.opinions.intake.subjects import SubjectMatcher
+from saanphaen.workflows.participation.opinions.models import Receipt
 from saanphaen.workflows.participation.opinions.register import MAX_OPINION_LENGTH, NewOpinion, add_opinions
 from saanphaen.workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
 from saanphaen.workflows.plans.errors import PlanNotFound
@@ -227,6 +228,13 @@ def paper_receipt_of(session: Session, opinion: Opinion, secret: str) -> str | N
     """Return the code of an opinion's paper receipt, if one was issued with this secret key."""
     code = _receipt_code(opinion, secret)
     return code if receipts.find_opinion(session, code) else None
+
+
+def revoke_paper_receipts(session: Session) -> int:
+    """Revoke all paper receipts, because a stolen secret key gives their codes. Return their number."""
+    staff_entered = select(Opinion.id).where(Opinion.channel.in_([TYPED_CHANNEL, IMPORTED_CHANNEL]))
+    statement = delete(Receipt).where(Receipt.opinion_id.in_(staff_entered))
+    return len(session.scalars(statement.returning(Receipt.id)).all())
 
 
 def _receipt_code(opinion: Opinion, secret: str) -> str:

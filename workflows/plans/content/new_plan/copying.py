@@ -31,7 +31,7 @@ from saanphaen.workflows.plans.content.objects.rows import load_plan_frame
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, ObjectOrigin
 from saanphaen.workflows.plans.content.objects.values import Kind, Link, Stage, YearValue
 from saanphaen.workflows.plans.content.queries import edition_content
-from saanphaen.workflows.plans.content.storage.image_uses import inherit_uses
+from saanphaen.workflows.plans.content.storage.image_uses import inherit_uses, is_evidence
 from saanphaen.workflows.plans.content.storage.sealing import find_content_file
 from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy, new_uid
 from saanphaen.workflows.plans.errors import PlanNotFound
@@ -152,7 +152,9 @@ def _fill_empty_plan(uow: UnitOfWork, copy: WorkingCopy, source: Content, projec
     if is_new_period:
         source = with_latest_baselines(session, source, RESULT_SOURCE.get().latest_actuals(session, previous))
     for chapter in source.every(Section):
-        inherit_uses(session, copy.document.id, chapter.uid, {image.sha256 for image in images(chapter.body.blocks)})
+        hashes = {image.sha256 for image in images(chapter.body.blocks)}
+        pictures = {sha256 for sha256 in hashes if not is_evidence(session, previous.id, sha256)}
+        inherit_uses(session, copy.document.id, chapter.uid, pictures)
     left_out = _with_parts_and_sets(source, source.items) - _with_parts_and_sets(source, projects)
     for item in source.items.values():
         if item.uid not in left_out:

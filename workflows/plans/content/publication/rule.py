@@ -16,6 +16,7 @@ from saanphaen.workflows.core.files.store import StoredFile
 from saanphaen.workflows.core.personal_data.documents import DocumentCheck
 from saanphaen.workflows.plans.content.publication.editions import public_edition_files
 from saanphaen.workflows.plans.content.publication.models import FileSearch, PublicationDecision, Ruling
+from saanphaen.workflows.plans.content.storage.image_uses import is_evidence
 from saanphaen.workflows.plans.content.storage.images import sealed_pictures
 from saanphaen.workflows.plans.models import Document, PlanFile
 from saanphaen.workflows.plans.states import FileRole
@@ -101,7 +102,10 @@ def as_books(session: Session, document: Document, files: Iterable[PlanFile]) ->
 def pictures_of(session: Session, document: Document, number: int | None) -> frozenset[str]:
     """Return the hashes of the pictures in a sealed edition's chapters. Evidence is never public."""
     files = public_edition_files(session, document, number, FileRole.CONTENT)
-    return sealed_pictures(session, files[0].sha256) if files else frozenset()
+    pictures = sealed_pictures(session, files[0].sha256) if files else frozenset()
+    if not document.is_action_plan:  # Only an action plan has evidence.
+        return pictures
+    return frozenset(sha256 for sha256 in pictures if not is_evidence(session, document.id, sha256))
 
 
 def private_pictures(session: Session, document: Document, pictures: Collection[str]) -> set[str]:

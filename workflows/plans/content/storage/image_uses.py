@@ -43,6 +43,18 @@ def picture_hashes_in(canonical_json: str) -> frozenset[str]:
 
 def picture_holders(session: Session, document_id: int, sha256: str) -> set[str]:
     """Return the holders of a file as a picture. If a project has cited it as evidence, only chapters count."""
+    uploaders, chapters, projects = _holders_by_kind(session, document_id, sha256)
+    return chapters if projects else chapters | uploaders
+
+
+def is_evidence(session: Session, document_id: int, sha256: str) -> bool:
+    """Return whether a project of the plan cites a file as evidence, or once did."""
+    _uploaders, _chapters, projects = _holders_by_kind(session, document_id, sha256)
+    return bool(projects)
+
+
+def _holders_by_kind(session: Session, document_id: int, sha256: str) -> tuple[set[str], set[str], set[str]]:
+    """Return the positions that uploaded a file, the chapters that showed it and the projects that cited it."""
     query = select(ContentImage.holder, ContentImage.uploaded_at, ContentObject.kind).outerjoin(
         ContentObject,
         (ContentObject.document_id == ContentImage.document_id) & (ContentObject.uid == ContentImage.holder),
@@ -55,7 +67,7 @@ def picture_holders(session: Session, document_id: int, sha256: str) -> set[str]
         for uid, kind in kinds.items()
         if kind == Kind.SECTION or (kind is None and not _has_cited_as_evidence(session, document_id, uid, sha256))
     }
-    return chapters | uploaders if chapters == kinds.keys() else chapters
+    return uploaders, chapters, kinds.keys() - chapters
 
 
 def _has_cited_as_evidence(session: Session, document_id: int, uid: str, sha256: str) -> bool:
@@ -66,18 +78,20 @@ def _has_cited_as_evidence(session: Session, document_id: int, uid: str, sha256:
     return session.scalar(changes.where(cites).limit(1)) is not None
 
 
-def record_uses(
-    session: Session, document_id: int, uid: str, hashes: Collection[str], may_use: Callable[[str], bool]
-) -> None:
-    """Record images that enter a chapter. `may_use` returns whether the writer may use a holder's images.
+def record_uses(session: Session, row: ContentObject, hashes: Collection[str], may_use: Callable[[str], bool]) -> None:
+    """Record images that enter an object. `may_use` returns whether the writer may use a holder's images.
+
+    Evidence never enters a chapter, because every view of it must be logged.
 
     Raises:
         ImageUnavailable: The plan has no holder of an image from which the writer may take it.
     """
+    document_id, uid = row.document_id, row.uid
     holders = image_holders(session, document_id, hashes)
     for sha256 in sorted(hashes):
         if uid not in holders[sha256]:
-            if not any(map(may_use, holders[sha256])):
+            would_show_evidence = row.kind == Kind.SECTION and is_evidence(session, document_id, sha256)
+            if would_show_evidence or not any(map(may_use, holders[sha256])):
                 raise ImageUnavailable(sha256=sha256, field="blocks")
             session.add(ContentImage(document_id=document_id, sha256=sha256, holder=uid))
     session.flush()

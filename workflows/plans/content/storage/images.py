@@ -85,7 +85,7 @@ def sealed_images(session: Session, content_hash: str) -> frozenset[str]:
 
 
 def sealed_pictures(session: Session, content_hash: str) -> frozenset[str]:
-    """Return the hashes of the pictures in sealed chapters. Unlike evidence, they are served without a log entry."""
+    """Return the hashes of the pictures in sealed chapters."""
     return _sealed_pictures_cache.get_or_load(
         content_hash, lambda: picture_hashes_in(sealed_bytes(session, content_hash).decode())
     )

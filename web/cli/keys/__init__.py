@@ -1,0 +1,1 @@
+"""The replacement of the secret key and the factor key."""
