@@ -176,7 +176,7 @@ def test_receipts_open_and_a_citizen_gets_one_email_after_the_old_key_is_removed
             restart(product, secret_key=NEW)
 
             second = send_public_opinion(product, "ขอไฟฟ้า", {"email": "malee@example.com"})
-            assert opens(product, paper) and opens(product, first)
+            assert (opens(product, paper), opens(product, first)) == (True, True)
             group_opinions(product, "ถนน", [opinion for (opinion,) in rows(product, Opinion.id)], "passed_on", "ส่งต่อ")
             with round_transaction(product) as (uow, round_):
                 publish(uow.session, round_, edition=None, actor=uow.actor, now=uow.now)

@@ -78,7 +78,9 @@ def _has_cited_as_evidence(session: Session, document_id: int, uid: str, sha256:
     return session.scalar(changes.where(cites).limit(1)) is not None
 
 
-def record_uses(session: Session, row: ContentObject, hashes: Collection[str], may_use: Callable[[str], bool]) -> None:
+def record_uses(
+    session: Session, document_id: int, row: ContentObject, hashes: Collection[str], may_use: Callable[[str], bool]
+) -> None:
     """Record images that enter an object. `may_use` returns whether the writer may use a holder's images.
 
     Evidence never enters a chapter, because every view of it must be logged.
@@ -86,7 +88,7 @@ def record_uses(session: Session, row: ContentObject, hashes: Collection[str], m
     Raises:
         ImageUnavailable: The plan has no holder of an image from which the writer may take it.
     """
-    document_id, uid = row.document_id, row.uid
+    uid = row.uid
     holders = image_holders(session, document_id, hashes)
     for sha256 in sorted(hashes):
         if uid not in holders[sha256]:

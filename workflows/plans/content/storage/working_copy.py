@@ -387,7 +387,7 @@ class WorkingCopy:
             return self.share is None or holder == self._uow.actor.capacity or self.can_edit(holder)
 
         if hashes:
-            record_uses(self._uow.session, row, hashes, may_use)
+            record_uses(self._uow.session, self.document.id, row, hashes, may_use)
 
     def _resolve_typed_links(self) -> None:
         """Resolve the typed links that exactly match the name of a newly added or renamed object.
