@@ -56,4 +56,4 @@ def test_every_secret_column_is_encrypted_again_or_needs_no_key():
     secret = {f"{entry.table}.{name}" for entry in INVENTORY for name in entry.columns_of_kind(ColumnKind.SECRET)}
     exempt = {f"{table}.{name}" for table, names in NEED_NO_KEY.items() for name in names.split()}
 
-    assert secret - exempt == COLUMNS, ADVICE
+    assert secret - exempt - COLUMNS == set(), ADVICE

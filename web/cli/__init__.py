@@ -49,7 +49,7 @@ COMMAND_MODULES: Final = {
     "references": "saanphaen.web.cli.importing.references",
     "replay": "saanphaen.web.cli.replay",
     "restore": "saanphaen.web.cli.administration.restore",
-    "revoke-links": "saanphaen.web.cli.keys.revoke_links",
+    "revoke-links": "saanphaen.web.cli.administration.revoke_links",
     "scope": "saanphaen.web.cli.administration.scope",
     "secret": "saanphaen.web.cli.administration.secret",
     "serve": "saanphaen.web.cli.serve",

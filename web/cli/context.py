@@ -122,7 +122,8 @@ def prepare_service(settings: Settings) -> None:
     ensure_installed(settings.database_url)
     ensure_restore_finished(settings.database_url)
     adopt_data_folder(settings)
-    move_to_current_keys(settings)
+    if not settings.demo:  # A demo that was pointed at a real database must not record its own key there.
+        move_to_current_keys(settings)
     if settings.sign_in_providers:
         from saanphaen.web.cli.sign_in_upgrade import upgrade_sign_in
 

@@ -51,6 +51,7 @@ from tests.support.servers.http_receiver_process import receiver
 from tests.support.servers.smtp_process import running_smtp_server
 
 OLD, NEW, THIRD = "k" * 40, "n" * 40, "t" * 40
+REASON = "ถนนสายนี้เป็นของกรมทางหลวง"
 
 
 def settings_of(site, **keys):
@@ -166,8 +167,10 @@ def test_a_webhook_is_signed_with_its_secret_after_the_old_key_is_removed(sqlite
     assert headers["webhook-signature"] == f"v1,{base64.b64encode(digest).decode()}"
 
 
-def test_receipts_open_and_a_citizen_gets_one_email_after_the_old_key_is_removed(sqlite_url, tmp_path):
-    with running_smtp_server(tmp_path) as server:
+def test_receipts_open_and_a_citizen_gets_one_email_after_the_old_key_is_removed(
+    sqlite_url, tmp_path, tmp_path_factory
+):
+    with running_smtp_server(tmp_path_factory.mktemp("mail")) as server:
         mail = {"smtp_url": server.url, "mail_from": "plan@example.go.th", "site_url": "https://plan.example.go.th"}
         with closing(open_hearing(sqlite_url, tmp_path, **mail)) as product:
             paper, first = paper_receipt(product), send_public_opinion(product, "ขอถนน", {"email": "malee@example.com"})
@@ -177,7 +180,7 @@ def test_receipts_open_and_a_citizen_gets_one_email_after_the_old_key_is_removed
 
             second = send_public_opinion(product, "ขอไฟฟ้า", {"email": "malee@example.com"})
             assert (opens(product, paper), opens(product, first)) == (True, True)
-            group_opinions(product, "ถนน", [opinion for (opinion,) in rows(product, Opinion.id)], "passed_on", "ส่งต่อ")
+            group_opinions(product, "ถนน", [opinion for (opinion,) in rows(product, Opinion.id)], "passed_on", REASON)
             with round_transaction(product) as (uow, round_):
                 publish(uow.session, round_, edition=None, actor=uow.actor, now=uow.now)
             Teller(product.engine, settings_of(product), lambda: product.app).send_due()
@@ -238,6 +241,6 @@ def test_after_a_breach_a_paper_receipt_is_issued_anew_and_a_citizens_own_receip
         revoke_links(sqlite_url, tmp_path)
 
         desk = OpinionRegisterClient(product)
-        slips = desk.send(desk.open("/keyed"), "/slips")
+        slips = desk.send(desk.open("/keyed"), "/slips", of=rows(product, Opinion.id)[0][0])
         reissued = f"/p/receipt/{slips.xpath('string(//*[@data-code])')}"
         assert [opens(product, receipt) for receipt in (paper, reissued, own)] == [False, True, True]

@@ -5,6 +5,7 @@ import os
 import subprocess
 import sys
 from contextlib import closing
+from dataclasses import replace
 from http.client import HTTPConnection
 from pathlib import Path
 
@@ -111,6 +112,16 @@ def test_only_real_credentials_are_accepted(api):
     assert exchange(api, temporary).status_code == 401
     for header in ("Bearer", "Bearer é", "Bearer a=b", "Basic !", token, f"Bearer {token}0", f"Bearer x{temporary}"):
         assert client.get("/v2/topology", headers={"Authorization": header}).status_code == 401
+
+
+def test_a_replaced_secret_key_opens_no_access_token_and_the_service_token_stays(api, monkeypatch):
+    token, product = api.token(), api.product
+    temporary = exchange(api, token).json["access_token"]
+    settings = product.app.extensions["saanphaen"].settings
+    replaced = replace(settings, secret_key="n" * 40, previous_key=settings.secret_key)
+    monkeypatch.setattr(product, "app", create_app(replaced, engine=product.engine, people=OrganizationDirectory()))
+
+    assert (status(api, temporary), status(api, token)) == (401, 200)
 
 
 def test_the_page_needs_two_people_and_only_the_requester_gets_the_token(api):

@@ -11,7 +11,7 @@ from sqlalchemy import Update, select, update
 from saanphaen.engine import ProcessEngine
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.core.encryption import cipher_for_settings, encryption_keys
-from saanphaen.workflows.participation.invitations.link_keys import adopt_key
+from saanphaen.workflows.participation.invitations.link_keys import adopt_key, needs_adoption
 from saanphaen.workflows.participation.opinions.contacts import hash_mailbox
 from saanphaen.workflows.participation.opinions.models import Contact
 
@@ -29,7 +29,9 @@ def move_to_current_keys(settings: Settings) -> int:
     keys = encryption_keys(settings)
     count = 0
     with closing(ProcessEngine.open(settings.database_url)) as engine:
-        if settings.secret_key:
+        with engine.reading() as read:
+            must_adopt = bool(settings.secret_key) and needs_adoption(read.session, settings.secret_key, keys)
+        if must_adopt:
             with engine.unit_of_work() as uow:
                 count += adopt_key(uow.session, settings.secret_key, keys)
         if len(keys) > 1:

@@ -28,6 +28,13 @@ class LinkCounts(NamedTuple):
     lost: int  # their key is not, and they would otherwise be valid
 
 
+def needs_adoption(session: Session, secret: str, earlier_secrets: Collection[str]) -> bool:
+    """Return whether `adopt_key` would change anything. It only reads, so a service can start on a full disk."""
+    known = [_fingerprint(key) for key in (secret, *earlier_secrets)]
+    movable = select(PersonalLink.id).where(PersonalLink.earlier_key.in_(known)).limit(1)
+    return session.scalar(select(LinkKey.fingerprint)) != _fingerprint(secret) or session.scalar(movable) is not None
+
+
 def adopt_key(session: Session, secret: str, earlier_secrets: Collection[str]) -> int:
     """Record the secret key in use, move the links of the earlier keys to it, and return how many moved."""
     current = _fingerprint(secret)

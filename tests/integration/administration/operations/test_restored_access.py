@@ -107,6 +107,7 @@ def take_access_away(installation):
         record_departure(session, "somsak", at=now, reason="ลาออก", actor=SYSTEM)
         links.revoke(session.get(PersonalLink, 1), now)
         links.reissue(session.get(PersonalLink, 2))
+        links.move_to_key(session.get(PersonalLink, 2), "old key", "new key")
         session.execute(update(SealCertificate).values(withdrawn_at=now))
     succeed(installation, "privacy", "anonymise", "somsak", "--reason", "คำขอที่ 1", "--yes")
     succeed(installation, "privacy", "anonymise", GUEST, "--named", "--reason", "คำขอที่ 2", "--yes")
@@ -121,7 +122,7 @@ def access(installation):
         (Identity.id,),
         (WebSession.id, WebSession.ended_at.is_(None)),
         (Address.lookup,),
-        (PersonalLink.id, PersonalLink.salt, PersonalLink.revoked_at),
+        (PersonalLink.id, PersonalLink.salt, PersonalLink.revoked_at, PersonalLink.code_offset),
         (SealCertificate.withdrawn_at,),
     )
     with working(installation) as uow:

@@ -34,7 +34,7 @@ TABLES: Final = (
         "secret:token_hash,authority plain:stage,capacity,end_reason trace:address,browser",
         ("who is signed in where", SAFETY, "the person", "SAANPHAEN_KEEP_SESSIONS days after its end"),
     ),
-    table("web_subject_key", Treatment.NONE, "secret:sealed", NO_PERSONAL_DATA),
+    table("web_subject_key", Treatment.NONE, "plain:sealed", NO_PERSONAL_DATA),
     table("web_auth_time_exception", Treatment.NONE, "plain:issuer,client_id", NO_PERSONAL_DATA),
     table(
         "web_identity",
