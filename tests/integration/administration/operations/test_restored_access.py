@@ -107,7 +107,6 @@ def take_access_away(installation):
         record_departure(session, "somsak", at=now, reason="ลาออก", actor=SYSTEM)
         links.revoke(session.get(PersonalLink, 1), now)
         links.reissue(session.get(PersonalLink, 2))
-        links.move_to_key(session.get(PersonalLink, 2), "old key", "new key")
         session.execute(update(SealCertificate).values(withdrawn_at=now))
     succeed(installation, "privacy", "anonymise", "somsak", "--reason", "คำขอที่ 1", "--yes")
     succeed(installation, "privacy", "anonymise", GUEST, "--named", "--reason", "คำขอที่ 2", "--yes")
@@ -122,7 +121,7 @@ def access(installation):
         (Identity.id,),
         (WebSession.id, WebSession.ended_at.is_(None)),
         (Address.lookup,),
-        (PersonalLink.id, PersonalLink.salt, PersonalLink.revoked_at, PersonalLink.code_offset),
+        (PersonalLink.id, PersonalLink.salt, PersonalLink.revoked_at),
         (SealCertificate.withdrawn_at,),
     )
     with working(installation) as uow:
@@ -135,9 +134,15 @@ def access(installation):
 def test_what_was_taken_away_after_the_backup_stays_away(installation, secrets, monday):
     take_access_away(installation)
     expected = access(installation)
+    with working(installation) as uow:
+        reissued = uow.session.get(PersonalLink, 2)
+        printed_code = links.link_code(reissued, "old key")
+        links.move_to_key(reissued, "old key", "new key")
 
     told = succeed(installation, "restore", monday, "--force")
 
+    with working(installation) as uow:
+        assert links.link_code(uow.session.get(PersonalLink, 2), "new key") == printed_code
     assert access(installation) == expected
     assert states(installation) == {"leaked": "revoked", "records": "active"}
     assert link_status(installation, secrets[1]) is LinkStatus.REPLACED
