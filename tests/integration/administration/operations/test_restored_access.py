@@ -134,9 +134,15 @@ def access(installation):
 def test_what_was_taken_away_after_the_backup_stays_away(installation, secrets, monday):
     take_access_away(installation)
     expected = access(installation)
+    with working(installation) as uow:
+        reissued = uow.session.get(PersonalLink, 2)
+        printed_code = links.link_code(reissued, "old key")
+        links.move_to_key(reissued, "old key", "new key")
 
     told = succeed(installation, "restore", monday, "--force")
 
+    with working(installation) as uow:
+        assert links.link_code(uow.session.get(PersonalLink, 2), "new key") == printed_code
     assert access(installation) == expected
     assert states(installation) == {"leaked": "revoked", "records": "active"}
     assert link_status(installation, secrets[1]) is LinkStatus.REPLACED
