@@ -37,6 +37,7 @@ from saanphaen.web.organization.accounts.credentials.password_hashing import has
 from saanphaen.workflows.organization.people_search import Among
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
+from tests.support.organization.enrolment import skip_enrolment
 
 PASSWORD = "ดอกฝ้าย ลำปาง 2569"
 MORNING = "2026-11-24T02:30:00+00:00"  # Tuesday 09:30 in Bangkok
@@ -256,8 +257,7 @@ class Office:
         """Open a browser, signed in as a person."""
         browser = Browser(self.app.test_client()) if person is None else new_browser(self.app)
         if person is not None:
-            answer = browser.post("/sign-in", {"login": person, "password": PASSWORD})
-            assert answer.status_code == 303, answer.text
+            browser.sign_in(person)
         if capacity is not None:
             browser.post("/capacity", {"capacity": capacity})
         return browser
@@ -321,6 +321,12 @@ class Browser:
     def post(self, path: str, data: dict[str, Any] | None = None, **options: Any) -> TestResponse:
         """Send a form."""
         return self.client.post(path, data={**(data or {}), "csrf_token": _token_without_page(self.client)}, **options)
+
+    def sign_in(self, login: str, password: str = PASSWORD) -> None:
+        """Sign in by password. An administrator skips the two-factor enrolment."""
+        answer = self.post("/sign-in", {"login": login, "password": password})
+        assert answer.status_code == 303, answer.text
+        skip_enrolment(self.client.application, answer.location)
 
     def confirm(self, path: str, data: dict[str, Any] | None = None, **options: Any) -> TestResponse:
         """Submit a form, and confirm its effects on other people if the page asks."""

@@ -316,8 +316,8 @@ def _position_url(facts: Mapping[str, object]) -> str:
         return ""
     if "line_quota" in facts:
         return url_for("deliveries.index", channel=Channel.LINE.value)
-    if facts.get("exists") is False or "incident" in facts:
-        return url_for("operations.index")
+    if facts.get("exists") is False or "incident" in facts or "service_account" in facts:
+        return url_for("service_accounts.index" if "service_account" in facts else "operations.index")
     return url_for("staffing.show", position=facts.get("position", facts["group"]))
 
 

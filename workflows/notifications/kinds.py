@@ -90,7 +90,8 @@ class MessageKind(StrEnum):
 
     `stuck` has `incident`, `code`, `name` (of the step) and `business_key` (of the instance). For a broken seal it
     instead has `seal` (the hash), `edition` and the plan's `business_key`. When LINE's monthly quota is used up, it has
-    `line_quota` instead, and after a jump of the system clock `clock_before` and `clock_after` (ISO 8601).
+    `line_quota` instead, and after a jump of the system clock `clock_before` and `clock_after` (ISO 8601). Before a
+    service account expires, it has that account's name as `service_account`, and its `last_day`.
 
     `taken_back` is about one or more tasks, and has the `task_id`, `name`, `business_key` and `group` of the first. It
     adds `count`, `how` (a `TaskRemoval`), `reason` (if one was given) and `all_in` (the national intake closed

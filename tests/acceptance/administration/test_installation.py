@@ -14,7 +14,6 @@ from collections.abc import Callable, Iterator
 from email.message import EmailMessage
 from pathlib import Path
 
-import pyotp
 import pytest
 from openpyxl import Workbook
 from sqlalchemy import select
@@ -35,6 +34,7 @@ from tests.acceptance.administration.installation import (
 )
 from tests.soak.harness.site import wait_for
 from tests.support.clock import ManualClock
+from tests.support.organization.enrolment import ENROLMENT, SET_UP, enrolment_form
 from tests.support.servers.smtp_process import SmtpProcess, running_smtp_server
 from tests.support.speedups.sampling import IN_FULL
 
@@ -210,12 +210,8 @@ def _is_well(site: Installation, but=()) -> None:
 
 def _add_an_authenticator(browser) -> None:
     """Set up the second factor that a new installation requires of its administrator."""
-    path = "/account/second-factor/set-up"
-    assert browser.get("/tasks").location.startswith("/account/second-factor")
-    page = browser.get(path).text
-    code = pyotp.TOTP(re.search(r"[?&;]secret=(\w+)", page)[1]).now()
-    secret = re.search(r'name="secret" value="([^"]+)"', page)[1]
-    assert browser.post(path, {"secret": secret, "code": code}).status in {200, 303}
+    assert browser.get("/tasks").location.startswith(ENROLMENT)
+    assert browser.post(SET_UP, enrolment_form(browser.get(SET_UP).text)).status in {200, 303}
     assert browser.get("/tasks").status == 200
 
 

@@ -33,6 +33,7 @@ from tests.benchmarks.served import Browser, NotServed, serve_product
 from tests.benchmarks.timing import Timings
 from tests.benchmarks.workloads.bulk import run_maintenance
 from tests.benchmarks.workloads.country_people import PASSWORD, populate
+from tests.support.organization.enrolment import SET_UP, enrolment_form
 
 _PAGE: Final = "/offices/TH-52/people/new"
 _QUERIES: Final = {
@@ -60,6 +61,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
             closing(BaselineConnection(url)) as baseline,
         ):
             browser.sign_in(login, PASSWORD)
+            browser.post(SET_UP, enrolment_form(browser.get(SET_UP).text))
             scope_match = _SCOPE_ATTRIBUTE.search(browser.get(_PAGE).text)
             if scope_match is None:
                 raise NotServed("Expected a page on which a person can be chosen, but there is no such field.")

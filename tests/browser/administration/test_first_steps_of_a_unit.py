@@ -13,14 +13,16 @@ from saanphaen.web.core.display.people_directory import OrganizationDirectory
 from saanphaen.workflows import install
 from tests.acceptance.story import A_PDF
 from tests.support.clock import ManualClock
+from tests.support.organization.enrolment import ENROLMENT, SET_UP, enrolment_form
 from tests.support.pages.browser import flaws, served
 
 pytestmark = pytest.mark.browser
+NOW = "2026-11-24T02:30:00"
 
 
 @pytest.fixture
 def link(sqlite_url, tmp_path):
-    engine = install.open_engine(sqlite_url, clock=ManualClock("2026-11-24T02:30:00"), deploy=True)
+    engine = install.open_engine(sqlite_url, clock=ManualClock(NOW), deploy=True)
     settings = Settings(database_url=sqlite_url, data_dir=tmp_path, secret_key="k" * 40)
     apply_scope(engine, "TH-55")
     make_administrator(engine, FirstAdministrator("นายเริ่ม ก่อนใคร", "", "first"))
@@ -46,6 +48,15 @@ def set_password(page, screens, address, code, *, check=True):
     leave(page, screens, check=check)
 
 
+def enrol(page, address):
+    """Set up the administrator's authenticator. These screens protect the account, and are not part of the way to a plan."""
+    assert ENROLMENT in page.url
+    page.goto(f"{address}{SET_UP}")
+    page.fill("[name='code']", enrolment_form(page.content(), ManualClock(NOW).now())["code"])
+    leave(page, [], check=False)
+    page.goto(address)
+
+
 def fill_date(page, key, day, month, year):
     page.fill(f"[name='v:{key}:day']", day)
     page.select_option(f"[name='v:{key}:month']", month)
@@ -58,6 +69,7 @@ def test_the_plan_in_force_takes_ten_screens_and_the_planner_starts_mid_cycle(li
 
     # The administrator invites the planner and registers the plan in force.
     set_password(admin, screens, address, admin_code)
+    enrol(admin, address)
     admin.fill("[name='v:name']", "นางสาวแผน ดีงาม")
     leave(admin, screens)
     code = admin.locator(".mono.slip-code").inner_text()
@@ -81,7 +93,7 @@ def test_the_plan_in_force_takes_ten_screens_and_the_planner_starts_mid_cycle(li
     expect(planner.locator("h1")).to_contain_text("2566–2570")
     assert len(screens) <= 10, screens
     admin.goto(address)
-    expect(admin.locator("main h2 .chip-done")).to_have_count(2)
+    expect(admin.locator("main h2[id^='step-'] .chip-done")).to_have_count(2)
 
     # The planner opens the next cycle at the committee's step with the circular alone.
     planner.goto(f"{address}/cycles/new")

@@ -281,7 +281,8 @@ def test_whoever_holds_a_stolen_session_cannot_guess_at_what_it_asks_for(office:
         ({"governor@TH-51"}, "wichai", False),
         ({"governor"}, "pim", True),  # also while she acts as planner
         ({"*"}, "lamphun", True),
-        (set(), "admin", False),
+        (set(), "admin", True),
+        (set(), "wichai", False),
     ],
 )
 def test_a_role_may_ask_for_the_second_step(office: Accounts, roles: set[str], person: str, needed: bool) -> None:
@@ -295,8 +296,8 @@ def test_a_role_may_ask_for_the_second_step(office: Accounts, roles: set[str], p
 
 
 def test_until_it_is_set_up_nothing_else_is_answered(office: Accounts) -> None:
-    office.configure(second_factor_roles=frozenset({"system_admin"}))
-    browser = office.sign_in("admin")
+    browser = office.visitor()
+    attempt_sign_in(browser, "admin")
     answered = set()
 
     for rule, path in addresses(office.app):
@@ -320,8 +321,8 @@ def test_until_it_is_set_up_nothing_else_is_answered(office: Accounts) -> None:
 
 
 def test_once_it_is_set_up_everything_opens_and_it_cannot_be_turned_off(office: Accounts) -> None:
-    office.configure(second_factor_roles=frozenset({"system_admin"}))
-    browser = office.sign_in("admin")
+    browser = office.visitor()
+    attempt_sign_in(browser, "admin")
 
     enrol(office, browser)
     assert browser.get("/processes").status_code == 200
@@ -332,11 +333,11 @@ def test_once_it_is_set_up_everything_opens_and_it_cannot_be_turned_off(office: 
 
 
 def test_a_setting_that_asks_for_it_ends_the_sessions_of_those_whom_it_asks(office: Accounts) -> None:
-    admin, planner = office.sign_in("admin"), office.sign_in("somchai")
+    governor, planner = office.sign_in("wichai"), office.sign_in("somchai")
 
-    office.configure(second_factor_roles=frozenset({"system_admin"}))
+    office.configure(second_factor_roles=frozenset({"governor"}))
 
-    assert not is_open(admin)
+    assert not is_open(governor)
     assert is_open(planner)
 
 

@@ -14,6 +14,7 @@ from http.cookies import SimpleCookie
 from urllib.parse import urlencode
 
 from tests.soak.harness.staff import PASSWORD
+from tests.support.organization.enrolment import ENROLMENT, SET_UP, enrolment_form
 
 _TOKEN = re.compile(r'name="csrf-token" content="([^"]+)"')
 _TASK = re.compile(r'data-task-row="(\d+)"')
@@ -68,6 +69,8 @@ class Browser:
         self.get("/sign-in")
         answer = self.post("/sign-in", {"login": self.person, "password": password})
         assert answer.status == HTTPStatus.SEE_OTHER, (answer.status, answer.text[:2000])
+        if answer.location.startswith(ENROLMENT):
+            self.post(SET_UP, enrolment_form(self.get(SET_UP).text))
         self.get("/tasks")  # the token of forms belongs to the session
 
     def window(self) -> Browser:

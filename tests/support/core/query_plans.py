@@ -21,6 +21,7 @@ from tests.benchmarks.workloads.big_country import fill
 from tests.benchmarks.workloads.country_people import PASSWORD
 from tests.benchmarks.workloads.country_scale import RecordCounts
 from tests.support.clock import ManualClock
+from tests.support.organization.enrolment import skip_enrolment
 
 ON_SQLITE = RecordCounts(plans=200, open_tasks=6_000, done_tasks=14_000, messages=10_000)
 ON_POSTGRESQL = replace(ON_SQLITE, plans=400, open_tasks=12_000)  # among fewer it rightly does without an index
@@ -95,7 +96,9 @@ class QueryPlanInspector:
         client = self.app.test_client()
         token = client.get("/sign-in").text.split('name="csrf-token" content="')[1].split('"')[0]
         form = {"login": self.person(position), "password": PASSWORD, "csrf_token": token}
-        assert client.post("/sign-in", data=form).status_code == 303
+        answer = client.post("/sign-in", data=form)
+        assert answer.status_code == 303
+        skip_enrolment(self.app, answer.location)
         return client
 
     def plans_of(self, act: Callable[[], object]) -> list[str]:

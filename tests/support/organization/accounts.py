@@ -27,6 +27,7 @@ from saanphaen.web.organization.accounts.credentials import password_hashing, tw
 from saanphaen.web.organization.accounts.models import (
     Account,
     OneTimeLink,
+    PasswordRequest,
     RecoveryCode,
     SecondFactor,
     Throttle,
@@ -70,10 +71,12 @@ class Accounts(Office):
         self.hasher.verified.clear()
         self.configure()
         with self.engine.unit_of_work(SYSTEM) as uow:
-            for table in (Throttle, RecoveryCode, SecondFactor, OneTimeLink, WebSession):
+            for table in (PasswordRequest, Throttle, RecoveryCode, SecondFactor, OneTimeLink, WebSession):
                 uow.session.execute(delete(table))
             uow.session.execute(delete(Account).where(Account.person_id.not_in(PEOPLE)))
-            uow.session.execute(update(Account).values(password_hash=_HASH, must_choose=False, disabled_at=None))
+            uow.session.execute(
+                update(Account).values(password_hash=_HASH, must_choose=False, disabled_at=None, last_sign_in_at=None)
+            )
 
     def configure(self, **changes: Any) -> Settings:
         """Change the settings of the running application."""
@@ -96,8 +99,7 @@ class Accounts(Office):
     def sign_in(self, person: str = "somchai", *, address: str = HERE, app: Flask | None = None) -> Browser:
         """Open a browser at an address, signed in."""
         browser = self.visitor(address, app)
-        answer = attempt_sign_in(browser, person)
-        assert answer.status_code == 303, answer.text
+        browser.sign_in(person)
         return browser
 
     def account(self, login: str = "somchai") -> Account:

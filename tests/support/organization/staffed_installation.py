@@ -63,7 +63,7 @@ class StaffedInstallation:
     def admin(self) -> Browser:
         """Open the administrator's browser."""
         browser = self.visitor()
-        assert browser.post("/sign-in", {"login": "admin", "password": PASSWORD}).status_code == 303
+        browser.sign_in("admin")
         return browser
 
     def deliver(self) -> list[EmailMessage]:

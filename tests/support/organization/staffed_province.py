@@ -123,7 +123,7 @@ class Province(StaffedInstallation):
 
     def browser(self, login: str) -> Browser:
         browser = self.visitor()
-        assert browser.post("/sign-in", {"login": login, "password": PASSWORD}).status_code == 303
+        browser.sign_in(login)
         return browser
 
 

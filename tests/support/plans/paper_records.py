@@ -114,7 +114,7 @@ class LoneOffice:
 
     def browser(self, person):
         browser = new_browser(self.app)
-        assert browser.post("/sign-in", {"login": person, "password": PASSWORD}).status_code == 303
+        browser.sign_in(person)
         return browser
 
     def open(self):

@@ -32,9 +32,18 @@ def problems(new: str) -> list[str]:
         "กขฃคฅฆงจฉชซฌ",
         "password1234",
         "111122223333",
+        "P@ssw0rd1234",
+        "1qaz2wsx3edc",
+        "iloveyou1234",
+        "Admin@123456",
+        "Thailand2569",
+        "Saanphaen2569",
+        "รหัสผ่าน12345",
+        "ๆไำพะฟหกดเผปแอ",
+        "qwertyuiop" * 20,
     ],
 )
-def test_rows_and_repetitions_are_refused(new: str) -> None:
+def test_common_passwords_rows_and_repetitions_are_refused(new: str) -> None:
     (told,) = problems(new)
     assert "a sequence or repetition" in told
 
@@ -45,6 +54,20 @@ def test_the_own_name_is_refused(new: str) -> None:
     assert "your name or address" in told
 
 
-@pytest.mark.parametrize("new", ["ข้าวเหนียว น้ำพริกอ่อง", "correct horse battery", "ฝนตกที่ลำปาง 2569", "t7Kq-9vXz-2mPw"])
+@pytest.mark.parametrize(
+    "new",
+    [
+        "ข้าวเหนียว น้ำพริกอ่อง",
+        "correct horse battery",
+        "ฝนตกที่ลำปาง 2569",
+        "t7Kq-9vXz-2mPw",
+        "my dog is big",
+        "ilikegreentea",
+        "rice and mango",
+        "ฉันชอบกินข้าวผัด",
+        "วันนี้อากาศดี",
+        "the river runs past the old wooden bridge " * 4,
+    ],
+)
 def test_words_that_can_be_remembered_are_taken(new: str) -> None:
     assert problems(new) == []

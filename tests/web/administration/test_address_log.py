@@ -11,7 +11,6 @@ import pytest
 
 from saanphaen.engine import SystemClock
 from saanphaen.web.administration.privacy.retention import purge_expired
-from saanphaen.web.cli.doctor.machine import second_factor
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.workflows.core.files.store import DirectoryStore
 from tests.support.product import NESDC, Product
@@ -100,10 +99,3 @@ def test_files_are_deleted_after_90_days_even_if_the_log_is_off(product, tmp_pat
     purge_expired(product.engine, Settings(data_dir=tmp_path), DirectoryStore(tmp_path / "files"))
 
     assert set(folder.iterdir()) == {kept, folder / "1-notes.txt"}
-
-
-@pytest.mark.parametrize(
-    ("roles", "status"), [((), "warning"), (("governor",), "warning"), (("system_admin",), "good"), (("*",), "good")]
-)
-def test_doctor_recommends_a_second_factor_for_administrators(roles, status):
-    assert second_factor(Settings(second_factor_roles=frozenset(roles))).status == status

@@ -36,7 +36,7 @@ def empty(tmp_path: Path) -> Iterator[tuple[install.ProcessEngine, Browser]]:
         hire(uow, "นายเริ่ม ก่อนใคร", "system_admin@TH", login="first")
     settings = Settings(database_url="sqlite://", data_dir=tmp_path, secret_key="k" * 40)
     browser = Browser(create_app(settings, engine=engine, people=OrganizationDirectory()).test_client())
-    browser.post("/sign-in", {"login": "first", "password": PASSWORD})
+    browser.sign_in("first")
     yield engine, browser
     engine.close()
 
@@ -52,6 +52,49 @@ def hire(uow, name: str, position: str, *, login: str = "") -> None:
 
 def next_step(browser: Browser) -> str:
     return browser.get("/first-steps").text.split("ขั้นต่อไป")[0].rpartition("<h2")[2]
+
+
+def finished_steps(browser: Browser) -> set[str]:
+    return set(html.fromstring(browser.get("/first-steps").text).xpath("//h2[contains(., 'เสร็จแล้ว')]/@id"))
+
+
+@pytest.mark.parametrize("unit", ["TH", "TH-52"])
+def test_the_page_asks_for_holidays_and_an_auditor(empty, unit) -> None:
+    engine, browser = empty
+    with engine.unit_of_work() as uow:
+        if unit != "TH":
+            set_served_unit(uow.session, unit, actor=uow.actor, now=uow.now)
+    page = html.fromstring(browser.get("/first-steps").text)
+    for step in ("holidays", "auditor"):
+        (link,) = page.xpath(f"//section[@aria-labelledby='{step}-title']/a/@href")
+        assert browser.get(link).status_code == 200
+    assert "auditor-title" not in finished_steps(browser)
+
+    with engine.unit_of_work() as uow:
+        hire(uow, "นางตรวจ ถี่ถ้วน", "auditor@TH")
+    assert "auditor-title" in finished_steps(browser)
+
+    engine.clock.set("2026-06-01T02:30:00+00:00")
+    with engine.unit_of_work() as uow:
+        hire(uow, "นายก่อน หน้านี้", "system_admin@TH", login="earlier")
+    browser.sign_in("earlier")
+    assert "holidays-title" in finished_steps(browser)
+    engine.clock.advance(days=3650)
+    browser.sign_in("earlier")
+    assert "holidays-title" not in finished_steps(browser)
+
+
+@pytest.mark.parametrize(("unit", "signer"), [("TH-52", "governor@TH-52"), ("NU1", "cluster_head@NU1")])
+def test_staff_without_an_account_do_not_keep_the_third_step_open(empty, unit, signer) -> None:
+    engine, browser = empty
+    with engine.unit_of_work() as uow:
+        set_served_unit(uow.session, unit, actor=uow.actor, now=uow.now)
+        hire(uow, "นางสาวแผน ดีงาม", "province_strategy@TH-52")
+    assert "step-3" not in finished_steps(browser)
+
+    with engine.unit_of_work() as uow:
+        hire(uow, "นายลง นามแผน", signer, login="signer")
+    assert "step-3" in finished_steps(browser)
 
 
 def test_the_only_administrator_of_a_province_invites_the_first_colleague(empty) -> None:
@@ -76,13 +119,13 @@ def test_the_steps_follow_what_is_there(empty) -> None:
         hire(uow, "นางสาวแผน ดีงาม", "province_strategy@TH-52")
     assert "บัญชีผู้ใช้" in next_step(browser)
     assert "ยังไม่มีบัญชีผู้ใช้ 1 คน" in browser.get("/first-steps").text
-    assert "เสร็จแล้ว" not in browser.get("/first-steps").text, "one colleague is not the staff of a province"
+    assert "people-title" not in finished_steps(browser), "one colleague is not the staff of a province"
     invite = browser.get("/users/invite").text
     assert 'value="paper"' in invite
     assert 'name="shared"' not in invite, "no letter leaves without a mail server"
     with engine.unit_of_work() as uow:
         add_office(uow.session, "TH-52", kind=UnitKind.AGENCY, name_th="สำนักงานเกษตรจังหวัดลำปาง")
-    assert "เสร็จแล้ว" in browser.get("/first-steps").text
+    assert "people-title" in finished_steps(browser)
 
     with engine.unit_of_work() as uow:
         hire(uow, "นายร่าง แผนงาน", "province_strategy@TH-52", login="plan")

@@ -15,7 +15,7 @@ from saanphaen.web.release.translations import catalogue_files, read_catalogue
 from saanphaen.workflows.organization.roles import ROLES
 from saanphaen.workflows.organization.translations.catalogue import SHIPPED_CATALOGUE
 from saanphaen.workflows.organization.translations.sources import source_texts
-from tests.support.web import Office, new_browser
+from tests.support.web import PASSWORD, Office, new_browser
 
 ROOT = guide.PAGES.parents[3]
 DEFINITIONS = ROOT / "workflows" / "processes" / "definitions"
@@ -157,8 +157,9 @@ def test_the_index_opens_on_the_users_own_role_and_folds_the_rest(office):
 
 
 def test_a_user_who_must_set_up_two_factor_authentication_can_read_how(sqlite_url):
-    with closing(Office(sqlite_url, second_factor_roles=frozenset({"system_admin"}))) as office:
-        browser = office.browser("admin")
+    with closing(Office(sqlite_url)) as office:
+        browser = office.browser()
+        browser.post("/sign-in", {"login": "admin", "password": PASSWORD})
         response = browser.get("/help/two-factor")
 
         assert (browser.get("/").status_code, response.status_code) == (303, 200)

@@ -1,11 +1,14 @@
 """The page that leads from an empty installation to its first task, through people, accounts and a cycle.
 
+It also asks for the holidays and an auditor.
+
 A one-unit installation serves a single province or cluster of provinces. There, the administrator enters one name, and
 the page creates a planner, the second account and an invitation slip, which is a printed link for setting a password.
 """
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import ClassVar
@@ -44,14 +47,19 @@ from saanphaen.web.organization.accounts.models import Account
 from saanphaen.web.organization.accounts.reauthentication import requires_reauthentication
 from saanphaen.web.organization.accounts.security_log import log_security_event
 from saanphaen.web.organization.staffing.forms import staffing_field_error
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.gaps import holidays_known_until, new_shipped_holidays, runs_out_soon
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
-from saanphaen.workflows.organization.geography import NATION, provinces
+from saanphaen.workflows.organization.authority import AUDITOR
+from saanphaen.workflows.organization.geography import NATION, clusters, provinces
 from saanphaen.workflows.organization.models import Person, Unit
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.organization.positions.capacities import holders_of
 from saanphaen.workflows.organization.positions.start_times import earliest_start_today
+from saanphaen.workflows.organization.roles import group
 from saanphaen.workflows.organization.staffing.preview import StaffingCommand, register_differences
-from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.organization.structure.installation_scope import planner_of, served_holiday_areas
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.queries import any_cycle
 from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
@@ -60,6 +68,7 @@ from saanphaen.workflows.plans.states import DocumentState
 blueprint = Blueprint("first_steps", __name__)
 set_access_heading(blueprint, "administration")
 _MAX_NAME_LENGTH = 200
+_AUDITORS = group(AUDITOR, NATION)
 _IN_FORCE = (DocumentState.APPROVED, DocumentState.ANNOUNCED)
 
 
@@ -157,10 +166,13 @@ class SetupProgress:
     offices: int  # the number of offices that must supply data for plans
     offices_area: str  # the province of those offices if there is only one, or else the nation
     has_cycle: bool
+    holidays_until: dt.date
+    has_holidays: bool
+    has_auditor: bool
 
     @property
     def next_step(self) -> str:
-        """The next set-up step, or an empty string when all are done."""
+        """The next step towards the first task, or an empty string when all are done."""
         if self.people <= 1:  # the administrator, who came with the installation
             return "people"
         if self.accounts <= 1:
@@ -207,32 +219,47 @@ def _unit_page(rejected_form: ColleagueForm | None = None) -> str:
             name=area_name(unit),
             form=rejected_form or form,
             local_only_url=site if is_local_only_url(site) else "",
-            progress=_setup_progress(read.session, count_invitees(read.session, now=read.now)),
+            progress=_setup_progress(read.session, read.now),
+            auditors=_AUDITORS,
+            is_signer_invited=_is_signer_invited(read, unit),
             has_plan=read.session.scalar(select(in_force.exists())),
         )
 
 
 def _national_page() -> str:
     with reading() as read:
-        progress = _setup_progress(read.session, count_invitees(read.session, now=read.now))
+        progress = _setup_progress(read.session, read.now)
     return render_template(
         "first_steps/index.html",
         progress=progress,
+        auditors=_AUDITORS,
         provinces=[(code, name) for code, name in served_area_choices() if code in provinces()],
         allows_passwords=not composition().settings.emergency_account,
         sends_mail=has_mail(composition().settings),
     )
 
 
-def _setup_progress(session: Session, uninvited: int) -> SetupProgress:
+def _is_signer_invited(read: Reading, unit: str) -> bool:
+    """Return whether the person who signs the unit's plan has an account. Other staff may never need one."""
+    signers = holders_of(read.session, group("cluster_head" if unit in clusters() else "governor", unit), read.now)
+    accounts = select(Account.id).where(Account.person_id.in_([signer.person for signer in signers]))
+    return bool(read.session.scalar(select(accounts.exists())))
+
+
+def _setup_progress(session: Session, now: dt.datetime) -> SetupProgress:
+    holiday_areas = served_holiday_areas(session)
+    holidays_until = holidays_known_until(session, day_of(now), holiday_areas)
     parents = select(Unit.parent).where(Unit.owes_data, Unit.closed_at.is_(None)).distinct().limit(2)
     province_codes = [code for code in session.scalars(parents) if code in provinces()]
     return SetupProgress(
         people=session.scalar(select(func.count()).select_from(Person)) or 0,
         accounts=session.scalar(select(func.count()).select_from(Account)) or 0,
-        uninvited=uninvited,
+        uninvited=count_invitees(session, now=now),
         offices=session.scalar(select(func.count()).select_from(Unit).where(Unit.owes_data, Unit.closed_at.is_(None)))
         or 0,
         offices_area=province_codes[0] if len(province_codes) == 1 else NATION,
         has_cycle=any_cycle(session),
+        holidays_until=holidays_until,
+        has_holidays=not (runs_out_soon(holidays_until, day_of(now)) or new_shipped_holidays(session, holiday_areas)),
+        has_auditor=bool(holders_of(session, _AUDITORS, now)),
     )

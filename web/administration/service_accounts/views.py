@@ -127,6 +127,7 @@ def index() -> str:
                 labels.unit_label(read, account.unit),
                 queries.service_account_state(account, read.now),
                 queries.last_valid_day(account),
+                queries.expires_soon(account, read.now),
             )
             for account in accounts
         ]

@@ -345,7 +345,15 @@ def _read_password(*, from_stdin: bool) -> str:
 
 
 def _hash_or_fail(make_hash: Callable[[str], str], password: str) -> str:
+    from saanphaen.web.organization.accounts.credentials.password_strength import is_easy_to_guess
+
     try:
-        return make_hash(password)
+        password_hash = make_hash(password)
     except ValueError as error:
         raise click.ClickException(str(error)) from error
+    if is_easy_to_guess(password):
+        raise click.ClickException(
+            "Expected a password that is hard to guess, but this one is common, or is a sequence or repetition."
+            " Use several unrelated words."
+        )
+    return password_hash

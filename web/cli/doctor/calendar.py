@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterator
-from typing import Final
 
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
 from saanphaen.web.cli.doctor.findings import DoctorFinding, good, warning
 from saanphaen.workflows.core.calendar import day_of
-from saanphaen.workflows.core.calendar.gaps import holidays_known_until, new_shipped_holidays
+from saanphaen.workflows.core.calendar.gaps import holidays_known_until, new_shipped_holidays, runs_out_soon
 from saanphaen.workflows.organization.structure.installation_scope import served_holiday_areas
-
-_NOTICE: Final = dt.timedelta(days=60)
 
 
 def holiday_calendar(session: Session, now: dt.datetime) -> Iterator[DoctorFinding]:
@@ -23,7 +20,7 @@ def holiday_calendar(session: Session, now: dt.datetime) -> Iterator[DoctorFindi
     areas = served_holiday_areas(session)
     last_day = holidays_known_until(session, today, areas)
     date = last_day.isoformat()
-    if last_day - today < _NOTICE:
+    if runs_out_soon(last_day, today):
         message = _l(
             "Holidays are known only until %(date)s, so later due dates are provisional. Ask an administrator to "
             "enter the announced days on the Holidays page and to choose “Mark as announced”.",

@@ -37,7 +37,6 @@ from saanphaen.web.core.config.system_user import effective_user_name, unreadabl
 _COMMAND: Final = re.compile(r"(?<=`)saanphaen(?= )")
 _MACHINE_CHECKS: Final[tuple[Callable[[Settings], DoctorFinding], ...]] = (
     machine.secret_key,
-    machine.second_factor,
     machine.pages,
     website.website,
     loaded_settings.settings_in_force,

@@ -29,7 +29,6 @@ from saanphaen.web.core.config.settings_file import SettingsFile
 from saanphaen.web.core.config.system_user import can_access, effective_user_name, permission_fix_command
 from saanphaen.web.core.http.assets import AssetsMissing, manifest
 from saanphaen.web.notifications.delivery.web_push import PushNotInstalled, PushNotReady, signer
-from saanphaen.workflows.organization.roles import ADMIN, ADMINISTRATOR
 
 _MEGABYTE: Final = 1_000_000
 _LOW_DISK_SHARE: Final = 0.10
@@ -95,17 +94,6 @@ def settings_file(file: SettingsFile) -> DoctorFinding:
             "settings_file", _l("Others may read the keys in %(file)s: set its mode to 0600.", **placeholders)
         )
     return good("settings_file", _l("The settings are in %(file)s.", **placeholders))
-
-
-def second_factor(settings: Settings) -> DoctorFinding:
-    """Recommend that administrators need a second factor."""
-    if not settings.second_factor_roles.isdisjoint({"*", ADMINISTRATOR, ADMIN}):
-        return good("second_factor", _l("Administrators must use two-factor authentication."))
-    message = _l(
-        "A stolen password is enough to sign in as an administrator. Add `system_admin` to "
-        "SAANPHAEN_SECOND_FACTOR_ROLES, so that administrators must use two-factor authentication."
-    )
-    return warning("second_factor", message)
 
 
 def backups(settings: Settings) -> DoctorFinding:

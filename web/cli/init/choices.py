@@ -15,7 +15,6 @@ from saanphaen.web.core.config.databases import sqlite_file
 from saanphaen.web.core.config.settings import PREFIX, read_variables
 from saanphaen.web.core.config.settings_file import format_setting_line
 from saanphaen.web.core.outbound.host_resolution import is_this_machine
-from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 _DEFAULT_PORT: Final = 8000
 _HOST_VARIABLE: Final = f"{PREFIX}HOST"
@@ -76,7 +75,6 @@ def settings_text(choices: InstallationChoices, *, audit_key: Path) -> str:
     if choices.backup_dir is not None:
         values["BACKUP_DIR"] = str(choices.backup_dir)
     values["UNITS_MANAGE_STAFF"] = "1"
-    values["SECOND_FACTOR_ROLES"] = ADMINISTRATOR
     values["SECRET_KEY"] = secrets.token_urlsafe(48)
     values["AUDIT_KEY"] = str(audit_key)
     values |= {name: value for name, value in choices.from_environment.items() if name not in _ANSWERED}

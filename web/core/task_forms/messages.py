@@ -7,6 +7,8 @@ from flask_babel import gettext as _
 from saanphaen.web.core.task_forms.field_tree import MAX_ROWS
 from saanphaen.web.core.task_forms.schema import Field, FieldType
 
+_QUESTION_WORDS = frozenset({"How", "What", "When", "Where", "Which", "Who", "Whom", "Whose", "Why"})
+
 
 def too_many_rows(form_field: Field, count: int) -> str:
     """Return the error for a list that exceeds the limit."""
@@ -30,6 +32,8 @@ def missing_message(form_field: Field) -> str:
 def _request_by_label(form_field: Field) -> str:
     if str(form_field.label).endswith(("?", "หรือไม่")):  # A Thai question ends in "or not".
         return str(_("Answer this question: %(label)s", label=form_field.label))
+    if str(form_field.label).partition(" ")[0] in _QUESTION_WORDS:  # Such a label cannot follow "Choose" or "Enter".
+        return str(_("Fill in “%(label)s”.", label=form_field.label))
     if form_field.type in {
         FieldType.RADIO,
         FieldType.SELECT,

@@ -104,7 +104,7 @@ DELIVERY_TROUBLES: dict[str, LazyString] = {
     "slow": _l("Earlier messages took too long. This one is next."),
     "other_key": _l("The worker and the web server have different secret keys: see SAANPHAEN_SECRET_KEY."),
     "link_over": _l("The link expired before the message was sent."),
-    "replaced": _l("A newer link has taken its place."),
+    "replaced": _l("The link was cancelled or replaced before the message was sent."),
     "uninvited": _l("The invitation was cancelled before the message was sent."),
     "note_settled": _l("The note was answered, replaced or withdrawn before the message was sent."),
     "over": _l("The task ended before the message was sent."),

@@ -378,6 +378,14 @@ def _unassignable_task(facts: Mapping[str, object], _unit: str) -> str:
 def _incident(facts: Mapping[str, object], _unit: str) -> str:
     if "line_quota" in facts:
         return str(LINE_QUOTA_ADVICE)
+    if "service_account" in facts:
+        expiry = _(
+            "The service account “%(name)s” stops working after %(date)s. If that system still needs access, add a new "
+            "account for it under “Service accounts”.",
+            name=_text(facts, "service_account"),
+            date=weekday_date(dt.date.fromisoformat(_text(facts, "last_day"))),
+        )
+        return str(expiry)
     if "clock_after" in facts:
         before, after = (dt.datetime.fromisoformat(_text(facts, name)) for name in ("clock_before", "clock_after"))
         return describe_clock_jump(before, after)

@@ -1,12 +1,14 @@
-"""Updates accounts when a person's email address changes, replacing links that went to the old address."""
+"""Updates accounts when a person's email address changes, which ends its links and sessions."""
 
 from __future__ import annotations
 
 import datetime as dt
-from collections import defaultdict
 from collections.abc import Collection
 from dataclasses import dataclass, replace
+from typing import NamedTuple
 
+from flask import has_request_context
+from flask_login import current_user
 from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
@@ -14,7 +16,8 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.organization.accounts.credentials import two_factor
 from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose, end_links
-from saanphaen.web.organization.accounts.credentials.sessions import EndReason, end_all_sessions
+from saanphaen.web.organization.accounts.credentials.revocation import revoke_links_and_sessions
+from saanphaen.web.organization.accounts.credentials.sessions import EndReason
 from saanphaen.web.organization.accounts.invites.invitations import IssuedLink, issue_links
 from saanphaen.web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
 from saanphaen.web.organization.accounts.models import Account, Identity, OneTimeLink, are_open
@@ -62,7 +65,6 @@ class StoredAccounts:
             return AccountUpdates()
         unchecked = Account.person_id.in_(invited_by_unit(uow.session, readdressed))
         restarted = uow.session.scalars(select(Account).where(unchecked, Account.has_begun)).all()
-        end_links(uow.session, [account.id for account in restarted], now=uow.now)
         invited = [account for account in restarted if account.is_open(uow.now)]
         admissions = resend_links_to_new_addresses(
             uow.session, readdressed, now=uow.now, settings=self.settings, by=uow.actor.id, also_invited=invited
@@ -88,7 +90,6 @@ def _remove_credentials(uow: UnitOfWork, account: Account) -> None:
     account.password_hash = None
     uow.session.execute(delete(Identity).where(Identity.account_id == account.id))
     two_factor.remove(uow.session, account.id)
-    end_all_sessions(uow.session, account.id, EndReason.BY_ADMINISTRATOR, now=uow.now)
 
 
 def _login_of(uow: UnitOfWork, persons: Collection[str]) -> str:
@@ -105,19 +106,25 @@ def resend_links_to_new_addresses(
     by: str = "",
     also_invited: Collection[Account] = (),
 ) -> list[IssuedLink]:
-    """Revoke the open links that were emailed to these people, and send new ones to their current addresses.
+    """End these people's links and sessions, and replace each emailed link with one to the current address.
 
-    Printed links stay valid. A person who gets no email is returned with an empty address. The accounts in
-    `also_invited` get an invitation although they have no open link.
+    Somebody who changes their own address stays signed in. A person whose link or slip is not replaced is returned with
+    an empty address. The accounts in `also_invited` get an invitation although they have no open link.
     """
     session.execute(update(Account).where(Account.person_id.in_(persons)).values(address_mark=None))
+    open_links = _open_links(session, persons, now)
+    accounts = session.scalars(select(Account).where(Account.person_id.in_(persons))).all()
+    own_session = current_user.session_id if has_request_context() and current_user.is_authenticated else None
+    revoke_links_and_sessions(session, accounts, EndReason.ADDRESS_CHANGED, now=now, keeping=own_session)
+    open_links |= {account: _OpenLink(Purpose.INVITATION, is_emailed=True) for account in also_invited}
     admissions = []
-    by_purpose = _accounts_with_emailed_links(session, persons, now)
-    for account in also_invited:
-        by_purpose.setdefault(Purpose.INVITATION, []).append(account)
-    for purpose, accounts in by_purpose.items():
-        admitted = issue_links(session, accounts, purpose, now=now, settings=settings)
-        reached = [admission for admission in admitted if admission.email and has_mail(settings)]
+    for purpose in Purpose:
+        holders = [account for account, link in open_links.items() if link.purpose is purpose]
+        if not holders:
+            continue
+        emailed = {account.id for account in holders if open_links[account].is_emailed and has_mail(settings)}
+        admitted = issue_links(session, holders, purpose, now=now, settings=settings)
+        reached = [admission for admission in admitted if admission.email and admission.account_id in emailed]
         queue_link_emails(session, reached, purpose, now=now, settings=settings, by=by)
         unreached = [replace(admission, email="") for admission in admitted if admission not in reached]
         end_links(session, [admission.account_id for admission in unreached], purpose, now=now)
@@ -125,23 +132,23 @@ def resend_links_to_new_addresses(
     return admissions
 
 
-def _accounts_with_emailed_links(
-    session: Session, persons: Collection[str], now: dt.datetime
-) -> dict[Purpose, list[Account]]:
-    """Return the accounts with an open link that was sent by email, grouped by the link's purpose."""
+class _OpenLink(NamedTuple):
+    purpose: Purpose
+    is_emailed: bool
+
+
+def _open_links(session: Session, persons: Collection[str], now: dt.datetime) -> dict[Account, _OpenLink]:
+    """Return the newest open link of each account that has one."""
     deliveries = (
         select(Delivery.id)
         .where(Delivery.person_id == Account.person_id, Delivery.created_at >= OneTimeLink.created_at)
         .where(Delivery.kind == OneTimeLink.purpose)  # An email's kind equals its link's purpose.
     )
     query = (
-        select(OneTimeLink.purpose, Account)
-        .join(Account, Account.id == OneTimeLink.account_id)
-        .where(Account.person_id.in_(persons), are_open(now), deliveries.exists())
+        select(Account, OneTimeLink.purpose, deliveries.exists())
+        .join(OneTimeLink, Account.id == OneTimeLink.account_id)
+        .where(Account.person_id.in_(persons), are_open(now))
         .where(OneTimeLink.used_at.is_(None), OneTimeLink.replaced_at.is_(None), OneTimeLink.ends_at > now)
-        .order_by(Account.id)
+        .order_by(Account.id, OneTimeLink.id)
     )
-    by_purpose: dict[Purpose, list[Account]] = defaultdict(list)
-    for purpose, account in session.execute(query):
-        by_purpose[Purpose(purpose)].append(account)
-    return by_purpose
+    return {account: _OpenLink(Purpose(purpose), is_emailed) for account, purpose, is_emailed in session.execute(query)}

@@ -90,14 +90,17 @@ _ADVICE_BY_DELIVERY_STATE: Final[dict[DeliveryState, LazyString]] = {
 }
 
 PAGE_SIZE: Final = 50
+UNUSED_DAYS: Final = (30, 90, 180, 365)
+"""The periods without a sign-in by which the account list can be filtered."""
 blueprint = Blueprint("users", __name__, url_prefix="/users")
 set_access_heading(blueprint, "administration")
 
 
 class AccountQuery(Query):
-    """The search and the cursor of the account list, or the person whose account to open."""
+    """The search, the filter and the cursor of the account list, or the person whose account to open."""
 
     text = SearchText(limit=MAX_QUERY_LENGTH, name="q")
+    unused = Parameter(int, default=0)
     after = Parameter(service.clean_login, default="")
     person = Code(limit=MAX_CODE_LENGTH)
 
@@ -220,7 +223,7 @@ def end_sessions(account_id: int) -> Response:
 @requires_reauthentication
 @describe_route(_l("Reset an account's two-factor authentication"), expect.RECORD_ADMINS)
 def reset_second_factor(account_id: int) -> str | Response | tuple[str, int]:
-    """Reset two-factor authentication for a person who has lost their authenticator, and end all their sessions."""
+    """Reset two-factor authentication for a person who has lost their phone, and end their links and sessions."""
     _require_account(account_id)
     return _submit(ResetSecondFactor(account_id))
 
@@ -370,7 +373,9 @@ def _unlink_command(account_id: int, sent: AccountAction) -> UnlinkIdentity:
 
 def _render_account_list(read: Reading) -> str:
     query = AccountQuery()
-    accounts = service.list_accounts(read.session, after=query.after, limit=PAGE_SIZE + 1, text=query.text)
+    unused_days = query.unused if query.unused in UNUSED_DAYS else None
+    only = service.unused_for(dt.timedelta(days=unused_days), read.now) if unused_days else None
+    accounts = service.list_accounts(read.session, after=query.after, limit=PAGE_SIZE + 1, text=query.text, only=only)
     page, pagination = cursor_page("after", accounts, PAGE_SIZE, lambda account: account.login)
     people = {account.person_id for account in page}
     return render_template(
@@ -380,9 +385,11 @@ def _render_account_list(read: Reading) -> str:
         names=directory().names_of(read.session, people),
         people_without_position=people
         - {holder.person for holder in capacities_of_any(read.session, people, read.now)},
-        uninvited=_uninvited(read, query.text) if query.text and not query.after else (),
+        uninvited=_uninvited(read, query.text) if query.text and not (query.after or unused_days) else (),
         lockouts=_active_lockouts(read),
         q=query.text,
+        unused_days=unused_days,
+        unused_choices=[(days, ngettext("%(num)d day", "%(num)d days", days)) for days in UNUSED_DAYS],
         pagination=pagination,
     )
 

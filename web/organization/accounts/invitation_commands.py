@@ -23,7 +23,7 @@ from saanphaen.web.organization.accounts.commands import AccountChangeRefused, o
 from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose
 from saanphaen.web.organization.accounts.invites.invitations import IssuedLink, invite
 from saanphaen.web.organization.accounts.invites.invitees import Invitee
-from saanphaen.web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
+from saanphaen.web.organization.accounts.invites.link_emails import invites_by_email, queue_link_emails
 from saanphaen.web.organization.accounts.invites.requests import (
     INVITE_PEOPLE,
     close_fulfilled_requests,
@@ -168,7 +168,7 @@ def _has_administrator(uow: UnitOfWork) -> bool:
 
 
 def _emailable(session: Session, invitees: Sequence[Invitee]) -> list[Invitee]:
-    if not has_mail(account_settings(session)):
+    if not invites_by_email(account_settings(session)):
         return []
     return [invitee for invitee in invitees if invitee.can_be_emailed(allow_shared_address=False)]
 

@@ -80,6 +80,8 @@ class Account(Base):
     address_mark: Mapped[str | None] = mapped_column(String(64))
     disabled_at: Mapped[dt.datetime | None] = mapped_column(UtcDateTime())
     created_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
+    # None if no sign-in is on record. One that stops at the two-factor code does not count.
+    last_sign_in_at: Mapped[dt.datetime | None] = mapped_column(UtcDateTime())
     left_at: Mapped[dt.datetime | None] = column_property(  # when the person leaves or left, as the register says
         select(Person.left_at).where(Person.id == person_id).correlate_except(Person).scalar_subquery()
     )

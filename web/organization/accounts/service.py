@@ -5,12 +5,12 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Sequence
 
-from sqlalchemy import and_, insert, or_, select, tuple_
+from sqlalchemy import ColumnElement, and_, insert, or_, select, tuple_
 from sqlalchemy.orm import Session
 
 from saanphaen.web.organization.accounts.credentials import two_factor
-from saanphaen.web.organization.accounts.credentials.one_time_links import end_links
-from saanphaen.web.organization.accounts.credentials.sessions import EndReason, end_all_sessions
+from saanphaen.web.organization.accounts.credentials.revocation import revoke_links_and_sessions
+from saanphaen.web.organization.accounts.credentials.sessions import EndReason
 from saanphaen.web.organization.accounts.models import Account, PasswordRequest, are_open
 from saanphaen.workflows.organization.models import Person, SearchableText
 from saanphaen.workflows.organization.people_search import index_contains_words
@@ -65,8 +65,7 @@ def change_password(
     """
     account.password_hash = password_hash
     account.must_choose = must_choose
-    end_links(session, [account.id], now=now)
-    end_all_sessions(session, account.id, EndReason.PASSWORD_CHANGED, now=now, keeping=keeping)
+    revoke_links_and_sessions(session, [account], EndReason.PASSWORD_CHANGED, now=now, keeping=keeping)
 
 
 def upgrade_password_hash(account: Account, password_hash: str | None) -> None:
@@ -81,10 +80,10 @@ def request_password_links(session: Session, account_ids: Sequence[int | None], 
 
 
 def disable_account(session: Session, account: Account, *, now: dt.datetime) -> None:
-    """Close an account and end all its sessions."""
+    """Close an account, and end its links and sessions."""
     account.disabled_at = now
     record_loss_of_sign_in(session, account.person_id)
-    end_all_sessions(session, account.id, EndReason.DISABLED, now=now)
+    revoke_links_and_sessions(session, [account], EndReason.DISABLED, now=now)
 
 
 def enable_account(account: Account) -> None:
@@ -92,15 +91,25 @@ def enable_account(account: Account) -> None:
     account.disabled_at = None
 
 
-def reset_second_factor(session: Session, account: Account, *, now: dt.datetime) -> bool:
-    """Remove an account's second factor and end all its sessions. Return whether it had a second factor."""
+def reset_second_factor(session: Session, account: Account, *, now: dt.datetime, keeping: int | None = None) -> bool:
+    """Remove an account's second factor, and end its links and its sessions except `keeping`.
+
+    Return whether it had a second factor.
+    """
     if not two_factor.remove(session, account.id):
         return False
-    end_all_sessions(session, account.id, EndReason.FACTOR_CHANGED, now=now)
+    revoke_links_and_sessions(session, [account], EndReason.FACTOR_CHANGED, now=now, keeping=keeping)
     return True
 
 
-def list_accounts(session: Session, *, after: str, limit: int, text: str = "") -> Sequence[Account]:
+def unused_for(period: dt.timedelta, now: dt.datetime) -> ColumnElement[bool]:
+    """Return the condition that an account is open, and has no sign-in on record within a period before now."""
+    return and_(are_open(now), or_(Account.last_sign_in_at.is_(None), Account.last_sign_in_at <= now - period))
+
+
+def list_accounts(
+    session: Session, *, after: str, limit: int, text: str = "", only: ColumnElement[bool] | None = None
+) -> Sequence[Account]:
     """Return a page of accounts, including closed ones, ordered by their owners' names.
 
     Args:
@@ -108,9 +117,12 @@ def list_accounts(session: Session, *, after: str, limit: int, text: str = "") -
         after: The sign-in name of the last account on the previous page.
         limit: The maximum number of accounts to return.
         text: Search text. It matches the start of a sign-in name, or the owner's name, position or office.
+        only: A further condition, such as `unused_for`.
     """
     sort_columns = Person.name_order, Person.id
     query = select(Account).join(Person, Person.id == Account.person_id).order_by(*sort_columns).limit(limit)
+    if only is not None:
+        query = query.where(only)
     cursor_query = select(*sort_columns).join(Account, Account.person_id == Person.id).where(Account.login == after)
     if after and (cursor := session.execute(cursor_query).first()) is not None:
         query = query.where(tuple_(*sort_columns) > tuple_(*cursor))

@@ -212,8 +212,8 @@ def accounts_updated(_command: StaffingCommand[Any], result: AccountUpdates) -> 
         flash(resent, "due")
     if result.unreachable:
         revoked = _(
-            "The link sent to the previous address no longer works. No email address is on file for %(names)s. An"
-            " administrator can print a sign-in slip with a new link.",
+            "The earlier link or slip no longer works, and no new one was emailed to %(names)s. An administrator can"
+            " send a new link or print a slip.",
             names=", ".join(result.unreachable),
         )
         flash(revoked, "due")

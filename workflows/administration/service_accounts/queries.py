@@ -14,6 +14,7 @@ from saanphaen.workflows.core.calendar import day_of
 
 # precedes the server operator's login name in `created_by` and `revoked_by`
 OPERATOR_PREFIX: Final = "operator:"
+EXPIRY_NOTICE: Final = dt.timedelta(days=30)
 
 
 def list_accounts(session: Session, *, limit: int, before: int | None = None) -> Sequence[ServiceAccount]:
@@ -37,6 +38,11 @@ def service_account_state(account: ServiceAccount, at: dt.datetime) -> str:
     if account.suspended_at:
         return "suspended"
     return "active" if account.token_hash else "no_token"
+
+
+def expires_soon(account: ServiceAccount, at: dt.datetime) -> bool:
+    """Return whether an account has not ended yet, but expires within `EXPIRY_NOTICE`."""
+    return account.revoked_at is None and at < account.expires_at <= at + EXPIRY_NOTICE
 
 
 def last_valid_day(account: ServiceAccount) -> dt.date:

@@ -39,6 +39,11 @@ def new_shipped_holidays(session: Session, areas: Sequence[str] = ()) -> list[Se
     return [holiday for holiday in missing if is_undecided(holiday)]
 
 
+def runs_out_soon(known_until: dt.date, today: dt.date) -> bool:
+    """Return whether the known holidays end so soon that an administrator should enter the next ones."""
+    return known_until - today < dt.timedelta(days=60)
+
+
 def holidays_known_until(session: Session, today: dt.date, areas: Sequence[str] = ()) -> dt.date:
     """Return the last day that lies both in the announced period and before the next awaited holiday.
 

@@ -14,6 +14,7 @@ from saanphaen.workflows.participation.committees.seats import save_committee
 from saanphaen.workflows.processes.definitions import bundle
 from tests.acceptance.story import A_PDF
 from tests.support.budget.project_changes import ChangeOffice
+from tests.support.organization.enrolment import skip_enrolment
 from tests.support.pages.browser import assert_accessible, open_editor, select_element, served
 from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession
 from tests.support.participation.partnerships import proposed
@@ -37,7 +38,9 @@ class Desk:
         client = self.page.context.request
         (form,) = html.fromstring(client.get(f"{self.address}/sign-in").text()).xpath("//form[.//*[@name='login']]")
         fields = {**dict(form.form_values()), "login": login, "password": PASSWORD}
-        assert client.post(f"{self.address}/sign-in", form=fields, max_redirects=0).status == 303
+        answer = client.post(f"{self.address}/sign-in", form=fields, max_redirects=0)
+        assert answer.status == 303
+        skip_enrolment(self.office.app, answer.headers["location"])
 
     def visit(self, login, path):
         self.sign_in(login)

@@ -220,7 +220,6 @@ def healthy(installation: Installation, running_pages: str, tmp_path: Path) -> I
     installation.environment |= {
         "SAANPHAEN_PORT": running_pages,
         "SAANPHAEN_SECRET_KEY": "k" * 40,
-        "SAANPHAEN_SECOND_FACTOR_ROLES": "system_admin",
         "SAANPHAEN_OFFICE_KEY": str(tmp_path / "office.pem"),
         "SAANPHAEN_AUDIT_KEY": str(tmp_path / "anchors.pem"),
     }

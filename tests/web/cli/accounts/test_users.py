@@ -87,6 +87,13 @@ def test_who_has_left_is_listed_so_and_is_given_no_account(staffed: Command) -> 
     assert [(answer.exit_code, "has left" in answer.stderr) for answer in refused] == [(1, True)] * 2
 
 
+def test_the_operator_cannot_set_a_common_password(staffed: Command) -> None:
+    answer = staffed("users", "add", "gov", "--person", "demo-th52-governor", "--password-stdin", input="P@ssw0rd1234")
+
+    assert answer.exit_code == 1
+    assert "hard to guess" in answer.stderr
+
+
 @pytest.mark.parametrize(
     ("arguments", "told"),
     [

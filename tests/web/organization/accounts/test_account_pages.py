@@ -4,16 +4,22 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
 
 import pytest
 from lxml import html
+from sqlalchemy import select, update
 
 from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
 from saanphaen.web.organization.accounts.models import Throttle
+from saanphaen.web.organization.accounts.service import any_account, create_account, disable_account
 from saanphaen.workflows.core.calendar import day_of, moment_of
+from saanphaen.workflows.notifications.models import Delivery
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from tests.support.organization.staffed_installation import PLANNERS, StaffedInstallation, code_in, set_password
+from tests.support.organization.staffed_province import Province
 from tests.support.organization.staffing_forms import staffing_inputs
 from tests.support.pages.flashed import DONE, NOT_DONE, assert_confirms_once, confirmations, open_form, tones
 from tests.support.servers.smtp_process import SmtpProcess
@@ -163,3 +169,50 @@ def test_somebody_whom_a_colleague_has_just_invited_is_reported_as_skipped(staff
     assert confirmations(second, {"person": ["kanda", "wipa"], "way": "mail"})[1:] == [
         (NOT_DONE, "ระบบข้ามไป 1 คน เพราะไม่ต้องรับคำเชิญแล้ว")
     ]
+
+
+def test_the_list_shows_the_last_sign_in_and_finds_open_accounts_that_are_unused(staffed: StaffedInstallation) -> None:
+    for person in ("never", "closed"):
+        staffed.employ(person, f"นาย{person} สมมติ")
+    with staffed.engine.unit_of_work(SYSTEM) as uow:
+        for person in ("kanda", "never", "closed"):
+            create_account(
+                uow.session, person_id=person, login=person, password_hash=hash_password(PASSWORD), now=uow.now
+            )
+    staffed.visitor().sign_in("kanda")
+    staffed.clock.advance(days=100)
+    with staffed.engine.unit_of_work(SYSTEM) as uow:
+        disable_account(uow.session, any_account(uow.session, login="closed"), now=uow.now)
+    admin = staffed.admin()
+
+    def listed(days: str) -> dict[str, str]:
+        page = html.fromstring(admin.get("/users").text)
+        (form,) = page.xpath("//form[.//select[@name='unused']]")
+        form.fields["unused"] = days
+        rows = html.fromstring(admin.get(form.action, query_string=form.form_values()).text).xpath("//tbody/tr")
+        return {row[1].text_content(): row[3].text_content().strip() for row in rows}
+
+    assert listed("90") == {"kanda": "24 พ.ย. 69", "never": "ไม่มีบันทึก"}
+    assert set(listed("180")) == {"never"}
+    assert set(listed("")) == {"admin", "kanda", "never", "closed"}
+
+
+def test_an_invitation_that_the_mail_server_turned_down_is_not_shown_as_on_its_way(sqlite_url, tmp_path, mail_server):
+    lampang = Province(sqlite_url, tmp_path, mail_server)
+    with closing(lampang.engine):
+        person = lampang.add("admin")
+        with lampang.engine.unit_of_work(SYSTEM) as uow:
+            uow.session.execute(update(Delivery).values(trouble="mail_policy"))
+
+        assert "ยังไม่รับคำเชิญ" in lampang.browser("governor").get(f"/people/{person}").text
+        assert "ยังไม่รับอีเมล 1 ฉบับ" in lampang.admin().get("/users/invite?show=invited").text
+
+
+def test_an_appointment_emails_no_link_that_works_only_on_this_machine(sqlite_url, tmp_path, mail_server) -> None:
+    mail = {"smtp_url": mail_server.url, "mail_from": "plans@lampang.go.th"}
+    lampang = Province(sqlite_url, tmp_path, site_url="http://127.0.0.1:8104", **mail)
+    with closing(lampang.engine):
+        person = lampang.add("admin")
+
+        assert lampang.account(person) is None
+        assert lampang.rows(select(Delivery.id).filter_by(person_id=person)) == []

@@ -22,7 +22,8 @@ def test_who_gets_a_position_by_their_own_act_stays_signed_in(sqlite_url: str, t
 
 
 def test_a_position_that_asks_for_more_ends_the_session_all_the_same(sqlite_url: str, tmp_path: Path) -> None:
-    site = StaffedInstallation(sqlite_url, tmp_path, second_factor_roles=frozenset({"province_strategy"}))
+    # Only in the demo does an administrator need no second factor to begin with.
+    site = StaffedInstallation(sqlite_url, tmp_path, demo=True, second_factor_roles=frozenset({"province_strategy"}))
     administrator = site.admin()
 
     administrator.post(f"/positions/{PLANNERS}", {"act": "appoint", "v:person": "admin", **TODAY})

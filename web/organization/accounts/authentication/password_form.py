@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection
-from itertools import pairwise
 from typing import Final
 
 from flask_babel import gettext as _
@@ -19,24 +18,12 @@ from saanphaen.web.core.record_forms import Form, Password
 from saanphaen.web.core.record_forms.field_set import DisplayText
 from saanphaen.web.core.task_forms import FormError
 from saanphaen.web.organization.accounts.credentials.password_hashing import MAX_LENGTH, MIN_LENGTH
+from saanphaen.web.organization.accounts.credentials.password_strength import is_easy_to_guess
 from saanphaen.web.organization.accounts.models import Account
 from saanphaen.workflows.organization.models import Person
 from saanphaen.workflows.organization.staff_import.names import name_key
 
-_MIN_UNPREDICTABLE_CHARACTERS: Final = 5  # distinct characters that do not follow from the previous one
 _MIN_NAME_LENGTH: Final = 4  # A shorter name occurs in many words by chance.
-_KEYBOARD_ROWS: Final = (
-    "1234567890",
-    "qwertyuiop",
-    "asdfghjkl",
-    "zxcvbnm",
-    "ๅ/-ภถุึคตจขช",
-    "ๆไำพะัีรนยบลฃ",
-    "ฟหกดเ้่าสวง",
-    "ผปแอิืทมใฝ",
-)
-_NEIGHBOURS: Final = frozenset(pair for row in _KEYBOARD_ROWS for pair in [*pairwise(row), *pairwise(row[::-1])])
-_COMMON_PASSWORDS: Final = re.compile("password|passw0rd|welcome|saanphaen|รหัสผ่าน|สานแผน")
 
 
 def _password_field(label: DisplayText, *, is_new: bool = True) -> Password:
@@ -111,10 +98,10 @@ def validate_new_password(
     elif any(word in fold(new) for word in personal_words):
         message = _("This password is easy to guess because it contains your name or address. Choose another one.")
         errors.append(FormError("new_password", message))
-    elif _count_unpredictable(new) < _MIN_UNPREDICTABLE_CHARACTERS:
+    elif is_easy_to_guess(new):
         message = _(
-            "This password is easy to guess because it is a sequence or repetition, such as 1234, aaaa or qwerty. Use"
-            " several unrelated words."
+            "This password is easy to guess because it is common, or is a sequence or repetition such as 1234 or "
+            "qwerty. Use several unrelated words."
         )
         errors.append(FormError("new_password", message))
     if not errors and new != again:
@@ -136,18 +123,3 @@ def guessable_words_of(session: Session, account: Account) -> frozenset[str]:
         email = person.email or ""
         words |= {name.given, name.family, email, *re.split(r"[._+-]", email.partition("@")[0])}
     return frozenset(fold(word) for word in words if len(word) >= _MIN_NAME_LENGTH)
-
-
-def _count_unpredictable(text: str) -> int:
-    """Count the distinct characters that neither repeat the previous one nor adjoin it in the alphabet or keyboard."""
-    remainder = _COMMON_PASSWORDS.sub("", text.lower())
-    return len(
-        {
-            *remainder[:1],
-            *(character for previous, character in pairwise(remainder) if not _follows(previous, character)),
-        }
-    )
-
-
-def _follows(previous: str, character: str) -> bool:
-    return abs(ord(character) - ord(previous)) <= 1 or (previous, character) in _NEIGHBOURS

@@ -63,6 +63,7 @@ SESSION_END_MESSAGES: dict[EndReason, LazyString] = {
     EndReason.RESTORED: _l("The system was restored from a backup. Sign in again and check your latest work."),
     EndReason.AUTHORITY_CHANGED: _l("Your positions have changed. Sign in again to act in the new ones."),
     EndReason.PASSWORD_CHANGED: _l("The password of this account was changed. Sign in with the new one."),
+    EndReason.ADDRESS_CHANGED: _l("The email address of this account was changed. Sign in again."),
     EndReason.FACTOR_CHANGED: _l("This account's two-factor authentication was changed. Sign in again."),
     EndReason.IDENTITY_REMOVED: _l("A work account was unlinked from this account. Sign in again."),
     EndReason.BY_OWNER: _l("This session was ended from another device of yours."),

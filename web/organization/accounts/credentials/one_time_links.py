@@ -33,7 +33,7 @@ class LinkStatus(StrEnum):
 
     OPEN = "open"
     USED = "used"
-    REPLACED = "replaced"  # by a newer link, or by a password that was set in another way
+    REPLACED = "replaced"  # by a newer link, or ended by a change of the account's security
     SUSPENDED = "suspended"  # until the operator has checked a restored database
     # expired
     OVER = "over"

@@ -33,7 +33,9 @@ def default_capacity_of(capacities: Sequence[Capacity]) -> Capacity | None:
 
 
 def needs_second_factor(capacities: Sequence[Capacity], settings: Settings) -> bool:
-    """Return whether one of these capacities has a role or group that requires a second factor."""
+    """Return whether one of these capacities requires a second factor. Outside the demo, an administrator's does."""
+    if not settings.demo and any(administers(capacity.groups) for capacity in capacities):
+        return True
     required_for = settings.second_factor_roles
     if EVERYBODY in required_for:
         return True

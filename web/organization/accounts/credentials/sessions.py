@@ -9,7 +9,7 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 import secrets
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final, TypeAlias
@@ -44,6 +44,7 @@ class EndReason(StrEnum):
     BY_OWNER = "by_owner"
     BY_ADMINISTRATOR = "by_administrator"
     PASSWORD_CHANGED = "password_changed"  # noqa: S105 (a reason)
+    ADDRESS_CHANGED = "address_changed"
     FACTOR_CHANGED = "factor_changed"
     IDENTITY_REMOVED = "identity_removed"
     AUTHORITY_CHANGED = "authority_changed"
@@ -104,6 +105,8 @@ def open_session(
     )
     session.add(web_session)
     session.flush()
+    if stage is not SignInStage.CODE:
+        _record_sign_in(session, account_id, now)
     return web_session.id, token
 
 
@@ -167,6 +170,7 @@ def promote(session: Session, session_id: int, stage: SignInStage, *, now: dt.da
     row = session.get_one(WebSession, session_id)
     if row.stage == SignInStage.CODE:
         row.expires_at = now + settings.session_absolute
+        _record_sign_in(session, row.account_id, now)
     row.stage = stage
     session.flush()
     return renew(session, session_id, now=now, confirmed=True)
@@ -230,13 +234,24 @@ def end_all_sessions(
     session: Session, account_id: int, reason: EndReason, *, now: dt.datetime, keeping: int | None = None
 ) -> int:
     """End all sessions of an account except `keeping`, and return how many ended."""
-    condition = WebSession.account_id == account_id
+    return end_sessions_of(session, [account_id], reason, now=now, keeping=keeping)
+
+
+def end_sessions_of(
+    session: Session, account_ids: Collection[int], reason: EndReason, *, now: dt.datetime, keeping: int | None = None
+) -> int:
+    """End all sessions of several accounts except `keeping`, and return how many ended."""
+    condition = WebSession.account_id.in_(account_ids)
     return _end(session, condition if keeping is None else and_(condition, WebSession.id != keeping), reason, now)
 
 
 def hash_token(token: str) -> str:
     """Return the hash under which a token is stored."""
     return hashlib.sha256(token.encode(errors="surrogatepass")).hexdigest()
+
+
+def _record_sign_in(session: Session, account_id: int, now: dt.datetime) -> None:
+    session.execute(update(Account).where(Account.id == account_id).values(last_sign_in_at=now))
 
 
 def _find(session: Session, token: str, *, now: dt.datetime, settings: Settings) -> OpenSession | None:

@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.core.encryption import cipher_for_settings
+from saanphaen.web.core.outbound.host_resolution import is_local_only_url
 from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose, one_time_link_url
 from saanphaen.web.organization.accounts.invites.invitations import IssuedLink
 from saanphaen.workflows.notifications.delivery.confidential_emails import (
@@ -22,6 +23,16 @@ from saanphaen.workflows.notifications.kinds import MessageKind
 def has_mail(settings: Settings) -> bool:
     """Return whether links can be emailed, which needs a mail server and the installation's URL."""
     return bool(settings.smtp_url and settings.site_url)
+
+
+def has_local_links(settings: Settings) -> bool:
+    """Return whether links would open only on this machine. That is what the demo's links are meant to do."""
+    return bool(settings.site_url) and is_local_only_url(settings.site_url) and not settings.demo
+
+
+def invites_by_email(settings: Settings) -> bool:
+    """Return whether appointments and heads' requests email invitations. Nobody is there to confirm local links."""
+    return has_mail(settings) and not has_local_links(settings)
 
 
 def sends_public_links(settings: Settings) -> bool:

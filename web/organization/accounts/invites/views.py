@@ -157,12 +157,20 @@ def invitations_of(session: Session, persons: Mapping[str, int]) -> dict[str, In
     return statuses
 
 
-def count_invitation_emails(session: Session, area: str, now: dt.datetime) -> dict[DeliveryState, int]:
-    """Count by delivery state the emails to an area's invited people who have not used their account yet."""
+def count_invitation_emails(session: Session, area: str, now: dt.datetime) -> Counter[str]:
+    """Count by delivery state the emails to an area's invited people who have not used their account yet.
+
+    A waiting email whose last attempt failed counts as "retrying".
+    """
     persons = invitees_query(session, now, area, None, invited=True).subquery()
     newest = _newest_email_ids(select(persons.c.id))
-    query = select(Delivery.state, func.count()).where(Delivery.id.in_(newest)).group_by(Delivery.state)
-    return {DeliveryState(state): count for state, count in session.execute(query)}
+    outcome = Delivery.state, Delivery.trouble
+    counts: Counter[str] = Counter()
+    for state, trouble, count in session.execute(
+        select(*outcome, func.count()).where(Delivery.id.in_(newest)).group_by(*outcome)
+    ):
+        counts["retrying" if state == DeliveryState.WAITING and trouble else state] += count
+    return counts
 
 
 def _newest_email_ids(persons: Collection[str] | Select[str]) -> Select[int]:
@@ -318,8 +326,7 @@ def _site_url() -> str:
 
 
 def _email_counts(read: Reading, criteria: InviteeFilter) -> Mapping[str, int]:
-    counts = count_invitation_emails(read.session, criteria.area, read.now)
-    return Counter({str(state): count for state, count in counts.items()})
+    return count_invitation_emails(read.session, criteria.area, read.now)
 
 
 def _page(read: Reading, criteria: InviteeFilter) -> str:

@@ -30,6 +30,7 @@ END_REASON_LABELS: dict[EndReason, LazyString] = {
     EndReason.BY_OWNER: _l("ended from another device"),
     EndReason.BY_ADMINISTRATOR: _l("ended by an administrator"),
     EndReason.PASSWORD_CHANGED: _l("password changed"),
+    EndReason.ADDRESS_CHANGED: _l("email address changed"),
     EndReason.FACTOR_CHANGED: _l("two-factor authentication changed"),
     EndReason.IDENTITY_REMOVED: _l("work account unlinked"),
     EndReason.AUTHORITY_CHANGED: _l("positions changed"),

@@ -20,12 +20,14 @@ from saanphaen.web.core.inputs import Action, Code
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import open_during_two_factor_setup, signed_in
-from saanphaen.web.organization.accounts import browser_session
+from saanphaen.web.organization.accounts import browser_session, service
 from saanphaen.web.organization.accounts.credentials import sessions, two_factor
 from saanphaen.web.organization.accounts.credentials.permissions_stamp import needs_second_factor
 from saanphaen.web.organization.accounts.credentials.readable_codes import clean_code, grouped
+from saanphaen.web.organization.accounts.credentials.revocation import revoke_links_and_sessions
 from saanphaen.web.organization.accounts.credentials.sessions import EndReason, SignInStage
 from saanphaen.web.organization.accounts.inputs import Credentials, LinkedNextPage
+from saanphaen.web.organization.accounts.models import Account
 from saanphaen.web.organization.accounts.reauthentication import requires_reauthentication
 from saanphaen.web.organization.accounts.security_log import log_security_event, log_security_warning
 
@@ -96,7 +98,8 @@ def set_up_submit() -> str | tuple[str, int] | Response:
     def enable(uow: UnitOfWork) -> str:
         two_factor.enable(uow.session, account_id, encrypted_secret, step=step, now=uow.now)
         two_factor.store_recovery_codes(uow.session, account_id, code_hashes)
-        sessions.end_all_sessions(uow.session, account_id, EndReason.FACTOR_CHANGED, now=uow.now, keeping=session_id)
+        account = uow.session.get_one(Account, account_id)
+        revoke_links_and_sessions(uow.session, [account], EndReason.FACTOR_CHANGED, now=uow.now, keeping=session_id)
         return sessions.promote(uow.session, session_id, SignInStage.FULL, now=uow.now, settings=settings)
 
     browser_session.store_renewed_token(transact(enable))
@@ -138,8 +141,8 @@ def turn_off() -> Response:
     session_id = current_user.session_id
 
     def disable(uow: UnitOfWork) -> str:
-        two_factor.remove(uow.session, account_id)
-        sessions.end_all_sessions(uow.session, account_id, EndReason.FACTOR_CHANGED, now=uow.now, keeping=session_id)
+        account = uow.session.get_one(Account, account_id)
+        service.reset_second_factor(uow.session, account, now=uow.now, keeping=session_id)
         return sessions.renew(uow.session, session_id, now=uow.now)
 
     browser_session.store_renewed_token(transact(disable))

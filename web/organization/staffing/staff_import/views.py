@@ -18,7 +18,7 @@ from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
-from saanphaen.web.core.composition import Reading, current_or_new_reading, directory, reading
+from saanphaen.web.core.composition import Reading, composition, current_or_new_reading, directory, reading
 from saanphaen.web.core.forms.people_picker import manages_all_units
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.inputs import Action, Button, Code, Many, Parameter, Query
@@ -34,6 +34,7 @@ from saanphaen.web.core.text.template_texts import language
 from saanphaen.web.core.text.typed_text import validate_text_length
 from saanphaen.web.imports import flow, pages
 from saanphaen.web.imports.importer import ImportPage, TableImporter
+from saanphaen.web.organization.accounts.invites.link_emails import has_local_links
 from saanphaen.web.organization.staffing.confirmations import submit_and_confirm
 from saanphaen.web.organization.staffing.permissions import rules_for_current_user, staffs_province
 from saanphaen.web.organization.staffing.staff_import.command import ImportStaffList, Selection, StaffImportPreview
@@ -237,6 +238,7 @@ class StaffImporter(TableImporter):
             names=directory().names_of(read.session, person_ids),
             most=MAX_NAMES_SHOWN,
             has_invited=units_manage_staff(read.session),
+            has_local_links=has_local_links(composition().settings),
             may_invite=may_open(current_app, "inviting.show", current_user),
         )
 

@@ -21,7 +21,7 @@ from saanphaen.web.organization.accounts.command_texts import account_error_mess
 from saanphaen.web.organization.accounts.commands import AccountChangeRefused, ResetSecondFactor
 from saanphaen.web.organization.accounts.credentials import two_factor
 from saanphaen.web.organization.accounts.invitation_commands import InvitePeople
-from saanphaen.web.organization.accounts.invites.link_emails import has_mail
+from saanphaen.web.organization.accounts.invites.link_emails import invites_by_email
 from saanphaen.web.organization.accounts.invites.requests import uninvited_or_unused, waiting_invitations
 from saanphaen.web.organization.accounts.invites.views import InvitationStatus, invitations_of
 from saanphaen.web.organization.accounts.reauthentication import requires_reauthentication
@@ -55,7 +55,9 @@ def account_help(read: Reading, person_id: str) -> AccountHelp | None:
     return AccountHelp(
         needs_invitation=bool(invitees),
         invitation=invitations_of(read.session, {person_id: account.id})[person_id] if account and invitees else None,
-        may_invite=can_be_emailed and has_mail(composition().settings) and bool(rules.ordinary_staff([person_id])),
+        may_invite=can_be_emailed
+        and invites_by_email(composition().settings)
+        and bool(rules.ordinary_staff([person_id])),
         waits_for_administrator=any(person_id in people for people in waiting_invitations(read.session).values()),
         has_second_factor=account is not None and two_factor.find(read.session, account.id) is not None,
     )
