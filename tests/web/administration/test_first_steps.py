@@ -30,11 +30,11 @@ PASSWORD = "ดอกฝ้าย ลำปาง 2569"
 
 
 @pytest.fixture
-def empty(tmp_path: Path) -> Iterator[tuple[install.ProcessEngine, Browser]]:
-    engine = install.open_engine("sqlite://", clock=ManualClock(MORNING), migrate=True)
+def empty(tmp_path: Path, sqlite_url: str) -> Iterator[tuple[install.ProcessEngine, Browser]]:
+    engine = install.open_engine(sqlite_url, clock=ManualClock(MORNING), migrate=True)
     with engine.unit_of_work() as uow:
         hire(uow, "นายเริ่ม ก่อนใคร", "system_admin@TH", login="first")
-    settings = Settings(database_url="sqlite://", data_dir=tmp_path, secret_key="k" * 40)
+    settings = Settings(database_url=sqlite_url, data_dir=tmp_path, secret_key="k" * 40)
     browser = Browser(create_app(settings, engine=engine, people=OrganizationDirectory()).test_client())
     browser.sign_in("first")
     yield engine, browser

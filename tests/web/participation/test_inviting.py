@@ -276,7 +276,7 @@ def correct(staffed: StaffedInstallation, person: str, name: str, email: str) ->
     return admin.post(page, staffing_inputs(admin, page, form), follow_redirects=True).text
 
 
-def test_a_corrected_address_moves_the_letter_and_leaves_paper_alone(staffed: StaffedInstallation) -> None:
+def test_a_corrected_address_moves_the_letter_and_ends_the_slip(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
     admin.post(LAMPANG, {"who": "ticked", "way": "mail", "person": "kanda"})
     slips = admin.post(LAMPANG, {"who": "ticked", "way": "paper", "person": "prasert"}).text
@@ -284,26 +284,27 @@ def test_a_corrected_address_moves_the_letter_and_leaves_paper_alone(staffed: St
     (wrong,) = staffed.deliver()
 
     page = correct(staffed, "kanda", "นางสาวกานดา ใจดี", "kanda.j@lampang.go.th")
-    correct(staffed, "prasert", "นายประเสริฐ บุญมา", "prasert@lampang.go.th")
+    assert "ใบเชิญเดิมใช้ไม่ได้แล้ว" in correct(staffed, "prasert", "นายประเสริฐ บุญมา", "prasert@lampang.go.th")
 
     assert "ส่งลิงก์ใหม่ไปที่ kanda.j@lampang.go.th" in page
     (right,) = staffed.deliver()
     assert right["to"] == "kanda.j@lampang.go.th"
     assert staffed.visitor().post("/begin", {"code": code_in(wrong)}).status_code == 422
-    assert "พิมพ์ใบแจ้งลิงก์ใหม่" in correct(staffed, "kanda", "นางสาวกานดา ใจดี", "")
+    assert "พิมพ์ใบที่มีลิงก์" in correct(staffed, "kanda", "นางสาวกานดา ใจดี", "")
     assert set_password(staffed.visitor(), code_in(right)) == 422, "it lies at an address that is hers no longer"
     assert staffed.deliver() == []
-    assert set_password(staffed.visitor(), slip) == 303
+    assert set_password(staffed.visitor(), slip) == 422
     assert "ลิงก์" not in correct(staffed, "prasert", "นายประเสริฐ บุญมา", "p.boonma@lampang.go.th")
 
 
 def test_an_address_of_somebody_else_is_asked_about_and_locks_nobody_out(staffed: StaffedInstallation) -> None:
     admin, slip = staffed.admin(), {"who": "ticked", "way": "paper"}
-    codes = {}
-    for person in ("kanda", "prasert"):
+
+    def print_slip(person: str) -> str:
         page = admin.post(LAMPANG, {**slip, "person": person}).text
-        codes[person] = re.findall(r'slip-code" translate="no">([A-Z0-9]{4}(?:-[A-Z0-9]{4}){3})<', page)[0]
-    assert set_password(staffed.visitor(), codes["kanda"]) == 303
+        return re.findall(r'slip-code" translate="no">([A-Z0-9]{4}(?:-[A-Z0-9]{4}){3})<', page)[0]
+
+    assert set_password(staffed.visitor(), print_slip("kanda")) == 303
     mistyped = {"act": "correct", "v:name": "นายประเสริฐ บุญมา", "v:email": " Kanda@lampang.go.th"}
     new = {"v:name": "นายใหม่ มาดี", "v:email": "kanda@lampang.go.th", "v:position": PLANNERS}
     new |= {"v:start:day": "24", "v:start:month": "11", "v:start:year": "2569"}
@@ -322,7 +323,7 @@ def test_an_address_of_somebody_else_is_asked_about_and_locks_nobody_out(staffed
         return staffed.visitor().post("/sign-in", {"login": name, "password": password})
 
     assert sign_in("kanda@lampang.go.th").status_code == 303
-    assert set_password(staffed.visitor(), codes["prasert"], "ข้าวเหนียว น้ำพริกอ่อง") == 303
+    assert set_password(staffed.visitor(), print_slip("prasert"), "ข้าวเหนียว น้ำพริกอ่อง") == 303
     refused = sign_in("kanda@lampang.go.th", "ข้าวเหนียว น้ำพริกอ่อง")
     assert "ชื่อบัญชี 6 หลัก" in refused.text
     account = staffed.account("prasert")

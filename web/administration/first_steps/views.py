@@ -52,7 +52,7 @@ from saanphaen.workflows.core.calendar.gaps import holidays_known_until, new_shi
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
 from saanphaen.workflows.organization.authority import AUDITOR
-from saanphaen.workflows.organization.geography import NATION, clusters, provinces
+from saanphaen.workflows.organization.geography import NATION, provinces
 from saanphaen.workflows.organization.models import Person, Unit
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from saanphaen.workflows.organization.positions.capacities import holders_of
@@ -60,6 +60,7 @@ from saanphaen.workflows.organization.positions.start_times import earliest_star
 from saanphaen.workflows.organization.roles import group
 from saanphaen.workflows.organization.staffing.preview import StaffingCommand, register_differences
 from saanphaen.workflows.organization.structure.installation_scope import planner_of, served_holiday_areas
+from saanphaen.workflows.participation.committees.permissions import chair_position
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.queries import any_cycle
 from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
@@ -240,8 +241,8 @@ def _national_page() -> str:
 
 
 def _is_signer_invited(read: Reading, unit: str) -> bool:
-    """Return whether the person who signs the unit's plan has an account. Other staff may never need one."""
-    signers = holders_of(read.session, group("cluster_head" if unit in clusters() else "governor", unit), read.now)
+    """Return whether the governor or cluster head has an account. Other staff may never need one."""
+    signers = holders_of(read.session, chair_position(unit), read.now)
     accounts = select(Account.id).where(Account.person_id.in_([signer.person for signer in signers]))
     return bool(read.session.scalar(select(accounts.exists())))
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import Final
 
-# This refuses a common password with a suffix, such as "Admin@123456", and accepts a phrase of three common words.
-_MIN_GUESSES: Final = 10**9
+_MIN_GUESSES: Final = 10**9  # This refuses a common password with a suffix, such as "Thailand@2569".
+_MIN_GUESSES_OF_PHRASE: Final = 10**8  # This accepts a few words without spaces, such as "riceandmango".
 # The time that zxcvbn takes grows faster than the length, so it sees only the beginning of a long password.
 _MAX_JUDGED_LENGTH: Final = 32
 _OBVIOUS_WORDS: Final = ("saanphaen", "สานแผน", "รหัสผ่าน")  # The last is Thai for "password".
@@ -17,7 +17,8 @@ _NEIGHBOURS: Final = frozenset(pair for row in _THAI_KEYBOARD_ROWS for pair in [
 
 def is_easy_to_guess(password: str) -> bool:
     """Return whether a password is a common one, a variation of one, a sequence or a repetition."""
-    return _follows_thai_keyboard(password) or _estimate_guesses(password) < _MIN_GUESSES
+    min_guesses = _MIN_GUESSES_OF_PHRASE if password.isalpha() else _MIN_GUESSES
+    return _follows_thai_keyboard(password) or _estimate_guesses(password) < min_guesses
 
 
 def _estimate_guesses(password: str) -> float:
