@@ -59,7 +59,7 @@ def _appointment(read: Reading, appointment_id: int) -> Entry:
         done="",
         withdraw=lambda uow, reason: _try_out(uow, UndoAppointment(appointment_id, " ".join(reason.split()))),
         submit=lambda reason: _submit(UndoAppointment(appointment_id, " ".join(reason.split())), url),
-        approval_actions=rules.undo_appointment_actions(appointment),
+        approval_actions=rules.actions(ends=[appointment.position]),
         consequences=[
             _(
                 "For an appointment that was a mistake. It counts as never made and ends immediately; what was done "
@@ -85,7 +85,7 @@ def _term_end(read: Reading, appointment_id: int) -> Entry:
         done="",
         withdraw=lambda uow, reason: _try_out(uow, UndoEnd(appointment_id, reason)),
         submit=lambda reason: _submit(UndoEnd(appointment_id, reason), url),
-        approval_actions=rules_for_current_user(read).undo_end_actions(appointment),
+        approval_actions=rules_for_current_user(read).actions(begins=[appointment.position]),
         consequences=[
             _(
                 "The position continues as if nobody had ended it; a move that started with it is withdrawn, too. "

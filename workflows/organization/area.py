@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from saanphaen.workflows.core.ordering import Ordered
+from saanphaen.workflows.organization.approvals.changes import RequestRoutingJob
 from saanphaen.workflows.organization.approvals.rule_command import ChangeApprovalRule
 from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.organization.declarations import AreaDeclarations
@@ -61,6 +62,7 @@ def _listeners() -> list[Ordered[EventListener]]:
 def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:
     return [
         Ordered(20, AbsenceJob()),
+        Ordered(21, RequestRoutingJob()),
     ]
 
 

@@ -132,6 +132,8 @@ class Person(Base):
     name: Mapped[Txt]  # with title, in Thai
     name_order: Mapped[Txt] = mapped_column(default=_default_name_order)  # the sort key; see `name_order`
     email: Mapped[Txt | None] = mapped_column(index=True)  # lower case; staff imports match people by it
+    # The head who supplied the address. It is empty once an administrator has typed or checked the address.
+    email_supplied_by: Mapped[Txt] = mapped_column(default="", server_default="")
     left_at: Mapped[Moment | None]  # from then on they have no permissions, whatever positions they hold
 
     @validates("name")

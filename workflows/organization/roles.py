@@ -231,6 +231,8 @@ DECIDING_ROLES: Final = frozenset(
     | {"central_team", "regional_subcommittee", "policy_committee", "cabinet"}
 )
 """The roles that sign or record a body's decisions. Their tasks pass to others only by an acting order."""
+PROTECTED_ROLES: Final = DECIDING_ROLES | {"deputy_governor", "province_office_head"}
+"""The heads, the signers and their deputies. Only administrators give access to their accounts."""
 READ_ONLY_ROLES: Final = frozenset({"auditor", "budget_bureau"})
 """The read-only roles, which get no steps or tasks."""
 ADMINISTRATOR: Final = "system_admin"
@@ -351,3 +353,9 @@ def position_for_unit(role: str, unit: str) -> str | None:
 def unit_of(groups: Sequence[str]) -> str:
     """Return the unit of the first candidate group, or the nation if there is none."""
     return (groups[0].rpartition("@")[2] if groups and "@" in groups[0] else "") or NATION
+
+
+def needs_known_identity(position: str) -> bool:
+    """Return whether a position is protected, regional or national, so that its account must be the right person's."""
+    code = split_group(position)[0]
+    return code in PROTECTED_ROLES or (code in ROLES and ROLES[code].level in {UnitKind.REGION, UnitKind.NATION})

@@ -112,7 +112,7 @@ def test_a_job_title_gives_a_national_role_only_through_an_answer(office, title)
 
 @pytest.mark.parametrize("email", ["own@example.go.th", "real@example.go.th", None])
 def test_a_list_asks_before_it_promotes_an_account_that_a_unit_invited(email) -> None:
-    person = KnownPerson("p", "นายธีระ สมมติ", "own@example.go.th", is_invited_by_unit=True)
+    person = KnownPerson("p", "นายธีระ สมมติ", "own@example.go.th", has_unchecked_address=True)
     known = register([person], [known_term(1, "p", STRATEGY, title=ANALYST)])
     deputy = staff_line(person.name, "รองผู้ว่าราชการจังหวัด", "จังหวัดลำปาง", email=email)
     planner = staff_line(person.name, ANALYST, "กลุ่มงานยุทธศาสตร์ฯ", email=email)

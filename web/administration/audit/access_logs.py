@@ -46,6 +46,7 @@ ACCOUNT_ACTION_LABELS: Final[Mapping[str, LazyString]] = {
     AccountChangeKind.NAME: _l("Name changed"),
     AccountActionKind.INVITED: _l("Invited by email"),
     AccountActionKind.INVITED_BY_UNIT: _l("Invited by email without an administrator"),
+    AccountActionKind.ADDRESS_CHECKED: _l("Email address checked"),
     AccountActionKind.INVITED_BY_SLIP: _l("Invited with a sign-in slip"),
     AccountActionKind.SLIP_USED: _l("Sign-in slip used"),
     AccountActionKind.INVITATION_USED: _l("First invitation slip used"),

@@ -50,7 +50,7 @@ from saanphaen.workflows.organization.geography import NATION, provinces
 from saanphaen.workflows.organization.models import Person, Unit
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from saanphaen.workflows.organization.positions.start_times import earliest_start_today
-from saanphaen.workflows.organization.staffing.preview import StaffingCommand, register_differences
+from saanphaen.workflows.organization.staffing.preview import StaffingCommand
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.queries import any_cycle
@@ -102,9 +102,9 @@ class AddFirstColleague(StaffingCommand[list[IssuedLink]]):
     name: str
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+    def notes(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         slip = ApprovalDifference((CodedValue("account_label", "slip"),), (), (text(self.name),))
-        return [*register_differences(uow, self.apply), slip]
+        return [slip]
 
     @override
     def apply(self, uow: UnitOfWork, /) -> list[IssuedLink]:

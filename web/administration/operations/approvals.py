@@ -31,6 +31,7 @@ from saanphaen.web.core.forms.change_commands import (
     TranslatedDifference,
     command_overview,
     command_title,
+    operator_advice,
     presentation_of,
     request_action_label,
     translate_rows,
@@ -348,6 +349,7 @@ def _render_request(number: int, *, form: AnswerForm | None = None, problem: str
             who_is_asked=who_is_asked(read, change_request)
             if change_request.is_waiting and _is_own_as_head(change_request)
             else "",
+            operator_advice=operator_advice(read, change_request),
             form=form or AnswerForm(),
             unsaved_answers=told(form.bound) if form and not change_request.is_waiting else (),
             problem=problem,

@@ -47,6 +47,9 @@ ACTION_LABELS: Final[Mapping[str, LazyString]] = {
         "End or shorten a term outside your own office or as an administrator, or close the account of a holder"
     ),
     "account_access": _l("Grant access to an account that is in use"),
+    "unchecked_address": _l("Give a signer's or head's powers to an account with an unchecked address"),
+    "reopen_account": _l("Reopen the account of somebody who has left or is leaving"),
+    "outside_staff": _l("Appoint somebody who has a position in another unit"),
     "acting_order": _l("Let somebody act for another without an order of that person or their superior"),
     "reminders": _l("Remove reminders"),
     "days_off": _l("Change holidays of more than one province"),
@@ -266,9 +269,22 @@ def who_is_asked(read: Reading, change_request: ChangeRequest) -> str:
     """Return a sentence that tells the head of an office who can approve their waiting request."""
     colleagues = changes.unit_approvers(read.session, change_request, read.now)
     if not colleagues:
-        return str(_("An administrator has been asked to approve it."))
+        return f"{_('An administrator has been asked to approve it.')} {operator_advice(read, change_request)}".strip()
     names = sorted(directory().names_of(read.session, colleagues).values())
     return str(_("One of these colleagues can approve it from their inbox: %(names)s", names=", ".join(names)))
+
+
+def operator_advice(read: Reading, change_request: ChangeRequest) -> str:
+    """Return what to do if nobody who could approve a waiting request can sign in, or else an empty string."""
+    login = changes.locked_out_approver(read.session, change_request, read.now) if change_request.is_waiting else ""
+    if not login:
+        return ""
+    advice = _(
+        "Nobody who could approve it can sign in until their two-factor authentication is reset. Ask the operator of"
+        " the server to run: %(command)s",
+        command=f"saanphaen users reset-totp {login}",
+    )
+    return str(advice)
 
 
 def register(app: Flask) -> None:
@@ -287,7 +303,7 @@ def _summary(read: Reading, command: ChangeCommand[Any], rows: Sequence[Approval
 
 def _redirect_to_pending_request(pending: WaitsForAnother) -> Response:
     """Redirect to the request, or back to the form, with a notice in the warning style ("due")."""
-    if not administers(current_user.actor.groups):  # the head of an office
+    if not administers(current_user.actor.groups):  # the head of an office, or an absent signer
         with reading() as read:
             flash(f"{_('Nothing has changed yet.')} {who_is_asked(read, pending.asked)}", "due")
         return redirect(pending.back or request.script_root + request.path, code=303)

@@ -29,6 +29,7 @@ class AccountActionKind(StrEnum):
     INVITED = "invited"  # The invitation was emailed.
     INVITED_BY_UNIT = "invited_by_unit"  # It was emailed without any administrator's request or approval.
     INVITED_BY_SLIP = "invited_by_slip"  # The person who printed the slip has seen the link.
+    ADDRESS_CHECKED = "address_checked"  # An administrator said that the address is the person's own.
     SIGNED_OUT = "signed_out"
     LINK_SENT = "link_sent"  # A link was emailed to the address in the register.
     SLIP_USED = "slip_used"  # Attributed to the slip's issuers, because nobody knows who typed its code.

@@ -27,7 +27,7 @@ from saanphaen.web.organization.accounts.sign_in_names import sign_in_names_of
 from saanphaen.workflows.notifications.delivery.confidential_emails import cancel_queued_emails
 from saanphaen.workflows.notifications.kinds import AccountChangeKind
 from saanphaen.workflows.notifications.models import Delivery
-from saanphaen.workflows.organization.approvals.unit_staff import invited_by_unit
+from saanphaen.workflows.organization.safeguards.unchecked_addresses import with_unchecked_address
 from saanphaen.workflows.organization.staffing.accounts import AccountUpdates, Welcome, connected_accounts
 
 
@@ -51,8 +51,8 @@ class StoredAccounts:
     def update(self, uow: UnitOfWork, renamed: Collection[str], readdressed: Collection[str]) -> AccountUpdates:
         """Notify the owners of new names and addresses, and replace the links that went to earlier addresses.
 
-        An account that a unit invited starts again with an invitation to the new address, because whoever read the old
-        one may not be its owner.
+        An account whose address was unchecked starts again with an invitation to the new one, because whoever read the
+        old one may not be its owner.
         """
         if renamed:
             log_and_notify_owners(
@@ -60,7 +60,7 @@ class StoredAccounts:
             )
         if not readdressed:
             return AccountUpdates()
-        unchecked = Account.person_id.in_(invited_by_unit(uow.session, readdressed))
+        unchecked = Account.person_id.in_(with_unchecked_address(uow.session, readdressed))
         restarted = uow.session.scalars(select(Account).where(unchecked, Account.has_begun)).all()
         end_links(uow.session, [account.id for account in restarted], now=uow.now)
         invited = [account for account in restarted if account.is_open(uow.now)]

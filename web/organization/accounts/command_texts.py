@@ -18,6 +18,7 @@ from saanphaen.web.core.forms.change_commands import register_change_command, re
 from saanphaen.web.organization.accounts.commands import (
     AccountChangeRefused,
     AccountCommand,
+    ConfirmAddress,
     IssueSignInSlip,
     ResetSecondFactor,
     SetAccountClosed,
@@ -44,6 +45,7 @@ _LABELS: Final[Mapping[str, LazyString]] = {
     "earlier_links": _l("Earlier links of the same kind"),
     "valid": _l("Still valid"),
     "revoked": _l("No longer valid"),
+    "address_checked": _l("Email address checked"),
     "by_email": _l("Invitation by email"),
     "by_slip": _l("Invitation on a slip, which you print and have delivered in person"),
     "slip": _l("Sign-in slip"),
@@ -60,6 +62,7 @@ def account_error_message(error: DomainError) -> str:
         "reason": _("Write the reason, in at most %(num)s characters.", num=MAX_REASON_LENGTH),
         "no_factor": _("This account has no two-factor authentication."),
         "in_use": _("No invitation is needed: the account is already in use, or it is closed."),
+        "address": _("Someone else has already acted on this. Check the current status."),
         "not_linked": _("It has already been unlinked."),
         "closed": _("The account is closed. Open it before you create a sign-in slip."),
     }
@@ -132,6 +135,13 @@ def _register_presentation(*commands: type[AccountCommand[Any]]) -> None:
 
 register_value_kind("account_label", lambda _read, code: _LABELS[code])
 _register_presentation(SetAccountClosed, ResetSecondFactor, UnlinkIdentity, IssueSignInSlip)
+register_change_command(
+    ConfirmAddress,
+    title=lambda read, command: f"{_LABELS['address_checked']}: {with_positions(read, command.person)}",
+    refusal=account_error_message,
+    needs_proof=True,
+    action=_LABELS["address_checked"],
+)
 register_change_command(
     InvitePeople,
     title=_invitation_title,

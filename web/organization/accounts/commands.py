@@ -6,7 +6,7 @@ table that the approver sees. A sign-in slip is a printed one-time link.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import ClassVar, TypeVar
 
@@ -26,6 +26,7 @@ from saanphaen.workflows.notifications.kinds import AccountChangeKind
 from saanphaen.workflows.organization.approvals.commands import ChangeCommand
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
 from saanphaen.workflows.organization.approvals.unit_staff import StaffConcern
+from saanphaen.workflows.organization.positions.appointments import get_person
 from saanphaen.workflows.organization.positions.capacities import capacities_of_any
 from saanphaen.workflows.organization.safeguards.last_administrator import is_appointed_administrator
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
@@ -117,6 +118,13 @@ class ResetSecondFactor(AccountCommand[None]):
     """Remove the second factor of an account, and end its sessions. The head of the owner's unit may request it too."""
 
     kind: ClassVar[str] = "reset_second_factor"
+    restores_sign_in: ClassVar[bool] = True
+
+    @override
+    def locked_out(self, session: Session, /) -> Mapping[str, str]:
+        account = service.get_account(session, self.account)
+        is_locked_out = two_factor.find(session, self.account) is not None
+        return {account.person_id: account.login} if account and is_locked_out else {}
 
     @override
     def check(self, uow: UnitOfWork, /) -> None:
@@ -217,6 +225,47 @@ class IssueSignInSlip(AccountCommand[IssuedLink]):
         else:
             log_account_action(uow, [account.person_id], AccountActionKind.INVITED_BY_SLIP, by=uow.actor.id)
         return issued_link
+
+
+@dataclass(frozen=True)
+class ConfirmAddress(ChangeCommand[None]):
+    """Record an administrator's word that an address which a head supplied is the person's own.
+
+    It needs approval if the administrator supplied the address, or is that person.
+    """
+
+    kind: ClassVar[str] = "confirm_address"
+    covers: ClassVar[tuple[str, ...]] = ("account_access",)
+
+    person: str
+    email: str  # the address that the administrator saw
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        super().check(uow)
+        person = get_person(uow.session, self.person)
+        if person.email != self.email or not person.email_supplied_by:
+            raise AccountChangeRefused(why="address")
+
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        is_concerned = uow.actor.id in {self.person, get_person(uow.session, self.person).email_supplied_by}
+        return self.covers if is_concerned else ()
+
+    @override
+    def subjects(self, _session: Session, /) -> Collection[str]:
+        return (self.person,)
+
+    @override
+    def differences(self, _uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        item = (CodedValue("person_with_positions", self.person), text(self.email))
+        return [ApprovalDifference(item, (), _label("address_checked"))]
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> None:
+        enforce_two_person_rule(uow.session, uow.actor, *self.actions(uow))
+        get_person(uow.session, self.person).email_supplied_by = ""
+        log_account_action(uow, [self.person], AccountActionKind.ADDRESS_CHECKED, by=uow.actor.id)
 
 
 def own_account(uow: UnitOfWork) -> int | None:

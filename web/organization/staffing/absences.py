@@ -37,16 +37,16 @@ from saanphaen.web.core.record_forms import (
 )
 from saanphaen.web.core.task_forms.date_limits import DAYS_PER_YEAR
 from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.organization.staffing.absence_command import RecordAbsence, end_and_notify
 from saanphaen.web.organization.staffing.absence_notices import (
     absent_substitute_warnings,
     covered_work_warnings,
-    describe_substitute,
     recent_absences,
 )
 from saanphaen.web.organization.staffing.barred_signers import (
-    barred_signer_warnings,
     warnings_about_eligible_substitutes,
 )
+from saanphaen.web.organization.staffing.confirmations import confirm_applied
 from saanphaen.web.organization.staffing.forms import (
     EndTermForm,
     conflicting_order_message,
@@ -58,17 +58,14 @@ from saanphaen.web.organization.staffing.views import blueprint
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.notifications.acting_orders import dismiss_gap_notices, notify_of_absence, notify_of_early_end
 from saanphaen.workflows.organization.delegation.absences import (
     absences_ended_by_return,
     absences_of,
     coverable_positions,
-    end_absence,
     first_uncovered_period,
     orders_without_absence,
     period_cut_from_absence,
     positions_held_by,
-    record_absence,
     uncovered_positions,
 )
 from saanphaen.workflows.organization.delegation.moved_tasks import move_tasks_of
@@ -199,49 +196,26 @@ def go() -> str | tuple[str, int] | Response:
     """Record an absence, and hand the user's work to the substitute for its period."""
     with reading() as read:
         form = AbsenceForm(read)
-    person_id = current_user.person_id
+        replaced = _absence_to_replace(read)
 
-    def save_absence(uow: UnitOfWork) -> tuple[bool, str, list[str]]:
-        start = start_of_day(form.start)
-        if start <= uow.now < end_of_day(form.start):
-            start = uow.now  # Lets a user who returned earlier today leave again.
-        if (previous := _absence_to_replace(uow)) is not None:
-            end_reason = str(_("another substitute was named"))
-            until = min(max(start, uow.now), previous.valid_to or start)
-            _end_and_notify(uow, previous, until, end_reason)
-        absence = record_absence(
-            uow.session,
-            person_id,
+    def command() -> RecordAbsence:
+        return RecordAbsence(
+            current_user.person_id,
             form.substitute,
-            start=start,
-            end=end_of_day(form.end),
-            reason=form.reason,
-            number=form.number,
-            dated=form.dated,
-            actor=current_user.actor,
-            now=uow.now,
+            form.start,
+            form.end,
+            form.reason,
+            form.number,
+            form.dated,
+            instead=replaced.id if replaced else None,
+            end_reason=str(_("another substitute was named")) if replaced else "",
         )
-        notify_of_absence(uow.session, absence, now=uow.now)
-        move_tasks_of(uow, absence)
-        cover_start = max(start, uow.now)
-        warnings = barred_signer_warnings(
-            uow, positions_held_by(uow.session, person_id, cover_start), [absence.substitute_id]
-        )
-        return start <= uow.now, describe_substitute(uow, absence), warnings
 
-    handed_over = form.submit(save_absence)
-    if not handed_over:
+    saved = form.submit_change(command, back=url_for("staffing.away"))
+    if not saved:
         with reading() as read:
             return _page(read, form), form.status
-    has_begun, substitute_text, warnings = handed_over.result
-    saved = (
-        _("Saved. Your tasks, reminders and rights transfer now and come back after the last day.")
-        if has_begun
-        else _("Saved. Your tasks, reminders and rights transfer on the first day and come back after the last.")
-    )
-    flash(f"{saved} {substitute_text}", "done")
-    for warning in warnings:
-        flash(warning, "due")
+    confirm_applied(command(), saved.result)
     return redirect(url_for("staffing.away"), code=303)
 
 
@@ -259,7 +233,7 @@ def back(absence_id: int) -> Response:
         absences = absences_ended_by_return(session, person_id, absence_id, now)
         had_begun = absences[0].valid_from <= now
         for absence in absences:
-            _end_and_notify(uow, absence, now, str(_("came back") if had_begun else _("cancelled")))
+            end_and_notify(uow, absence, now, str(_("came back") if had_begun else _("cancelled")))
         for absence in absences:
             move_tasks_of(uow, absence)
         return had_begun, bool(orders_without_absence(session, positions_held_by(session, person_id, now), now))
@@ -277,15 +251,6 @@ def back(absence_id: int) -> Response:
     else:
         flash(_("Welcome back: your work is yours again."), "done")
     return redirect(url_for("staffing.away"), code=303)
-
-
-def _end_and_notify(uow: UnitOfWork, absence: Absence, at: dt.datetime, reason: str) -> None:
-    """End an absence, and notify the substitute if that shortens their period."""
-    planned = absence.valid_to
-    end_absence(uow.session, absence.id, at=at, reason=reason, actor=current_user.actor, now=uow.now)
-    if absence.valid_to != planned:
-        notify_of_early_end(uow.session, absence, by=current_user.person_id, now=uow.now)
-        dismiss_gap_notices(uow.session, absence, now=uow.now)
 
 
 def _own_absence(read: Reading, absence_id: int | None) -> Absence | None:

@@ -29,6 +29,7 @@ from saanphaen.web.core.text.areas import area_name
 from saanphaen.web.core.text.formatting import long_date, number
 from saanphaen.web.core.text.template_texts import language
 from saanphaen.web.organization.staffing import confirmations
+from saanphaen.web.organization.staffing.absence_command import RecordAbsence
 from saanphaen.web.organization.staffing.confirmations import name_of, title_of
 from saanphaen.web.organization.staffing.edit_conflicts import changed_since_request
 from saanphaen.web.organization.staffing.forms import staffing_field_error
@@ -36,6 +37,7 @@ from saanphaen.web.organization.staffing.staff_import.command import ImportStaff
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference
 from saanphaen.workflows.organization.errors import (
+    AbsenceRefused,
     AdministratorNeeded,
     OfficeRefused,
     OrderRefused,
@@ -47,7 +49,7 @@ from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.positions.acting_orders import ActingKind
 from saanphaen.workflows.organization.positions.appointments import get_appointment
 from saanphaen.workflows.organization.positions.titles import acting_title, unit_name
-from saanphaen.workflows.organization.roles import DECIDING_ROLES, split_group
+from saanphaen.workflows.organization.roles import PROTECTED_ROLES, split_group
 from saanphaen.workflows.organization.staffing.appointments import (
     AddMember,
     AppointPerson,
@@ -73,7 +75,6 @@ _CHANGES: Final = RequestSection(_l("Other changes to existing records"))
 _OFFICES: Final = RequestSection(_l("Offices added"), routine=True)
 _APPOINTMENTS: Final = RequestSection(_l("Other appointments"), routine=True)
 _NAMESAKES: Final = RequestSection(_l("New people who share a name"))
-_SENIOR_ROLES: Final = DECIDING_ROLES | {"deputy_governor", "province_office_head"}
 _NEW_PERSON: Final = staff_label("new_person")
 
 C = TypeVar("C", bound=StaffingCommand[Any])
@@ -96,7 +97,7 @@ _LABELS: Final[Mapping[str, LazyString]] = {
     "ends_with_term": _l("Ends when the change of position takes effect"),
     "cancelled": _l("Cancelled from the first day"),
     "same_name": _l("Already in the register with the same name"),
-    "check_identity": _l("A head of office invited this account. Check that the address is this person's own"),
+    "check_identity": _l("A head supplied this address. Check that it is this person's own"),
     "same_email": _l("Others who use this email address"),
     "cannot_sign": _l("Helped to write this plan, and cannot sign it"),
 }
@@ -130,8 +131,10 @@ def _merge_new_people(rows: Sequence[ApprovalDifference]) -> list[ApprovalDiffer
 def _section_of(row: ApprovalDifference) -> RequestSection:
     if row.before and _last_day(row.after) < _last_day(row.before):
         return _ENDINGS
-    if any(value.kind == "position" and split_group(value.code)[0] in _SENIOR_ROLES for value in row.item):
+    if any(value.kind == "position" and split_group(value.code)[0] in PROTECTED_ROLES for value in row.item):
         return _SENIOR
+    if row.item[0] == staff_label("check_identity"):
+        return _CHANGES
     if row.before or any(value.kind == "person_with_positions" for value in row.item):
         return _CHANGES
     return {staff_label("office"): _OFFICES, _NEW_PERSON: _NAMESAKES}.get(row.item[0], _APPOINTMENTS)
@@ -199,6 +202,11 @@ def _order_title(read: Reading, command: IssueActingOrder) -> str:
     return str(_("Record an order for %(name)s: %(position)s", name=name_of(read, command.person), position=position))
 
 
+def _absence_title(read: Reading, command: RecordAbsence) -> str:
+    names = {"substitute": name_of(read, command.substitute), "name": name_of(read, command.person)}
+    return str(_("Let %(substitute)s cover the absence of %(name)s", **names))
+
+
 def _term_title(action: LazyString) -> Callable[[Reading, EndTerm | AppointmentCommand[Any]], str]:
     def title(read: Reading, command: EndTerm | AppointmentCommand[Any]) -> str:
         row = command.row(read.session)
@@ -236,7 +244,7 @@ def _refusal(error: DomainError) -> str:
 
     if isinstance(error, ChangedMeanwhile) and "closed_at" not in error.changed_values:
         return changed_since_request(error)
-    if isinstance(error, ChangedMeanwhile | ListChanged | PeriodRefused):
+    if isinstance(error, ChangedMeanwhile | ListChanged | PeriodRefused | AbsenceRefused):
         return str(_("Someone has changed this item since the request was made."))
     has_message = AdministratorNeeded | OfficeRefused | OrderRefused | PositionTaken | StaffingRefused
     return staffing_field_error(error)[1] if isinstance(error, has_message) else ""
@@ -251,6 +259,7 @@ _present(AddMember, _appointment_title, confirmations.appointed)
 _present(NameSuccessor, _appointment_title, confirmations.appointed)
 _present(TransferPerson, _appointment_title, confirmations.appointed)
 _present(IssueActingOrder, _order_title, confirmations.order_issued)
+_present(RecordAbsence, _absence_title, confirmations.absence_recorded)
 _present(EndTerm, _term_title(_l("Ends immediately")), confirmations.term_ended)
 _present(CorrectTerm, _term_title(_l("Term dates changed")), confirmations.term_corrected)
 _present(UndoEnd, _term_title(_l("Withdraw the end of term")), confirmations.end_undone)

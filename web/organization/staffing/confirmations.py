@@ -19,13 +19,18 @@ from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.organization.accounts.invites.requests import uninvited_or_unused, waiting_invitations
 from saanphaen.web.organization.accounts.invites.views import invitations_of
+from saanphaen.web.organization.staffing.absence_command import RecordAbsence
+from saanphaen.web.organization.staffing.absence_notices import describe_substitute
 from saanphaen.web.organization.staffing.barred_signers import barred_signer_warnings
 from saanphaen.web.organization.staffing.permissions import rules_for_current_user
-from saanphaen.workflows.organization.approvals.unit_staff import headed_unit, invited_by_unit, needs_known_identity
+from saanphaen.workflows.organization.approvals.unit_staff import headed_unit
 from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.delegation.absences import positions_held_by
+from saanphaen.workflows.organization.models import Absence
 from saanphaen.workflows.organization.positions.appointments import get_person
 from saanphaen.workflows.organization.safeguards.account_status import units_manage_staff
 from saanphaen.workflows.organization.safeguards.last_administrator import appointed_administrators
+from saanphaen.workflows.organization.safeguards.unchecked_addresses import needs_address_check
 from saanphaen.workflows.organization.staffing.accounts import AccountUpdates
 from saanphaen.workflows.organization.staffing.appointments import (
     AddMember,
@@ -95,13 +100,12 @@ def appointed(command: AppointPerson | AddMember | NameSuccessor | TransferPerso
             flash(_("From then on nobody is %(position)s. Name a successor there, too.", position=vacant), "due")
 
 
-def _warn_of_identity(read: Reading, person: str, position: str) -> None:
-    """Warn an administrator who has given a sensitive position to an account that a unit invited."""
-    is_concerned = administers(current_user.actor.groups) and needs_known_identity(position)
-    if is_concerned and invited_by_unit(read.session, [person]):
+def _warn_of_identity(read: Reading, person: str, *positions: str) -> None:
+    """Warn an administrator who has given a protected position to an account with an unchecked address."""
+    if administers(current_user.actor.groups) and needs_address_check(read.session, person, positions):
         warning = _(
-            "A head of office invited this account at %(address)s. If that is not this person's own address, correct"
-            " it now.",
+            "A head supplied the address %(address)s, and it is still unchecked. On the person's page, confirm that it"
+            " is their own, or correct it.",
             address=get_person(read.session, person).email,
         )
         flash(warning, "due")
@@ -142,6 +146,23 @@ def order_issued(command: IssueActingOrder, result: AppointmentResult) -> None:
         barred = barred_signer_warnings(read, [command.position], [command.person])
     message = _("%(who)s acts by this order from %(date)s on.", who=name, date=long_date(result.start))
     flash(" ".join([message, *barred]), "done")
+
+
+def absence_recorded(command: RecordAbsence, absence_id: int) -> None:
+    """Flash who covers an absence, and which plans the substitute cannot sign."""
+    with reading() as read:
+        absence = read.session.get_one(Absence, absence_id)
+        positions = positions_held_by(read.session, command.person, max(absence.valid_from, read.now))
+        if command.person != current_user.person_id:
+            saved = _("Approved and applied.")
+        elif absence.valid_from <= read.now:
+            saved = _("Saved. Your tasks, reminders and rights transfer now and come back after the last day.")
+        else:
+            saved = _("Saved. Your tasks, reminders and rights transfer on the first day and come back after the last.")
+        flash(f"{saved} {describe_substitute(read, absence)}", "done")
+        for warning in barred_signer_warnings(read, positions, [command.substitute]):
+            flash(warning, "due")
+        _warn_of_identity(read, command.substitute, *positions)
 
 
 def term_ended(command: EndTerm, had_begun: object) -> None:

@@ -21,12 +21,13 @@ from saanphaen.workflows.organization.models import ActingOrder, PositionAppoint
 from saanphaen.workflows.organization.positions.term_history import TermChange
 from saanphaen.workflows.organization.roles import ADMIN
 from saanphaen.workflows.organization.safeguards.account_status import ACCOUNT_ACCESS_GRANTS, RECENT_ACCESS_PERIOD
+from saanphaen.workflows.organization.safeguards.two_person_rule import ADMINISTRATOR_ACTIONS
 
 RecordOrigin: TypeAlias = tuple[str, dt.datetime | None, int | None]
 """Who wrote a record, when they wrote it, and the id of the request that it came from."""
 _Records: TypeAlias = Sequence[tuple[RecordOrigin, Collection[str]]]
 
-STAFFING_ACTIONS: Final = ("appoint", "dismiss", "account_access")
+STAFFING_ACTIONS: Final = ("appoint", "dismiss", "account_access", *ADMINISTRATOR_ACTIONS)
 """The actions that start and end terms, and correct the register."""
 _TERM_ACTIONS: Final = (*STAFFING_ACTIONS, "acting_order")
 _ACTIONS_BY_TERM_TYPE: Final = {PositionAppointment: STAFFING_ACTIONS, ActingOrder: ("acting_order", "appoint")}
@@ -153,7 +154,7 @@ def account_access_grants_between(session: Session, people: Collection[str]) -> 
     appointments = session.scalars(
         select(PositionAppointment).where(PositionAppointment.person_id.in_(people)).order_by(PositionAppointment.id)
     ).all()
-    first_appointments = _registering_appointments(appointments)
+    first_appointments = registering_appointments(appointments)
     access_events = [
         (term.person_id, requester, approver, term.recorded_at)
         for term, (requester, approver) in zip(
@@ -169,14 +170,14 @@ def account_access_grants_between(session: Session, people: Collection[str]) -> 
     administrator_terms = [term for term in terms if term.position == ADMIN]
     return [
         AccountAccessGrant(
-            at, any(term.person_id == requester and _was_in_force(term, at) for term in administrator_terms)
+            at, any(term.person_id == requester and was_in_force(term, at) for term in administrator_terms)
         )
         for owner, requester, approver, at in access_events
         if requester in people and requester != owner and approver in {"", requester, owner}
     ]
 
 
-def _registering_appointments(appointments: Sequence[PositionAppointment]) -> list[PositionAppointment]:
+def registering_appointments(appointments: Sequence[PositionAppointment]) -> list[PositionAppointment]:
     """Return the appointments that added a person, with their email address, to the register.
 
     That is a person's first appointment, or the next one if the staff import that added them was undone. `appointments`
@@ -192,7 +193,7 @@ def _registering_appointments(appointments: Sequence[PositionAppointment]) -> li
     return first_appointments
 
 
-def _was_in_force(term: PositionAppointment | ActingOrder, moment: dt.datetime) -> bool:
+def was_in_force(term: PositionAppointment | ActingOrder, moment: dt.datetime) -> bool:
     """Return whether the person could act in a term at a moment. A backdated start or end does not change that."""
     end = term.acted_until or term.valid_to
     return max(term.recorded_at, term.valid_from) <= moment and (end is None or moment < end)

@@ -14,14 +14,15 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
 
-from sqlalchemy import or_, select
+from sqlalchemy import func, or_, select, update
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from saanphaen.engine import InvalidArgument, NotAuthorized
+from saanphaen.engine import InvalidArgument, NotAuthorized, Prepared
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.running_command import applying_command
 from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.jobs.scheduled import TimedDuty
 from saanphaen.workflows.organization.approvals.commands import COMMANDS_BY_KIND, ChangeCommand, command_of, payload_of
 from saanphaen.workflows.organization.approvals.differences import (
     ApprovalDifference,
@@ -30,6 +31,7 @@ from saanphaen.workflows.organization.approvals.differences import (
 )
 from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated, RequestQueue, as_requester
 from saanphaen.workflows.organization.approvals.models import ChangeRequest, RequestState
+from saanphaen.workflows.organization.approvals.notices import approvers
 from saanphaen.workflows.organization.approvals.unit_staff import (
     headed_unit,
     is_office_position,
@@ -45,6 +47,7 @@ from saanphaen.workflows.organization.safeguards.last_administrator import (
     lock_administration,
 )
 from saanphaen.workflows.organization.safeguards.two_person_rule import (
+    ADMINISTRATOR_ACTIONS,
     ApprovalMode,
     SecondPersonNeeded,
     approval_mode_of,
@@ -55,6 +58,10 @@ if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
 
 Result = TypeVar("Result")
+
+RECHECK_INTERVAL: Final = dt.timedelta(minutes=15)
+_BATCH_SIZE: Final = 50
+_IS_WAITING: Final = ChangeRequest.state == RequestState.WAITING
 
 
 class RequesterNotAuthorized(DomainError):
@@ -119,10 +126,10 @@ def _owners(session: Session, request: ChangeRequest) -> set[str]:
 
     Administrators still answer each other's requests, because two of them would otherwise have nobody to ask.
     """
-    if not request.kind or not headed_unit(request.capacity):
+    if not request.kind or not (headed_unit(request.capacity) or request.act in ADMINISTRATOR_ACTIONS):
         return set()
     command = command_of(request)
-    is_about_access = "account_access" in {request.act, *command.covers}
+    is_about_access = {"account_access", "unchecked_address", "reopen_account"} & {request.act, *command.covers}
     return set(command.subjects(session)) - {request.asked_by} if is_about_access else set()
 
 
@@ -130,8 +137,47 @@ def unit_approvers(session: Session, request: ChangeRequest, now: dt.datetime) -
     """Return who in the requester's unit may answer a request now. If nobody may, it is a task for administrators."""
     if not request.kind or not headed_unit(request.capacity) or not units_manage_staff(session):
         return set()
+    if request.act in ADMINISTRATOR_ACTIONS:
+        return set()
     concern = command_of(request).staff_concern(session)
     return second_people(session, request.asked_by, request.capacity, concern, now) if concern else set()
+
+
+def locked_out_approver(session: Session, request: ChangeRequest, now: dt.datetime) -> str:
+    """Return the sign-in name of an approver if all who could answer a request wait to get back into their accounts.
+
+    Otherwise return an empty string.
+    """
+    if unit_approvers(session, request, now):
+        return ""
+    candidates = can_sign_in(session, approvers(session, now) - {request.asked_by})
+    kinds = [kind for kind, command in COMMANDS_BY_KIND.items() if getattr(command, "restores_sign_in", False)]
+    waiting = select(ChangeRequest).where(_IS_WAITING, ChangeRequest.kind.in_(kinds))
+    logins: dict[str, str] = {}
+    for other in session.scalars(waiting).all():
+        logins |= command_of(other).locked_out(session)
+    return logins[min(candidates)] if candidates and candidates <= logins.keys() else ""
+
+
+class RequestRoutingJob(TimedDuty):
+    """A scheduled job that notifies the people to whom a waiting request has passed. Nobody is notified twice.
+
+    It looks at every waiting request after each change of rules or rights. It keeps looking at those that a unit may
+    answer, because the unit's last approver can also be lost when a term runs out or an account is closed.
+    """
+
+    next_due = Prepared(select(func.min(ChangeRequest.recheck_at)).where(_IS_WAITING))
+
+    def run(self, uow: UnitOfWork) -> int:
+        """Process a batch of requests, and return their number."""
+        due = select(ChangeRequest).where(_IS_WAITING, ChangeRequest.recheck_at <= uow.now).order_by(ChangeRequest.id)
+        requests = uow.session.scalars(due.limit(_BATCH_SIZE).with_for_update(skip_locked=True)).all()
+        for request in requests:
+            _QUEUE.notify(uow, request, _QUEUE.approvers(uow.session, request, uow.now) - {request.asked_by})
+            is_with_unit = unit_approvers(uow.session, request, uow.now)
+            request.recheck_at = uow.now + RECHECK_INTERVAL if is_with_unit else None
+        uow.session.flush()
+        return len(requests)
 
 
 def requests_to_answer(
@@ -170,13 +216,15 @@ def submit(
         raise InvalidArgument(f"Expected a registered command, but {command.kind!r} is not one.")
     lock_administration(uow.session)
     with as_requester(uow):
-        action, mode = _strictest_action(uow, command)
+        actions, differences = _assess(uow, command)
+        action, mode = _strictest_action(uow, actions)
         if not action:
             return ChangeOutcome(None, _apply(uow, command, None))
-        rows = command.differences(uow)
+        rows = differences()
         columns = _request_columns(command, rows)
         request = ChangeRequest(act=action, says=summarize(rows) if summarize else command.kind, **columns)
         if mode is ApprovalMode.TWO:
+            request.recheck_at = uow.now + RECHECK_INTERVAL if headed_unit(uow.actor.capacity) else None
             duplicates = select(ChangeRequest).filter_by(state=RequestState.WAITING, asked_by=uow.actor.id, **columns)
             return ChangeOutcome(uow.session.scalar(duplicates.limit(1)) or _QUEUE.add(uow, request), None)
         # The requester may act alone here, so the request is recorded as approved by the requester.
@@ -188,7 +236,7 @@ def submit(
 def needs_approval(uow: UnitOfWork, command: ChangeCommand[Any]) -> bool:
     """Check a command, and return whether it would wait for a second person."""
     with as_requester(uow):
-        return _strictest_action(uow, command)[1] is ApprovalMode.TWO
+        return _strictest_action(uow, _assess(uow, command)[0])[1] is ApprovalMode.TWO
 
 
 def rehearse(trial_run: UnitOfWork, command: ChangeCommand[Any], request: ChangeRequest | None = None) -> None:
@@ -233,6 +281,10 @@ def approve(uow: UnitOfWork, number: int) -> ChangeOutcome[Any]:
     """Approve a request and apply its command in the requester's name. Raises what `review` and `close` raise."""
     request = _QUEUE.answer(uow, number, RequestState.APPROVED)
     command, rows = review(uow, request)
+    if uow.actor.id not in approvers(uow.session, uow.now) and request.act not in ADMINISTRATOR_ACTIONS:
+        with as_requester(uow, request):
+            if not set(command.actions(uow)).isdisjoint(ADMINISTRATOR_ACTIONS):
+                raise RequestOutdated(request_id=number)
     request.kind, request.payload, request.differences = _request_columns(command, rows).values()
     with as_requester(uow, request):
         return ChangeOutcome(request, _apply(uow, command, request.id))
@@ -262,14 +314,17 @@ def expire_with_notice(uow: UnitOfWork, request: ChangeRequest, reason: str) -> 
     _QUEUE.notify(uow, request, _QUEUE.requesters(request))
 
 
-def _strictest_action(uow: UnitOfWork, command: ChangeCommand[Any]) -> tuple[str, ApprovalMode]:
-    """Check a command, and return its action with the strictest approval mode, and that mode.
-
-    If several actions are equally strict, the first is returned.
-    """
+def _assess(
+    uow: UnitOfWork, command: ChangeCommand[Any]
+) -> tuple[Sequence[str], Callable[[], Sequence[ApprovalDifference]]]:
     command.check(uow)
     command.validate(uow)
-    modes = ((action, approval_mode_of(uow.session, action, uow.actor)) for action in command.actions(uow))
+    return command.assess(uow)
+
+
+def _strictest_action(uow: UnitOfWork, actions: Sequence[str]) -> tuple[str, ApprovalMode]:
+    """Return the action with the strictest approval mode, and that mode. Of equally strict ones, the first wins."""
+    modes = ((action, approval_mode_of(uow.session, action, uow.actor)) for action in actions)
     return max(modes, key=lambda pair: pair[1], default=("", ApprovalMode.FREE))
 
 
@@ -277,7 +332,8 @@ def _is_as_requested(
     command: ChangeCommand[Any], request: ChangeRequest, rows: Sequence[ApprovalDifference], today: dt.date
 ) -> bool:
     """Return whether the current differences match the requested ones, allowing for the days that have passed."""
-    requested = read_differences(request.differences)
+    requested = [row for row in read_differences(request.differences) if not command.is_advice(row)]
+    rows = [row for row in rows if not command.is_advice(row)]
     requested_on = day_of(request.asked_at)
     return len(rows) == len(requested) and all(
         (old.item, old.before, len(old.after)) == (new.item, new.before, len(new.after))
@@ -300,4 +356,5 @@ def _apply(uow: UnitOfWork, command: ChangeCommand[Result], request_id: int | No
     with applying_command(command.covers, request_id):
         result = command.run(uow)
         uow.session.flush()
+    uow.session.execute(update(ChangeRequest).where(_IS_WAITING).values(recheck_at=uow.now))
     return result

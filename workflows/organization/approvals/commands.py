@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import datetime as dt
 from abc import ABC, abstractmethod
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, ClassVar, Final, Generic, TypeVar, overload
 
@@ -103,6 +103,7 @@ class ChangeCommand(ABC, Generic[Result]):
     kind: ClassVar[str]
     # The actions of the two-person rule that the command may perform, such as "appoint".
     covers: ClassVar[tuple[str, ...]]
+    restores_sign_in: ClassVar[bool] = False  # whether `locked_out` can name anybody
     needs_rehearsal: ClassVar[bool] = True  # false if `differences` already raises whatever `apply` would
 
     def check(self, uow: UnitOfWork, /) -> None:
@@ -124,6 +125,18 @@ class ChangeCommand(ABC, Generic[Result]):
     def actions(self, _uow: UnitOfWork, /) -> Sequence[str]:
         """Return the actions that this particular change counts as. Without any, it needs no approval."""
         return self.covers
+
+    def assess(self, uow: UnitOfWork, /) -> tuple[Sequence[str], Callable[[], Sequence[ApprovalDifference]]]:
+        """Return the `actions`, and a function that returns the `differences`. One dry run can serve both."""
+        return self.actions(uow), lambda: self.differences(uow)
+
+    def is_advice(self, _row: ApprovalDifference, /) -> bool:
+        """Return whether a row only advises the approver, so that it may come and go while the request waits."""
+        return False
+
+    def locked_out(self, _session: Session, /) -> Mapping[str, str]:
+        """Return the people who cannot sign in until the change is made, with their sign-in names."""
+        return {}
 
     def subjects(self, _session: Session, /) -> Collection[str]:
         """Return the people and positions on whose pages the waiting request is listed."""

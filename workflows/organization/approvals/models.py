@@ -62,6 +62,7 @@ class ChangeRequest(Request):
     payload: Mapped[Txt] = mapped_column("sent")  # JSON: the fields of the command, or that form
     differences: Mapped[Txt]  # JSON: the values before and after the change
     says: Mapped[Txt]  # a summary in the requester's language, for search and notifications; line 1 is the title
+    recheck_at: Mapped[Moment | None]  # while it waits: when to see whether it has passed to other approvers
 
 
 class ApprovalRequest(Request):

@@ -10,7 +10,6 @@ import datetime as dt
 from collections import defaultdict
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
-from typing import Final
 
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
@@ -22,16 +21,13 @@ from saanphaen.workflows.organization.models import ActingOrder, PositionAppoint
 from saanphaen.workflows.organization.positions.capacities import holders_of_any, split_capacity
 from saanphaen.workflows.organization.positions.corrections import FOR_AUDITORS
 from saanphaen.workflows.organization.positions.term_history import TermChangeKind
-from saanphaen.workflows.organization.roles import DECIDING_ROLES, ROLES, UnitKind, group, split_group
+from saanphaen.workflows.organization.roles import PROTECTED_ROLES, ROLES, UnitKind, group, split_group
 from saanphaen.workflows.organization.safeguards.account_status import (
     ADMISSIONS,
     RECENT_ACCESS_PERIOD,
     units_manage_staff,
 )
 from saanphaen.workflows.organization.safeguards.last_administrator import can_sign_in
-
-PROTECTED_ROLES: Final = HEADS | DECIDING_ROLES | {"deputy_governor"}
-"""The heads, the signers and their deputies. Only administrators give access to their accounts."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,20 +120,6 @@ def may_have_set_up(session: Session, person: str, owners: Collection[str]) -> b
     origins = _Origins(session, {person, *others})
     behind_person = origins.possible_users(person)
     return any(not behind_person.isdisjoint(origins.possible_users(owner)) for owner in others)
-
-
-def invited_by_unit(session: Session, people: Collection[str]) -> set[str]:
-    """Return the given people whose invitation went to an address that no administrator saw."""
-    if not people or (query := ADMISSIONS.query_for(session)) is None:
-        return set()
-    owner, _actor, is_unit_invitation = query.selected_columns
-    return set(session.scalars(query.where(is_unit_invitation, owner.in_(people))))
-
-
-def needs_known_identity(position: str) -> bool:
-    """Return whether a position is protected, regional or national, so that its account must be the right person's."""
-    code = split_group(position)[0]
-    return code in PROTECTED_ROLES or (code in ROLES and ROLES[code].level in {UnitKind.REGION, UnitKind.NATION})
 
 
 def _is_ordinary(position: str, unit: str) -> bool:

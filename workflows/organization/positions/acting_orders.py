@@ -19,6 +19,7 @@ from saanphaen.workflows.organization.positions.endings import end_term
 from saanphaen.workflows.organization.positions.substitutes import eligible_from, eligible_until, holders_at
 from saanphaen.workflows.organization.roles import find_role, split_group
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.organization.safeguards.unchecked_addresses import needs_address_check
 
 
 class ActingKind(StrEnum):
@@ -83,6 +84,8 @@ def issue_acting_order(
     # Holders need no approval to name their own substitute for an absence.
     if kind is not ActingKind.AWAY or actor.id not in holders_at(session, position, start):
         enforce_two_person_rule(session, actor, "acting_order")
+    if needs_address_check(session, person_id, [position]):
+        enforce_two_person_rule(session, actor, "acting_order", "unchecked_address")
     get_person(session, person_id)
     get_position(session, position)
     lock_rows(session, select(Position.code).where(Position.code == position))

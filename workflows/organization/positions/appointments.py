@@ -229,7 +229,7 @@ def appoint_all(
     if not proposals:
         return []
     _check_people(session, {proposal.person_id for proposal in proposals})
-    _reactivate_returning_people(session, proposals, actor, now)
+    clear_departures(session, proposals, actor, now)
     roles = _roles_at_open_offices(session, {proposal.position for proposal in proposals})
     competing_by_key = _competing_appointments(session, proposals, roles)
     appointments = []
@@ -372,14 +372,18 @@ def _check_people(session: Session, people: Collection[str]) -> None:
         raise UnknownPerson(f"Expected a person of the register, but {missing[0]!r} was not found.", person=missing[0])
 
 
-def _reactivate_returning_people(
+def clear_departures(
     session: Session, proposals: Sequence[ProposedAppointment], actor: Actor, now: dt.datetime
 ) -> None:
-    """Clear the departure of people who had left and now get a current or future appointment."""
-    returning = {proposal.person_id for proposal in proposals if proposal.end is None or proposal.end > now}
-    departed = select(Person).where(Person.id.in_(returning), Person.left_at <= now)
-    for person in session.scalars(departed).all():
-        apply_corrections(session, person, {"left_at": None}, reason="", actor=actor, now=now)
+    """Clear the past or pending departure of people whose appointment lasts beyond it, and beyond now."""
+    leavers = select(Person).where(
+        Person.id.in_({proposal.person_id for proposal in proposals}), Person.left_at.is_not(None)
+    )
+    people = {person.id: person for person in session.scalars(leavers)}
+    for proposal in proposals:
+        person = people.get(proposal.person_id)
+        if person and person.left_at and (proposal.end is None or proposal.end > max(person.left_at, now)):
+            apply_corrections(session, person, {"left_at": None}, reason="", actor=actor, now=now)
 
 
 def _roles_at_open_offices(session: Session, positions: Collection[str]) -> dict[str, Role]:

@@ -26,6 +26,7 @@ from saanphaen.workflows.organization.positions.endings import end_term
 from saanphaen.workflows.organization.positions.substitutes import eligible_positions, holders_at, substitute_ranks_of
 from saanphaen.workflows.organization.positions.term_history import TermChangeKind, logging_term_change
 from saanphaen.workflows.organization.roles import role_of, split_group
+from saanphaen.workflows.organization.safeguards.unchecked_addresses import needs_address_check
 
 DEFAULT_END_REASON: Final = "วาระการดำรงตำแหน่งสิ้นสุด"
 """The end reason of a dependent term when the end of its appointment has no reason."""
@@ -118,9 +119,17 @@ def terms_ending_with(
     for absence in _absences_left_uncovered(session, appointment, end):
         orders = select(ActingOrder).where(ActingOrder.absence_id == absence.id, overlaps(ActingOrder, end, None))
         terms += session.scalars(orders.order_by(ActingOrder.id))
-        if successor in {None, absence.person_id}:
+        if not _takes_over(session, successor, absence):
             terms.append(absence)
     return list(dict.fromkeys(terms))
+
+
+def _takes_over(session: Session, successor: str | None, absence: Absence) -> bool:
+    """Return whether a substitute's successor covers an absence. An unchecked address inherits no signer's powers."""
+    if successor is None or successor == absence.person_id:
+        return False
+    positions = session.scalars(select(ActingOrder.position).filter_by(absence_id=absence.id)).all()
+    return not needs_address_check(session, successor, positions)
 
 
 def end_dependent_term(

@@ -22,6 +22,7 @@ from saanphaen.workflows.organization.positions.acting_orders import ActingKind,
 from saanphaen.workflows.organization.positions.appointments import (
     ProposedAppointment,
     check_position_free,
+    clear_departures,
     get_appointment,
     get_person,
 )
@@ -67,6 +68,7 @@ def correct_appointment(
         with logging_term_change(appointment, TermChangeKind.DAYS, **attribution):
             _set_end(session, appointment, end, **attribution)
             apply_corrections(session, appointment, {"valid_from": start}, **attribution)
+        clear_departures(session, [proposal], actor, now)
     apply_corrections(session, appointment, {"title": " ".join(title.split())}, **attribution)
     return appointment
 

@@ -56,6 +56,13 @@ The first four are engine actions, under the names that the engine passes to the
 ALWAYS_TWO_PERSON: Final = frozenset({"leave_out", "lower_rule", "service_account", "seal_certificate"})
 """Actions that no rule can exempt: skipping a body's decision, relaxing the rule, and trusting other systems."""
 
+ADMINISTRATOR_ACTIONS: Final = ("unchecked_address", "reopen_account", "outside_staff")
+"""The results of a staff change that an administrator must approve for anybody else, whatever the rule and settings.
+
+An account with an unchecked address gains a protected position, a shut account opens, or somebody from another unit
+gains an appointment.
+"""
+
 _REQUIRED_BY_DEFAULT: Final = frozenset(action for action, is_required in TWO_PERSON_DEFAULTS.items() if is_required)
 HEAD_ACTIONS: Final = frozenset({"appoint", "acting_order", "dismiss"})
 """The actions for which the head of an office needs approval only if the installation has two administrators."""
@@ -103,6 +110,8 @@ def approval_mode_of(session: Session, action: str, actor: Actor) -> ApprovalMod
     """
     if actor is SYSTEM:
         return ApprovalMode.FREE
+    if action in ADMINISTRATOR_ACTIONS:
+        return ApprovalMode.TWO
     invites_alone = ADMIN not in actor.groups and units_manage_staff(session)
     if invites_alone and action == "account_access":
         return ApprovalMode.TWO

@@ -19,7 +19,6 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import Actor
 from saanphaen.workflows.core.errors import CHANGED_MEANWHILE, DomainError
 from saanphaen.workflows.imports.errors import require_answered
-from saanphaen.workflows.organization.approvals.unit_staff import invited_by_unit
 from saanphaen.workflows.organization.geography import NATION, clusters, lead_province_of
 from saanphaen.workflows.organization.models import (
     Person,
@@ -41,6 +40,7 @@ from saanphaen.workflows.organization.positions.endings import end_term
 from saanphaen.workflows.organization.positions.role_names import role_names
 from saanphaen.workflows.organization.roles import UnitKind, group, is_custom_role, split_group
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.organization.safeguards.unchecked_addresses import with_unchecked_address
 from saanphaen.workflows.organization.staff_import.people_matching import differing_fields
 from saanphaen.workflows.organization.staff_import.preview import (
     MayStaff,
@@ -464,7 +464,7 @@ def _load_people(session: Session, condition: ColumnElement[bool], now: dt.datet
     for person, column, before, by_list in session.execute(query.order_by(RegisterCorrection.id)):
         corrections[person].append((column, before, by_list))
     rows = session.execute(select(Person.id, Person.name, Person.email, Person.left_at).where(condition)).all()
-    invited = invited_by_unit(session, [row.id for row in rows])
+    unchecked = with_unchecked_address(session, [row.id for row in rows])
     for person, name, email, left_at in rows:
         person_corrections = corrections.get(person, ())
         former = tuple(before for column, before, _by_list in person_corrections if column == "name")
@@ -478,5 +478,5 @@ def _load_people(session: Session, condition: ColumnElement[bool], now: dt.datet
             left=past_departure,
             former=former,
             corrected=corrected,
-            is_invited_by_unit=person in invited,
+            has_unchecked_address=person in unchecked,
         )

@@ -12,8 +12,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from saanphaen.engine import fold
-from saanphaen.workflows.organization.approvals.unit_staff import needs_known_identity
-from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.roles import needs_known_identity, split_group
 from saanphaen.workflows.organization.staff_import.names import NameKey, name_key
 from saanphaen.workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
 from saanphaen.workflows.organization.staff_import.reader import StaffLine
@@ -163,7 +162,7 @@ def _needs_confirmation(person: KnownPerson, positions: set[str], register: Regi
     A head could have given the name of the future holder to an account of their own.
     """
     held = {term.position for term in register.terms_by_person.get(person.id, ()) if term.is_unexpired(register.now)}
-    return person.is_invited_by_unit and any(map(needs_known_identity, positions - held))
+    return person.has_unchecked_address and any(map(needs_known_identity, positions - held))
 
 
 def _unlisted_staff(
@@ -224,7 +223,7 @@ def _ask_identity(
             lines=tuple(listed.lines),
             options=options,
             answer=answer,
-            unchecked_emails=tuple(person.email for person in candidates.values() if person.is_invited_by_unit),
+            unchecked_emails=tuple(person.email for person in candidates.values() if person.has_unchecked_address),
         )
     )
     if answer == DIFFERENT_PERSON:

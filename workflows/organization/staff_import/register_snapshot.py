@@ -45,8 +45,8 @@ class KnownPerson:
     """Former names, which an older list may still use."""
     corrected: frozenset[str] = frozenset()
     """The fields that were last corrected manually rather than by an import: name, email, title, valid_to."""
-    is_invited_by_unit: bool = False
-    """Whether a head chose the address of the invitation, so that the account may be somebody else's."""
+    has_unchecked_address: bool = False
+    """Whether a head supplied the address and nobody has checked it, so that the account may be somebody else's."""
 
     @property
     def key(self) -> NameKey:

@@ -1,7 +1,7 @@
 """Commands that give somebody a position, or let somebody act in one.
 
-`check` tests the requester's permission, and `actions` names what may need two-person approval. `differences` is what
-the approver sees, and `subjects` are the people and positions on whose pages a waiting request is listed.
+`check` tests the requester's permission. `notes` is what the approver sees besides the changed rows, and
+`subjects` are the people and positions on whose pages a waiting request is listed.
 """
 
 from __future__ import annotations
@@ -33,11 +33,11 @@ from saanphaen.workflows.organization.positions.appointments import (
 from saanphaen.workflows.organization.positions.dates import end_of_day, start_of_day
 from saanphaen.workflows.organization.positions.start_times import earliest_start_on
 from saanphaen.workflows.organization.positions.successions import appoint_successor
-from saanphaen.workflows.organization.roles import role_of, split_group
+from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.organization.safeguards.barred_signers import find_barred_signers
 from saanphaen.workflows.organization.staffing.notices import STAFF_NOTIFIER
 from saanphaen.workflows.organization.staffing.people import shared_email_differences, validate_email
-from saanphaen.workflows.organization.staffing.preview import StaffingCommand, register_differences, staff_label
+from saanphaen.workflows.organization.staffing.preview import StaffingCommand, staff_label
 from saanphaen.workflows.organization.staffing.rules import StaffingRules
 
 if TYPE_CHECKING:
@@ -83,10 +83,6 @@ class AppointPerson(StaffingCommand[AppointmentResult]):
         rules.require(rules.may_staff(self.position))
 
     @override
-    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        return StaffingRules(uow).actions(begins=[self.position], gaining=[self.person])
-
-    @override
     def subjects(self, _session: Session, /) -> Collection[str]:
         return self.position, self.person
 
@@ -117,13 +113,12 @@ class _CandidateCommand(StaffingCommand[AppointmentResult]):
             raise AddressDiffers(person=self.candidate.person)
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        rows = register_differences(uow, self.apply)
+    def notes(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         if self.candidate.person:
-            return rows
+            return ()
         # Listing these also outdates the request if somebody else adds the same person meanwhile.
         namesakes = sorted({namesake.person for namesake in people_named(uow.session, self.candidate.name, uow.now)})
-        rows += [
+        rows = [
             ApprovalDifference((staff_label("same_name"),), (), (CodedValue("person_with_positions", person_id),))
             for person_id in namesakes
         ]
@@ -171,13 +166,6 @@ class AddMember(_CandidateCommand):
         rules.require(rules.may_staff(self.position), rules.heads_unit(split_group(self.position)[1]))
 
     @override
-    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        ending_positions = [appointment.position for appointment in self._appointments_to_leave(uow)[0]]
-        return StaffingRules(uow).actions(
-            begins=[self.position], ends=ending_positions or None, gaining=[self.candidate.person]
-        )
-
-    @override
     def subjects(self, _session: Session, /) -> Collection[str]:
         return self.position, self.candidate.person
 
@@ -205,14 +193,6 @@ class NameSuccessor(_CandidateCommand):
     def check(self, uow: UnitOfWork, /) -> None:
         rules = StaffingRules(uow)
         rules.require(*(rules.may_staff(position) for position, _after in self._successions(uow.session)))
-
-    @override
-    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        successions = self._successions(uow.session)
-        ending = [appointment.position for appointment in self._appointments_to_leave(uow)[0]]
-        ending += [position for position, after in successions if after is not None or self._replaces_sole_holder(uow)]
-        starting = [position for position, _after in successions]
-        return StaffingRules(uow).actions(begins=starting, ends=ending or None, gaining=[self.candidate.person])
 
     @override
     def subjects(self, session: Session, /) -> Collection[str]:
@@ -257,15 +237,6 @@ class NameSuccessor(_CandidateCommand):
             *((get_appointment(session, appointment_id).position, appointment_id) for appointment_id in self.also),
         ]
 
-    def _replaces_sole_holder(self, uow: UnitOfWork) -> bool:
-        holders = select(PositionAppointment.id).where(
-            PositionAppointment.position == self.position, covers(PositionAppointment, start_of_day(self.start))
-        )
-        return (
-            role_of(split_group(self.position)[0]).has_single_holder
-            and uow.session.scalar(holders.limit(1)) is not None
-        )
-
 
 @dataclass(frozen=True, slots=True)
 class IssueActingOrder(StaffingCommand[AppointmentResult]):
@@ -290,18 +261,13 @@ class IssueActingOrder(StaffingCommand[AppointmentResult]):
             raise OrderRefused("Expected an order to act in place or on behalf. Record an absence for a substitute.")
 
     @override
-    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        return StaffingRules(uow).actions(orders=[self.position], gaining=[self.person])
-
-    @override
     def subjects(self, _session: Session, /) -> Collection[str]:
         return self.position, self.person
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        rows = register_differences(uow, self.apply)
+    def notes(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         plans = find_barred_signers(uow.session, self.position, [self.person]).values()
-        return [*rows, *(ApprovalDifference((staff_label("cannot_sign"),), (), (text(plan),)) for plan in plans)]
+        return [ApprovalDifference((staff_label("cannot_sign"),), (), (text(plan),)) for plan in plans]
 
     @override
     def apply(self, uow: UnitOfWork, /) -> AppointmentResult:

@@ -1,7 +1,7 @@
 """Commands that correct a person's name or email address, and record or undo their departure.
 
-`covers` lists the actions of the two-person rule that a command may perform, and `actions` returns those that apply to
-this particular change. `shown` holds the values that the form displayed, to detect concurrent edits.
+`covers` lists the actions of the two-person rule that a command may perform. `shown` holds the values that the form
+displayed, to detect concurrent edits.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ from saanphaen.workflows.organization.positions.reversals import (
 from saanphaen.workflows.organization.staffing.accounts import AccountUpdates, update_accounts
 from saanphaen.workflows.organization.staffing.conflicts import ChangedMeanwhile, edited_fields, ensure_values_unchanged
 from saanphaen.workflows.organization.staffing.notices import STAFF_NOTIFIER
-from saanphaen.workflows.organization.staffing.preview import Result, StaffingCommand, register_differences, staff_label
+from saanphaen.workflows.organization.staffing.preview import Result, StaffingCommand, staff_label
 from saanphaen.workflows.organization.staffing.rules import StaffingRules, unexpired_appointments
 
 if TYPE_CHECKING:
@@ -120,18 +120,8 @@ class CorrectPerson(_PersonCommand[PersonCorrectionResult]):
         validate_email(self._changes(uow.session).get("email", ""))
 
     @override
-    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        changes = self._changes(uow.session)
-        rules = StaffingRules(uow)
-        return [
-            *(rules.email_change_actions([self.person]) if "email" in changes else ()),
-            *(rules.rename_actions([self.person]) if "name" in changes else ()),
-        ]
-
-    @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        shared = shared_email_differences(uow, self._changes(uow.session).get("email", ""), self.person)
-        return [*register_differences(uow, self.apply), *shared]
+    def notes(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        return shared_email_differences(uow, self._changes(uow.session).get("email", ""), self.person)
 
     @override
     def apply(self, uow: UnitOfWork, /) -> PersonCorrectionResult:
@@ -181,10 +171,6 @@ class RecordDeparture(_PersonCommand[None]):
         ensure_values_unchanged(departure_fields(person), self.shown, changed_by)
 
     @override
-    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        return StaffingRules(uow).departure_actions(self.person)
-
-    @override
     def apply(self, uow: UnitOfWork, /) -> None:
         record_departure(
             uow.session, self.person, at=end_of_day(self.end), reason=self.reason, actor=uow.actor, now=uow.now
@@ -209,10 +195,6 @@ class EndLastDay(_PersonCommand[bool]):
         rules = StaffingRules(uow)
         person = rules.lock_person(self.person)
         rules.require(not leaves_tonight(person, uow.now) or rules.may_record_departure(person))
-
-    @override
-    def actions(self, _uow: UnitOfWork, /) -> Sequence[str]:
-        return ()  # The departure itself has already been approved.
 
     @override
     def apply(self, uow: UnitOfWork, /) -> bool:
@@ -241,10 +223,6 @@ class UndoDeparture(_PersonCommand[Sequence[str]]):
     def check(self, uow: UnitOfWork, /) -> None:
         rules = StaffingRules(uow)
         rules.require(rules.may_undo_departure(rules.lock_person(self.person)))
-
-    @override
-    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        return StaffingRules(uow).undo_departure_actions(get_person(uow.session, self.person))
 
     @override
     def apply(self, uow: UnitOfWork, /) -> Sequence[str]:

@@ -9,17 +9,18 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, ClassVar, Final, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, ClassVar, Final, TypeAlias, TypeVar, final
 
 from sqlalchemy import event, func, select
 from sqlalchemy.orm import Session
-from sqlalchemy.orm.attributes import instance_state
+from sqlalchemy.orm.attributes import get_history, instance_state
 from typing_extensions import override
 
+from saanphaen.engine import SYSTEM
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.organization.approvals.commands import ChangeCommand
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, dry_run, text
-from saanphaen.workflows.organization.approvals.unit_staff import invited_by_unit, needs_known_identity
+from saanphaen.workflows.organization.authority import administers
 from saanphaen.workflows.organization.delegation.dependent_terms import update_dependent_terms
 from saanphaen.workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit, overlaps
 from saanphaen.workflows.organization.positions.acting_orders import displayed_acting_kind
@@ -28,28 +29,63 @@ from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.organization.safeguards.account_status import units_manage_staff
 from saanphaen.workflows.organization.safeguards.last_administrator import check_administrator_remains
 from saanphaen.workflows.organization.staffing.accounts import connected_accounts, without_terms
+from saanphaen.workflows.organization.staffing.judgement import RegisterRow, StaffChange, Term, judge
 from saanphaen.workflows.organization.staffing.notices import STAFF_NOTIFIER
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
 
 Result = TypeVar("Result")
-Term: TypeAlias = PositionAppointment | ActingOrder | Absence
-RegisterRow: TypeAlias = Unit | Person | Term
 Cell: TypeAlias = tuple[CodedValue, ...]
 
 _TABLES: Final[tuple[type[RegisterRow], ...]] = (Unit, Person, PositionAppointment, ActingOrder, Absence)
 
 
 class StaffingCommand(ChangeCommand[Result]):
-    """A command that writes to the staff register. Its differences are whatever `apply` writes there."""
+    """A command that writes to the staff register. Whatever `apply` writes there is judged and shown."""
 
     covers: ClassVar[tuple[str, ...]] = ("appoint", "dismiss")
     needs_rehearsal: ClassVar[bool] = False
 
+    def notes(self, _uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        """Return the rows that the approver sees below those of the register."""
+        return ()
+
+    @final
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        return self.assess(uow)[0]
+
+    @final
+    @override
+    def assess(self, uow: UnitOfWork, /) -> tuple[Sequence[str], Callable[[], Sequence[ApprovalDifference]]]:
+        change = try_change(uow, self._apply_and_note_supplier)
+        return judge(uow, change), lambda: [*register_differences(uow, change), *self.notes(uow)]
+
+    @final
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        return register_differences(uow, self.apply)
+        return self.assess(uow)[1]()
+
+    @override
+    def is_advice(self, row: ApprovalDifference, /) -> bool:
+        return row.item[0] == staff_label("check_identity")
+
+    def _apply_and_note_supplier(self, uow: UnitOfWork) -> Result:
+        """Apply the command, and record who supplied each address that it writes, other than the actor's own."""
+        addressed: set[Person] = set()
+
+        def collect(*_flush: object) -> None:
+            people = (row for row in (*uow.session.new, *uow.session.dirty) if isinstance(row, Person))
+            addressed.update(person for person in people if get_history(person, "email").has_changes())
+
+        with _before_each_flush(uow.session, collect):
+            result = self.apply(uow)
+        is_trusted = uow.actor is SYSTEM or administers(uow.actor.groups)
+        for person in addressed:
+            if person.id != uow.actor.id:
+                person.email_supplied_by = "" if is_trusted or not person.email else uow.actor.id
+        return result
 
     @override
     def run(self, uow: UnitOfWork, /) -> Result:
@@ -60,10 +96,10 @@ class StaffingCommand(ChangeCommand[Result]):
         """
         accounts = connected_accounts(uow.session)
         if accounts is None:
-            return self.apply(uow)
+            return self._apply_and_note_supplier(uow)
         newest = uow.session.scalar(select(func.max(PositionAppointment.id))) or 0
         with _written_rows(uow.session) as (_added, changed):
-            result = self.apply(uow)
+            result = self._apply_and_note_supplier(uow)
         concerned = {row.person_id for row in changed if isinstance(row, PositionAppointment | ActingOrder)}
         if unplaced := without_terms(uow.session, concerned, uow.now):
             accounts.revoke_links(uow, unplaced - accounts.in_use(uow.session, unplaced))
@@ -106,51 +142,58 @@ def _written_rows(session: Session) -> Iterator[tuple[set[RegisterRow], set[Regi
         added.update(row for row in session.new if isinstance(row, RegisterRow))
         changed.update(row for row in session.dirty if isinstance(row, RegisterRow))
 
-    event.listen(session, "before_flush", collect)
-    try:
+    with _before_each_flush(session, collect):
         yield added, changed
+
+
+@contextmanager
+def _before_each_flush(session: Session, listener: Callable[..., None]) -> Iterator[None]:
+    event.listen(session, "before_flush", listener)
+    try:
+        yield
         session.flush()
     finally:
-        event.remove(session, "before_flush", collect)
+        event.remove(session, "before_flush", listener)
 
 
-def register_differences(uow: UnitOfWork, apply: Callable[[UnitOfWork], object]) -> list[ApprovalDifference]:
-    """Return every office, person, term, acting order and absence that `apply` adds or changes."""
+def try_change(uow: UnitOfWork, apply: Callable[[UnitOfWork], object]) -> StaffChange:
+    """Return every office, person, term, acting order and absence that `apply` would add or change."""
     session = uow.session
     with dry_run(uow):
         with _written_rows(session) as (added, changed):
             apply(uow)
             update_dependent_terms(session, STAFF_NOTIFIER.get().acting_end_moved)
             check_administrator_remains(session)
-        addresses = _addresses_of_appointed(session, added)
         after = {row: _copy(row) for row in added | changed}
     _reload(session, changed - added)
-    pairs = {copy: None if row in added else row for row, copy in after.items()}
-    new_rows = [copy for copy, before in pairs.items() if before is None]
-    return [*_Comparison(pairs, addresses, uow.now).rows(), *_identity_warnings(session, new_rows)]
+    return StaffChange(uow, {copy: None if row in added else row for row, copy in after.items()})
 
 
-def _addresses_of_appointed(session: Session, added: Collection[RegisterRow]) -> dict[str, str]:
+def register_differences(read: UnitOfWork, change: StaffChange) -> list[ApprovalDifference]:
+    """Return the rows of a change that its approver sees."""
+    comparison = _Comparison(change.pairs, _addresses_of_appointed(read.session, change), read.now)
+    return [*comparison.rows(), *sorted(_identity_warnings(read.session, change))]
+
+
+def _addresses_of_appointed(session: Session, change: StaffChange) -> dict[str, str]:
     """Return the addresses of the registered people who are appointed, if an appointment sends an invitation.
 
     The state of the account does not matter. The requester must not learn it, and a first sign-in must not make the
     request outdated.
     """
-    people = {row.person_id for row in added if isinstance(row, PositionAppointment)}
-    people -= {row.id for row in added if isinstance(row, Person)}
+    people = {row.person_id for before, row in change.terms if before is None and isinstance(row, PositionAppointment)}
     if not people or not units_manage_staff(session):
         return {}
-    addresses = session.execute(select(Person.id, Person.email).where(Person.id.in_(people)))
-    return {person: address for person, address in addresses if address}
+    stored = session.execute(select(Person.id, Person.email).where(Person.id.in_(people)))
+    addresses = {person: change.people[person].email if person in change.people else email for person, email in stored}
+    return {person: address for person, address in addresses.items() if address}
 
 
-def _identity_warnings(session: Session, added: Collection[RegisterRow]) -> Iterator[ApprovalDifference]:
-    """Show the approver the address of each account that a unit invited and that gains a sensitive position."""
-    terms = (row for row in added if isinstance(row, PositionAppointment | ActingOrder))
-    promoted = {term.person_id for term in terms if needs_known_identity(term.position)}
-    for person in sorted(invited_by_unit(session, promoted)):
-        address = text(session.get_one(Person, person).email or "")
-        yield ApprovalDifference((staff_label("check_identity"), CodedValue("person", person)), (), (address,))
+def _identity_warnings(session: Session, change: StaffChange) -> Iterator[ApprovalDifference]:
+    """Show the approver each unchecked address that comes together with a protected position."""
+    for person_id in change.unchecked_signers:
+        person = change.people.get(person_id) or session.get_one(Person, person_id)
+        yield ApprovalDifference((staff_label("check_identity"), text(person.name)), (), (text(person.email or ""),))
 
 
 def _copy(row: RegisterRow) -> RegisterRow:

@@ -1,8 +1,8 @@
-"""Decides which staffing changes a person may make, and which actions of the two-person rule they count as.
+"""Decides which staffing changes a person may make, and which positions and people they look after alone.
 
-The two-person rule names the actions, such as "appoint" and "dismiss", that need a second person's approval. A change
-that counts as no action needs none. To staff a position is to decide who holds it, and a term is an appointment or an
-acting order.
+The two-person rule names the actions, such as "appoint" and "dismiss", that need a second person's approval.
+`judgement.py` derives them from the result of a change, and pages ask here what to expect. To staff a position is to
+decide who holds it, and a term is an appointment or an acting order.
 
 Where units look after their own staff, a head's appointment in another office waits for approval even if at most one
 administrator can sign in. It does not wait if the installation is set to a single administrator, or if the rule
@@ -19,11 +19,9 @@ from sqlalchemy import select
 
 from saanphaen.engine import Actor, NotAuthorized
 from saanphaen.workflows.organization.approvals.unit_staff import (
-    PROTECTED_ROLES,
     headed_unit,
     left_to_administrators,
     managing_unit,
-    may_have_set_up,
 )
 from saanphaen.workflows.organization.authority import (
     Authority,
@@ -39,9 +37,7 @@ from saanphaen.workflows.organization.models import ActingOrder, Person, Positio
 from saanphaen.workflows.organization.positions.appointments import get_person
 from saanphaen.workflows.organization.positions.capacities import Directory, capacities_of, split_capacity
 from saanphaen.workflows.organization.positions.reversals import (
-    terms_ended_by_appointment,
     terms_ended_by_departure,
-    transfer_destinations,
 )
 from saanphaen.workflows.organization.roles import ADMINISTRATOR, split_group
 from saanphaen.workflows.organization.safeguards.account_status import units_manage_staff
@@ -49,7 +45,6 @@ from saanphaen.workflows.organization.staffing.accounts import account_users
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
-    from saanphaen.workflows.organization.staff_import.preview import StaffImportProposal
 
 POLICY: Final = Authority(Directory())
 # The roles that sign, decide or administer. Access to their holders' accounts is always sensitive.
@@ -166,8 +161,6 @@ class StaffingRules:
             orders: The positions for which the change issues an acting order.
             ends: The positions in which a term ends or is shortened. Removing a signer also changes who may sign.
             gaining: The people who get the term or the order. An acting head needs approval to give themselves either.
-                Any head needs it to give a protected position other than their own to an account that they may have
-                set up themselves.
         """
         groups = self._actor.groups
         # The stricter checks on self-interest and rank apply only to somebody who works under an acting order.
@@ -177,17 +170,12 @@ class StaffingRules:
         def affects_peers(positions: Collection[str]) -> bool:
             return own_positions is not None and reaches_own_rank(own_positions, positions)
 
-        # A protected position for an account that the actor may control is access to an account, which always waits.
-        given = {*(begins or ()), *(set(orders or ()) - groups)}
-        is_protected = any(split_group(position)[0] in PROTECTED_ROLES for position in given)
-
         applicable = {
             "appoint": begins is not None
             and (appoints_outside_own_unit(groups, begins) or affects_peers(begins) or own_gain),
             "acting_order": orders is not None
             and (delegates_outside_own_authority(groups, orders) or affects_peers(orders) or own_gain),
             "dismiss": ends is not None and (appoints_outside_own_unit(groups, ends) or affects_peers(ends)),
-            "account_access": is_protected and may_have_set_up(self._session, self._actor.id, gaining),
         }
         return [action for action, applies in applicable.items() if applies]
 
@@ -211,61 +199,6 @@ class StaffingRules:
         # A head who can invite people must not also be able to redirect the invitation.
         gives_access = roles & _DECIDERS or (others and invites_alone) or account_users(self._session, others)
         return [*self.actions(begins=held_positions or None), *(["account_access"] if gives_access else [])]
-
-    def departure_actions(self, person: str) -> list[str]:
-        """Return the actions that a departure, which ends all positions, counts as. The actor's own counts as none."""
-        held_positions = [appointment.position for appointment in unexpired_appointments(self._read, person)]
-        return self.actions(ends=held_positions) if person != self._actor.id else []
-
-    def undo_departure_actions(self, person: Person) -> list[str]:
-        """Return the actions for undoing a departure, which restores the positions and orders that it ended."""
-        if person.left_at is None:
-            return []
-        rows = terms_ended_by_departure(self._session, person)
-        orders = [row.position for row in rows if isinstance(row, ActingOrder)]
-        held_positions = [row.position for row in rows if isinstance(row, PositionAppointment)]
-        return self.actions(begins=held_positions, orders=orders or None, gaining=[person.id])
-
-    def undo_end_actions(self, appointment: PositionAppointment) -> list[str]:
-        """Return the actions for undoing an end, which also cancels the position that the person was transferred to."""
-        cancelled = [row.position for row in transfer_destinations(self._session, appointment)]
-        return self.actions(begins=[appointment.position], ends=cancelled or None, gaining=[appointment.person_id])
-
-    def undo_appointment_actions(self, appointment: PositionAppointment) -> list[str]:
-        """Return the actions for undoing an appointment, which also restores the terms that it ended."""
-        restored = terms_ended_by_appointment(self._session, appointment)
-        return self.actions(
-            begins=[term.position for term in restored] or None,
-            ends=[appointment.position],
-            gaining=[term.person_id for term in restored],
-        )
-
-    def import_actions(self, proposal: StaffImportProposal) -> list[str]:
-        """Return every action that any row of a staff import counts as."""
-        from saanphaen.workflows.organization.staff_import.people_matching import differing_fields
-        from saanphaen.workflows.organization.staff_import.proposed_term import AppointmentChangeKind
-
-        new_terms = [term for term in proposal.terms if term.new_appointment_start(self._now)]
-        ended = [
-            *(term for term in proposal.gone if term.id in proposal.ending),
-            *proposal.followed,
-            *(term.known for term in proposal.terms if AppointmentChangeKind.ENDS in term.changes),
-            *(term.gives_up for term in proposal.terms),
-        ]
-        ends = [term.position for term in ended if term is not None]
-        only_ends = ends and not (
-            new_terms or proposal.offices or any(AppointmentChangeKind.TITLE in term.changes for term in proposal.terms)
-        )
-        term_actions = self.actions(
-            begins=None if only_ends else [term.position for term in new_terms],
-            ends=ends or None,
-            gaining=[term.who.person.id for term in new_terms if term.who.person],
-        )
-        renamed, readdressed = (
-            [listed.person.id for listed in proposal.people if listed.person and field in differing_fields(listed)]
-            for field in ("name", "email")
-        )
-        return [*dict.fromkeys([*self.rename_actions(renamed), *term_actions, *self.email_change_actions(readdressed)])]
 
     @cached_property
     def _managed_unit(self) -> str:

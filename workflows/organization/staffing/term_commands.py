@@ -11,7 +11,6 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import TYPE_CHECKING, ClassVar, Final
 
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
@@ -21,7 +20,7 @@ from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.organization.approvals.change_queries import approver_of_running_change
 from saanphaen.workflows.organization.approvals.unit_staff import StaffConcern
 from saanphaen.workflows.organization.errors import PeriodRefused, StaffingRefused, UnknownRecord
-from saanphaen.workflows.organization.models import ActingOrder, Position, PositionAppointment, overlaps
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment
 from saanphaen.workflows.organization.positions.acting_orders import withdraw_order
 from saanphaen.workflows.organization.positions.appointments import (
     end_appointment,
@@ -32,7 +31,6 @@ from saanphaen.workflows.organization.positions.corrections import last_correcte
 from saanphaen.workflows.organization.positions.dates import end_of_day, last_day, start_of_day
 from saanphaen.workflows.organization.positions.reversals import (
     correct_appointment,
-    direct_predecessor,
     displaced_predecessor,
     transfer_destinations,
     transfer_origins,
@@ -109,16 +107,6 @@ class EndTerm(StaffingCommand[bool]):
         rules.require(rules.may_change(self.row(uow.session)))
 
     @override
-    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        term = self.row(uow.session)
-        rules = StaffingRules(uow)
-        could_issue_alone = self.is_order and not rules.actions(orders=[term.position])
-        is_over = term.valid_to is not None and term.valid_to <= uow.now
-        if could_issue_alone or is_over or term.person_id == uow.actor.id:
-            return ()
-        return rules.actions(ends=[term.position])
-
-    @override
     def subjects(self, session: Session, /) -> Collection[str]:
         term = self.row(session)
         return term.position, term.person_id
@@ -181,13 +169,6 @@ class TransferPerson(AppointmentCommand[AppointmentResult]):
             raise PeriodRefused(f"Expected a position that the person still holds, but {appointment.id} has ended.")
 
     @override
-    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        appointment = self.row(uow.session)
-        return StaffingRules(uow).actions(
-            begins=[self.position], ends=[appointment.position], gaining=[appointment.person_id]
-        )
-
-    @override
     def subjects(self, session: Session, /) -> Collection[str]:
         return self.position, *super().subjects(session)
 
@@ -224,21 +205,6 @@ class CorrectTerm(AppointmentCommand[bool]):
     title: str
     reason: str = ""
     shown: Mapping[str, str] = field(default_factory=dict)  # the `term_fields` that the requester saw
-
-    @override
-    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        appointment = self.row(uow.session)
-        start, end, _title = self._new_values(uow.session, appointment)
-        ends_later = appointment.valid_to is not None and (end is None or end > appointment.valid_to)
-        ends_earlier = end != appointment.valid_to and not ends_later
-        gaining = [appointment.person_id] if start < appointment.valid_from or ends_later else []
-        if start > appointment.valid_from and (predecessor := direct_predecessor(uow.session, appointment)):
-            gaining.append(predecessor.person_id)
-        positions = [appointment.position]
-        is_shortened = start > appointment.valid_from or ends_earlier
-        return StaffingRules(uow).actions(
-            begins=positions if gaining else None, ends=positions if is_shortened else None, gaining=gaining
-        )
 
     @override
     def apply(self, uow: UnitOfWork, /) -> bool:
@@ -290,10 +256,6 @@ class UndoEnd(AppointmentCommand[None]):
             raise refusal
 
     @override
-    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        return StaffingRules(uow).undo_end_actions(self.row(uow.session))
-
-    @override
     def apply(self, uow: UnitOfWork, /) -> None:
         undo_appointment_end(uow.session, self.holding, actor=uow.actor, now=uow.now)
         note_withdrawal(uow, TERM_END_ENTRY, self.holding, self.reason)
@@ -333,10 +295,6 @@ class UndoAppointment(AppointmentCommand[EarlierPositions]):
         return *super().subjects(session), *([predecessor.person_id] if predecessor else [])
 
     @override
-    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        return StaffingRules(uow).undo_appointment_actions(self.row(uow.session))
-
-    @override
     def apply(self, uow: UnitOfWork, /) -> EarlierPositions:
         appointment = self.row(uow.session)
         was_over = appointment.valid_to is not None and appointment.valid_to <= uow.now
@@ -371,17 +329,6 @@ class CloseOffice(StaffingCommand[None]):
         uow.session.refresh(office, with_for_update=True)
         if office.closed_at is not None:
             raise ChangedMeanwhile({"closed_at": office.closed_at}, partial(last_corrected_by, uow.session, office))
-
-    @override
-    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        office_positions = select(Position.code).where(Position.unit == self.unit)
-        staffed_positions: list[str] = []
-        for table in (PositionAppointment, ActingOrder):
-            open_terms = select(table.position).where(
-                table.position.in_(office_positions), overlaps(table, uow.now, None)
-            )
-            staffed_positions += uow.session.scalars(open_terms.distinct())
-        return StaffingRules(uow).actions(ends=staffed_positions or None)
 
     @override
     def apply(self, uow: UnitOfWork, /) -> None:

@@ -6,11 +6,10 @@ columns, and is empty for a row that the import added. The import's `scope` is t
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from sqlalchemy import select
 from typing_extensions import override
 
 from saanphaen.engine import SYSTEM
@@ -25,10 +24,9 @@ from saanphaen.workflows.imports.undo import (
     require_unused,
 )
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference
-from saanphaen.workflows.organization.approvals.models import ChangeRequest
 from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record
 from saanphaen.workflows.organization.errors import OfficeRefused, PositionTaken
-from saanphaen.workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit
+from saanphaen.workflows.organization.models import Absence, Person, PositionAppointment, Unit
 from saanphaen.workflows.organization.positions.appointments import ProposedAppointment, check_position_free, get_person
 from saanphaen.workflows.organization.positions.corrections import apply_corrections
 from saanphaen.workflows.organization.positions.endings import end_term
@@ -40,7 +38,8 @@ from saanphaen.workflows.organization.positions.term_history import (
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from saanphaen.workflows.organization.staffing.accounts import connected_accounts, update_accounts
-from saanphaen.workflows.organization.staffing.preview import RegisterRow, Term, register_differences
+from saanphaen.workflows.organization.staffing.judgement import RegisterRow, Term, judge
+from saanphaen.workflows.organization.staffing.preview import register_differences, try_change
 from saanphaen.workflows.organization.staffing.rules import StaffingRules
 from saanphaen.workflows.organization.staffing.undo_dependencies import staff_dependencies
 from saanphaen.workflows.organization.staffing.undo_record import written_rows
@@ -78,25 +77,12 @@ class UndoStaffImport(UndoImport):
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        """Return the actions of the two-person rule that the undo counts as.
+        return self.assess(uow)[0]
 
-        These include the action for which the import was approved. Every changed appointment counts both as an
-        appointment and as a dismissal.
-        """
-        stored_import = self.load_import(uow)
-        rules = StaffingRules(uow)
-        rows = _imported_rows(uow, stored_import)
-        request = load_undo_record(stored_import, StaffRecord).request
-        redated = [row for row, written in rows.items() if set(written.before) != {"title"}]
-        positions = {row.position for row in redated if isinstance(row, PositionAppointment)}
-        orders = {row.position for row in redated if isinstance(row, ActingOrder) and row.absence_id is None}
-        resuming = {row.person_id for row in redated if isinstance(row, Term) and rows[row].before}
-        return [
-            *uow.session.scalars(select(ChangeRequest.act).filter_by(id=request)),
-            *rules.actions(begins=positions, ends=positions or None, orders=orders or None, gaining=resuming),
-            *rules.rename_actions(_keys_with_changed(rows, "name")),
-            *rules.email_change_actions(_keys_with_changed(rows, "email")),
-        ]
+    @override
+    def assess(self, uow: UnitOfWork, /) -> tuple[Sequence[str], Callable[[], Sequence[ApprovalDifference]]]:
+        change = try_change(uow, self.apply)
+        return judge(uow, change), lambda: register_differences(uow, change)
 
     @override
     def dependencies(self, uow: UnitOfWork, stored_import: StoredImport, /) -> Iterable[Dependency]:
@@ -112,7 +98,7 @@ class UndoStaffImport(UndoImport):
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        return register_differences(uow, self.apply)
+        return register_differences(uow, try_change(uow, self.apply))
 
     @override
     def reverse(self, uow: UnitOfWork, stored_import: StoredImport, /) -> None:
@@ -137,6 +123,10 @@ class UndoStaffImport(UndoImport):
                 uow, [row.id for row, written in rows.items() if isinstance(row, Person) and not written.before]
             )
         update_accounts(uow, renamed=_keys_with_changed(rows, "name"), readdressed=_keys_with_changed(rows, "email"))
+        # This comes last, because the accounts ask whether the address that they lose was unchecked.
+        for row, written in rows.items():
+            if isinstance(row, Person) and "email" in written.before:
+                row.email_supplied_by = written.before.get("email_supplied_by", "")
         if self.operator:
             record_import_operator(session, stored_import.scope, self.operator, actor=uow.actor, now=uow.now)
 
@@ -162,13 +152,14 @@ def _remove(uow: UnitOfWork, row: RegisterRow) -> None:
     elif isinstance(row, Person):
         row.left_at = uow.now
         row.email = None
+        row.email_supplied_by = ""
     else:
         end_term(row, row.valid_from, UNDO_REASON, uow.actor, now=uow.now)
 
 
 def _restore(uow: UnitOfWork, row: RegisterRow, before: Mapping[str, Any]) -> None:
     if not isinstance(row, Term):
-        _correct(uow, row, before)
+        _correct(uow, row, {column: value for column, value in before.items() if column != "email_supplied_by"})
         return
     if isinstance(row, PositionAppointment) and "title" in before:
         _correct(uow, row, {"title": before["title"]})

@@ -24,7 +24,7 @@ from saanphaen.workflows.imports.undo import (
 from saanphaen.workflows.organization.delegation.moved_tasks import tasks_assigned_to
 from saanphaen.workflows.organization.models import Absence, ActingOrder, Person, Position, PositionAppointment, Unit
 from saanphaen.workflows.organization.staffing.accounts import account_users
-from saanphaen.workflows.organization.staffing.preview import RegisterRow, Term
+from saanphaen.workflows.organization.staffing.judgement import RegisterRow, Term
 from saanphaen.workflows.organization.staffing.undo_record import row_digest
 
 if TYPE_CHECKING:

@@ -22,8 +22,8 @@ from saanphaen.workflows.imports.undo import (
 from saanphaen.workflows.organization.delegation.dependent_terms import update_dependent_terms
 from saanphaen.workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit
 from saanphaen.workflows.organization.staffing.accounts import account_users
+from saanphaen.workflows.organization.staffing.judgement import RegisterRow
 from saanphaen.workflows.organization.staffing.notices import STAFF_NOTIFIER
-from saanphaen.workflows.organization.staffing.preview import RegisterRow
 from saanphaen.workflows.organization.structure.undone_imports import undone_people
 
 if TYPE_CHECKING:
@@ -105,4 +105,7 @@ def _earlier_values(row: RegisterRow) -> dict[str, Any]:
     histories = {
         name: get_history(row, name) for name in (*_COMPARED_COLUMNS[type(row)], *_END_DETAILS) if hasattr(row, name)
     }
-    return {name: next(iter(history.deleted), None) for name, history in histories.items() if history.has_changes()}
+    values = {name: next(iter(history.deleted), None) for name, history in histories.items() if history.has_changes()}
+    if isinstance(row, Person) and "email" in values and row.email_supplied_by:
+        values["email_supplied_by"] = row.email_supplied_by
+    return values

@@ -21,11 +21,11 @@ from saanphaen.workflows.organization.approvals import changes
 from saanphaen.workflows.organization.approvals.authors import lacks_independent_check
 from saanphaen.workflows.organization.approvals.lifecycle import RequestAnswered
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest, RequestState
-from saanphaen.workflows.organization.approvals.unit_staff import invited_by_unit
 from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment
 from saanphaen.workflows.organization.positions.acting_orders import ActingKind
 from saanphaen.workflows.organization.roles import ADMIN, IN_PROVINCES, ROLES, UnitKind, position_for_unit
 from saanphaen.workflows.organization.safeguards.two_person_rule import save_rule, set_single_administrator
+from saanphaen.workflows.organization.safeguards.unchecked_addresses import with_unchecked_address
 from saanphaen.workflows.organization.staffing.appointments import (
     AppointmentCandidate,
     AppointPerson,
@@ -181,7 +181,7 @@ def test_an_administrator_s_appointment_invites_everybody_but_a_new_administrato
     [
         ("head", PLANNERS, "", 1),
         ("head", PLANNERS, "head@example.go.th", 1),
-        ("governor", SECRETARY, "new@example.go.th", 0),
+        ("governor", SECRETARY, "", 1),
     ],
     ids=["no address", "the head's own address", "a signer"],
 )
@@ -200,7 +200,8 @@ def test_the_task_shows_its_slip_to_the_administrator_and_ends_if_the_person_is_
     lampang.add("head", email="")
     slip = words(admin.post(f"/approvals/{lampang.waiting()[0]}/approved").text)
     assert set_password(lampang.visitor(), re.search(r"\b\w{4}(-\w{4}){3}\b", slip)[0]) == 303
-    person = lampang.add("governor", SECRETARY)
+    person = lampang.add("governor", SECRETARY, "")
+    lampang.ask("admin", CorrectPerson(person, "นายใหม่", "new@example.go.th"))
 
     admin.post("/users/invite", {"person": person, "way": "mail"})
 
@@ -223,7 +224,7 @@ def test_a_head_s_list_invites_whom_it_can_and_makes_one_task_of_the_rest(lampan
 def test_an_account_in_use_gets_no_invitation_and_its_owner_hears_of_an_appointment(lampang) -> None:
     lampang.user("far", "province_strategy@TH-50")
 
-    lampang.ask("head", AppointPerson(PLANNERS, "far", TODAY))
+    lampang.approve("admin", lampang.ask("head", AppointPerson(PLANNERS, "far", TODAY)))
 
     for person, error in (("far", NotAuthorized), ("planner", AccountChangeRefused)):
         with pytest.raises(error):
@@ -237,9 +238,9 @@ def test_appointing_another_unit_s_person_gives_no_way_into_their_unused_account
     with pytest.raises(NotAuthorized):
         lampang.ask("head", InvitePeople(("far",)))
 
-    lampang.ask("head", AppointPerson(PLANNERS, "far", TODAY))
+    number = lampang.ask("head", AppointPerson(PLANNERS, "far", TODAY))
 
-    assert (lampang.account("far"), lampang.waiting()) == (None, [])
+    assert (lampang.account("far"), lampang.approvers(number)) == (None, {"admin"})
     assert lampang.approvers(lampang.ask("head", AppointPerson(lampang.agency, "far", TODAY))) == {"admin"}
 
 
@@ -378,7 +379,7 @@ def test_an_administrator_is_warned_before_trusting_an_account_that_a_head_invit
     assert "new@example.go.th" in second.get(f"/approvals/{number}").text
     assert "new@example.go.th" in second.get(second.post(f"/approvals/{number}/approved").location).text
     with lampang.engine.reading() as read:
-        assert invited_by_unit(read.session, [own, "planner"]) == {own}
+        assert with_unchecked_address(read.session, [own, "planner"]) == {own}
 
 
 def test_a_new_address_takes_an_account_that_a_head_invited_from_whoever_set_its_password(lampang) -> None:

@@ -24,7 +24,7 @@ TABLES: Final = (
     table(
         "org_person",
         Treatment.ERASED,
-        "person:id name:name contact:email secret:name_order",
+        "person:id name:name contact:email plain:email_supplied_by secret:name_order",
         (
             "who may act",
             PUBLIC_TASK,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, ClassVar
 
@@ -78,18 +78,6 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
         rules = StaffingRules(uow)
         rules.require(rules.heads_unit(self.province))
         self._lock_import(uow)
-
-    @override
-    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        from saanphaen.web.organization.staffing.staff_import.store import load_staff
-        from saanphaen.workflows.organization.staff_import.applying import preview_staff_import
-
-        rules = StaffingRules(uow)
-        content = load_staff(self._lock_import(uow).content)
-        proposal = preview_staff_import(
-            uow.session, content, self.province, self.selection.choice, may_staff=rules.may_staff, now=uow.now
-        )
-        return rules.import_actions(proposal)
 
     @override
     def apply(self, uow: UnitOfWork, /) -> AccountUpdates:

@@ -161,6 +161,7 @@ class StaffImporter(TableImporter):
 
         staff_list = load_staff(stored.content)
         proposal = _compare(read, stored, staff_list)
+        new_positions = [term.position for term in proposal.terms if term.new_appointment_start(read.now)]
         reason_form = ImportReasonForm({"reason": reason_of(stored)})
         if reason_form.has_reason:
             reason_form.validate()
@@ -168,7 +169,7 @@ class StaffImporter(TableImporter):
             "staffing/list_review.html",
             elsewhere=area_name(proposal.elsewhere) if proposal.elsewhere else "",
             shown=build_review(proposal, choice_of(stored), show=ReviewQuery().show),
-            acts=" ".join(rules_for_current_user(read).import_actions(proposal)),
+            acts=" ".join(rules_for_current_user(read).actions(begins=new_positions)),
             reason_form=reason_form,
             states=LINE_STATE_LABELS,
             invites=units_manage_staff(read.session),

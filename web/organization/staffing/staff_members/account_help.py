@@ -1,6 +1,7 @@
 """Lets the head of a province or cluster send an invitation again, and request the reset of a lost second factor.
 
 Everybody who is not the head of the person's only unit gets 404, as for a person who does not exist.
+Administrators confirm an address that a head supplied.
 """
 
 from __future__ import annotations
@@ -9,16 +10,18 @@ from dataclasses import dataclass
 from typing import Any
 
 from flask import abort, flash, redirect, url_for
+from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import Reading, composition, reading
 from saanphaen.web.core.forms.change_commands import submit_change
+from saanphaen.web.core.inputs import Action, Parameter
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
-from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.route_guards import requires_role, signed_in
 from saanphaen.web.organization.accounts.command_texts import account_error_message, report_invitations
-from saanphaen.web.organization.accounts.commands import AccountChangeRefused, ResetSecondFactor
+from saanphaen.web.organization.accounts.commands import AccountChangeRefused, ConfirmAddress, ResetSecondFactor
 from saanphaen.web.organization.accounts.credentials import two_factor
 from saanphaen.web.organization.accounts.invitation_commands import InvitePeople
 from saanphaen.web.organization.accounts.invites.link_emails import has_mail
@@ -29,6 +32,14 @@ from saanphaen.web.organization.accounts.service import find_account_of_person
 from saanphaen.web.organization.staffing.permissions import rules_for_current_user
 from saanphaen.web.organization.staffing.views import blueprint
 from saanphaen.workflows.organization.approvals.commands import ChangeCommand
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+
+
+class ShownAddress(Action):
+    """The address that the administrator saw."""
+
+    email = Parameter(str, default="")
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,6 +91,24 @@ def request_factor_reset(person_id: str) -> Response:
         _require_own_staff(read, person_id)
         account = find_account_of_person(read.session, person_id, now=read.now) or abort(404)
     return _submit(ResetSecondFactor(account.id), person_id)
+
+
+@blueprint.post("/people/<person_id>/address/checked")
+@requires_role(ADMINISTRATOR)
+@describe_route(_l("Confirm that an email address is the person's own"), expect.ADMINS)
+@requires_reauthentication
+def confirm_address(person_id: str) -> Response:
+    """Record that the administrator has checked the address that the page showed."""
+    with reading() as read:
+        if read.session.get(Person, person_id) is None:
+            abort(404)
+    try:
+        submit_change(ConfirmAddress(person_id, ShownAddress().email))
+    except AccountChangeRefused as error:
+        flash(account_error_message(error), "due")
+    else:
+        flash(_("Email address checked"), "done")
+    return redirect(url_for("staffing.person", person_id=person_id), code=303)
 
 
 def _require_own_staff(read: Reading, person_id: str) -> None:

@@ -44,6 +44,7 @@ from saanphaen.workflows.organization.models import Person, PositionAppointment
 from saanphaen.workflows.organization.positions.corrections import corrections_of
 from saanphaen.workflows.organization.positions.dates import last_day
 from saanphaen.workflows.organization.positions.departures import home_unit_of
+from saanphaen.workflows.organization.positions.reversals import terms_ended_by_departure
 from saanphaen.workflows.organization.safeguards.two_person_rule import waits_for_approval
 from saanphaen.workflows.organization.staffing.people import (
     EndLastDay,
@@ -51,7 +52,7 @@ from saanphaen.workflows.organization.staffing.people import (
     leaves_tonight,
 )
 from saanphaen.workflows.organization.staffing.preview import StaffingCommand
-from saanphaen.workflows.organization.staffing.rules import POLICY, StaffingRules
+from saanphaen.workflows.organization.staffing.rules import POLICY, StaffingRules, unexpired_appointments
 from saanphaen.workflows.organization.staffing.term_commands import (
     UndoEnd,
     why_not_undo_appointment,
@@ -145,17 +146,24 @@ def _get_permitted_person(read: Reading, person_id: str, *, only_reads: bool = F
 
 
 def _approval_hints(
-    rules: StaffingRules, member: Person, appointment: PositionAppointment | None, staffed: Collection[str]
+    read: Reading,
+    rules: StaffingRules,
+    member: Person,
+    appointment: PositionAppointment | None,
+    staffed: Collection[str],
 ) -> dict[str, str]:
     """Return the actions that each form of the page can count as, so that it can say who has to approve."""
     moves_outside = administers(current_user.actor.groups) or any(
         province_of(home_unit_of(position)) for position in staffed
     )
+    held = [term.position for term in unexpired_appointments(read, member.id)]
     actions = {
         "correct": ["account_access", *rules.rename_actions([member.id])],
         "move": ["appoint"] if moves_outside else [],
-        UNDO_DEPARTURE: rules.undo_departure_actions(member),
-        "leave": rules.departure_actions(member.id),
+        UNDO_DEPARTURE: rules.actions(
+            begins=[term.position for term in terms_ended_by_departure(read.session, member)]
+        ),
+        "leave": rules.actions(ends=held) if member.id != current_user.person_id else [],
     }
     if appointment is not None:
         actions[CORRECT] = rules.actions(begins=[appointment.position], ends=[appointment.position])
@@ -201,7 +209,7 @@ def _page(read: Reading, member: Person, rejected_form: StaffingForm | None = No
         person_form=rejected_form if isinstance(rejected_form, PersonForm) else PersonForm(read, member),
         transfer_form=transfer_form,
         departure_form=rejected_form if isinstance(rejected_form, DepartureForm) else DepartureForm(read, member),
-        approval_hints=_approval_hints(rules, member, appointment, editable_positions),
+        approval_hints=_approval_hints(read, rules, member, appointment, editable_positions),
         address_waits=waits_for_approval(session, current_user.actor, rules.email_change_actions([member.id])),
         name_waits=waits_for_approval(session, current_user.actor, rules.rename_actions([member.id])),
         withdrawal_refusals=_withdrawal_refusals(read, rules, appointment) if appointment else {},

@@ -42,6 +42,7 @@ ROUTES = {
     "staffing.change_office": (Versioned(EditOfficeForm, OFFICE_TEST), Versioned(ClosingForm, OFFICE_TEST), ADDS),
     "staffing.create_office": ADDS,
     "staffing.withdraw": CHANGES_STATE,
+    "staffing.confirm_address": NoOverwrite("It is refused unless the address is the one that the page showed."),
     "staffing.invite_again": NoOverwrite("It only replaces the link of an account that was never used."),
     "staffing.request_factor_reset": ADDS,
     "staffing.list_submit": NoOverwrite("It stores a file for a preview, and changes nothing in the register."),

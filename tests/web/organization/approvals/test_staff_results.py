@@ -1,0 +1,186 @@
+"""A staff change is judged by its result, whoever asks and by whichever form."""
+
+import datetime as dt
+import re
+from contextlib import closing
+
+import pytest
+from sqlalchemy import select, update
+
+from saanphaen.engine import SYSTEM, NotAuthorized
+from saanphaen.web.conversions.steps.step_030_unchecked_addresses import CONVERSION
+from saanphaen.web.organization.accounts.commands import AccountChangeRefused, ConfirmAddress
+from saanphaen.web.organization.staffing.absence_command import RecordAbsence
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment, covers
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.organization.staffing.appointments import AppointmentCandidate, AppointPerson, NameSuccessor
+from saanphaen.workflows.organization.staffing.people import CorrectPerson, RecordDeparture, UndoDeparture
+from saanphaen.workflows.organization.staffing.term_commands import UndoEnd
+from saanphaen.workflows.organization.staffing.undo import UndoStaffImport
+from tests.support.core.conversions import run_conversion
+from tests.support.core.task_forms import date_fields
+from tests.support.organization.staff_list_pages import fields, send, workbook
+from tests.support.organization.staffed_installation import PLANNERS
+from tests.support.organization.staffed_province import GOVERNOR, SECRETARY, TODAY, Province, newcomer
+from tests.support.pages.page_text import words
+
+DEPUTY = "deputy_governor@TH-52"
+
+
+def day(days):
+    return TODAY + dt.timedelta(days=days)
+
+
+@pytest.fixture
+def lampang(sqlite_url, tmp_path, mail_server):
+    province = Province(sqlite_url, tmp_path, mail_server)
+    with closing(province.engine):
+        yield province
+
+
+def unchecked(lampang):
+    return dict(lampang.rows(select(Person.id, Person.email_supplied_by).where(Person.email_supplied_by != "")))
+
+
+def acting(lampang):
+    return lampang.rows(select(ActingOrder.person_id).where(covers(ActingOrder, lampang.clock.now())))
+
+
+def term_of(lampang, person):
+    return lampang.rows(select(PositionAppointment.id).filter_by(person_id=person))[0][0]
+
+
+def test_only_an_administrator_s_word_checks_an_address(lampang):
+    person = lampang.approve("admin", lampang.ask("governor", newcomer(lampang.agency))).person
+    promotion = AppointPerson(DEPUTY, person, TODAY)
+    assert lampang.approvers(lampang.ask("governor", promotion)) == {"admin"}
+    assert "address/checked" not in lampang.browser("governor").get(f"/people/{person}").text
+    with pytest.raises(AccountChangeRefused):
+        lampang.ask("admin", ConfirmAddress(person, "other@example.go.th"))
+
+    admin = lampang.admin()
+    form = re.search(r'action="(\S+/checked)".*?name="email" value="(\S+)"', admin.get(f"/people/{person}").text, re.DOTALL)
+    admin.post(form[1], {"email": form[2]})
+
+    assert lampang.ask("governor", AppointPerson(SECRETARY, person, TODAY)) is None
+    lampang.approve("admin", *lampang.waiting())  # The check does not make the earlier request outdated.
+
+
+def test_a_new_signer_with_an_address_takes_one_approval_which_also_invites(lampang):
+    person = lampang.approve("admin", lampang.ask("governor", newcomer(SECRETARY))).person
+
+    assert (lampang.account(person) is not None, lampang.waiting()) == (True, [])
+
+
+def test_an_administrator_does_not_check_an_address_that_she_supplied_as_a_head(lampang):
+    person = lampang.add("head")
+    lampang.give("head", ADMIN)
+
+    assert lampang.approvers(lampang.ask("head", ConfirmAddress(person, "new@example.go.th"))) == {"admin"}
+
+
+def test_a_signer_s_absence_waits_if_the_substitute_s_address_is_unchecked(lampang):
+    own = lampang.sign_up(lampang.add("head"))
+    secretary = lampang.browser(lampang.user("secretary", SECRETARY))
+    form = {"v:substitute": own, "v:reason": "ลา", **date_fields("start", TODAY), **date_fields("end", day(5))}
+
+    page = secretary.get(secretary.post("/away", form).location)
+
+    (number,) = lampang.waiting()
+    assert f"/offices/requests/{number}/withdrawn" in page.text
+    assert (acting(lampang), lampang.approvers(number)) == ([], {"admin"})
+    lampang.clock.advance(days=1)
+    admin = lampang.admin()
+    assert "new@example.go.th" in admin.get(f"/approvals/{number}").text
+    admin.post(f"/approvals/{number}/approved")
+    assert acting(lampang) == [(own,)]
+    with pytest.raises(NotAuthorized):
+        lampang.ask("head", RecordAbsence("secretary", "planner", day(9), day(10), "ลา"))
+
+
+@pytest.mark.parametrize("by", ["head", "admin"])
+def test_a_substitute_s_successor_inherits_a_signer_s_powers_only_with_a_checked_address(lampang, by):
+    lampang.ask(lampang.user("secretary", SECRETARY), RecordAbsence("secretary", "planner", TODAY, day(9), "ลา"))
+    candidate = AppointmentCandidate(name="นายใหม่ มาดี", email="new@example.go.th")
+    assert lampang.ask(by, NameSuccessor(PLANNERS, candidate, day(2), "x", after=term_of(lampang, "planner"))) is None
+
+    lampang.clock.advance(days=3)
+    lampang.engine.run_due()
+
+    assert len(acting(lampang)) == (by == "admin")
+
+
+@pytest.mark.parametrize(("by", "days", "waits"), [("head", -1, True), ("admin", 5, True), ("head", 5, False)])
+def test_every_way_back_for_a_leaver_gets_the_same_verdict(lampang, by, days, waits):
+    lampang.clock.advance(days=3)
+    for person in ("a", "b", "c"):
+        lampang.user(person, PLANNERS)
+    lampang.clock.advance(days=3)
+    for person in ("a", "b", "c"):
+        assert lampang.ask(by, RecordDeparture(person, day(6 + days), "x")) is None
+
+    for command in (UndoDeparture("a"), UndoEnd(term_of(lampang, "b")), AppointPerson(PLANNERS, "c", day(12))):
+        number = lampang.ask("head", command)
+        assert (number is not None) == waits
+        if waits:
+            assert lampang.approvers(number) == {"admin"}
+            lampang.approve("admin", number)
+
+    assert lampang.rows(select(Person.id).where(Person.left_at.is_not(None))) == []
+
+
+def test_undoing_an_import_brings_back_an_unchecked_address_as_unchecked(lampang):
+    person = lampang.add("head")
+    admin = lampang.admin()
+    row = (1, "นายใหม่ new", "นักวิเคราะห์นโยบายและแผน", "กลุ่มงานยุทธศาสตร์ฯ", "real@example.go.th")
+    address = send(admin, workbook(row), address="/people/import/TH-52").location
+    admin.post(address, {**fields(admin.get(address).text), "act": "take"})
+    assert unchecked(lampang) == {}
+
+    lampang.ask("admin", UndoStaffImport(*lampang.rows(select(StoredImport.id))[0]))
+
+    assert unchecked(lampang) == {person: "head"}
+
+
+def test_administrators_are_notified_once_when_a_request_passes_to_them(lampang):
+    number = lampang.ask("head", lampang.lost_phone("planner"))
+    notified = select(Notification.person_id).filter_by(key=f"act:{number}:waiting")
+    lampang.end("governor", GOVERNOR)
+    assert lampang.rows(notified) == [("governor",)]
+
+    for _hour in range(2):
+        lampang.clock.advance(hours=1)
+        lampang.engine.run_due()
+
+    assert sorted(lampang.rows(notified)) == [("admin",), ("governor",)]
+
+
+def test_the_page_names_the_operator_s_command_if_the_only_approver_is_locked_out(lampang):
+    admin = lampang.admin()
+    reset = lampang.ask("admin", lampang.lost_phone(lampang.user("second", ADMIN)))
+    other = lampang.ask("admin", AppointPerson(DEPUTY, "planner", TODAY))
+
+    for number in (reset, other):
+        assert "saanphaen users reset-totp second" in words(admin.get(f"/approvals/{number}").text)
+    lampang.user("third", ADMIN)
+    assert "reset-totp" not in admin.get(f"/approvals/{reset}").text
+    assert lampang.waiting() == [other, reset]
+
+
+def test_the_upgrade_marks_what_heads_supplied_and_takes_no_position_away(lampang):
+    added, corrected = (lampang.add("head", email=f"{name}@example.go.th") for name in ("one", "two"))
+    lampang.add("admin", email="three@example.go.th")
+    lampang.give(added, DEPUTY)
+    lampang.ask("admin", CorrectPerson(corrected, "นายใหม่ two", "real@example.go.th"))
+    lampang.approve("admin", lampang.ask("head", CorrectPerson("planner", "นางสมมติ planner", "mine@example.go.th")))
+    terms = select(PositionAppointment.id, PositionAppointment.valid_to)
+    before = unchecked(lampang), lampang.rows(terms)
+    with lampang.engine.unit_of_work(SYSTEM) as uow:
+        uow.session.execute(update(Person).values(email_supplied_by=""))
+
+    run_conversion(lampang.engine, CONVERSION)
+
+    assert (unchecked(lampang), lampang.rows(terms)) == before
+    assert before[0] == {added: "head", "planner": "head"}
