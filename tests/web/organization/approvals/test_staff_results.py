@@ -8,7 +8,6 @@ import pytest
 from sqlalchemy import select, update
 
 from saanphaen.engine import SYSTEM, NotAuthorized
-from saanphaen.web.conversions.steps.step_030_unchecked_addresses import CONVERSION
 from saanphaen.web.organization.accounts.commands import AccountChangeRefused, ConfirmAddress
 from saanphaen.web.organization.staffing.absence_command import RecordAbsence
 from saanphaen.workflows.imports.models import StoredImport
@@ -180,7 +179,7 @@ def test_the_upgrade_marks_what_heads_supplied_and_takes_no_position_away(lampan
     with lampang.engine.unit_of_work(SYSTEM) as uow:
         uow.session.execute(update(Person).values(email_supplied_by=""))
 
-    run_conversion(lampang.engine, CONVERSION)
+    run_conversion(lampang.engine, "unchecked_addresses")
 
     assert (unchecked(lampang), lampang.rows(terms)) == before
     assert before[0] == {added: "head", "planner": "head"}
