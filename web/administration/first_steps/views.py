@@ -58,7 +58,7 @@ from saanphaen.workflows.organization.positions.appointments import appoint, reg
 from saanphaen.workflows.organization.positions.capacities import holders_of
 from saanphaen.workflows.organization.positions.start_times import earliest_start_today
 from saanphaen.workflows.organization.roles import group
-from saanphaen.workflows.organization.staffing.preview import StaffingCommand, register_differences
+from saanphaen.workflows.organization.staffing.preview import StaffingCommand
 from saanphaen.workflows.organization.structure.installation_scope import planner_of, served_holiday_areas
 from saanphaen.workflows.participation.committees.permissions import chair_position
 from saanphaen.workflows.plans.models import Document
@@ -112,9 +112,9 @@ class AddFirstColleague(StaffingCommand[list[IssuedLink]]):
     name: str
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+    def notes(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         slip = ApprovalDifference((CodedValue("account_label", "slip"),), (), (text(self.name),))
-        return [*register_differences(uow, self.apply), slip]
+        return [slip]
 
     @override
     def apply(self, uow: UnitOfWork, /) -> list[IssuedLink]:
