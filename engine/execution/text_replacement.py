@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -11,6 +11,7 @@ _FIELD_NAME: Final = re.compile(r"[a-z_]\w*", re.ASCII)
 _IDENTIFIER_TEXT: Final = re.compile(r"[\w.:/$+-]+", re.ASCII)
 # The names of parts have a prefix in the snapshots that reopen a task.
 _VALUE_PART: Final = re.compile(r"(^|:)v:|\.i\d+$")
+_VARIABLE_IN_PART: Final = re.compile(r"^((?:.*?:)??v:|)(.*?)(?=(?:\.i\d+)?$)", re.DOTALL)  # "v:" and "votes"
 _COMPENSATION_PART: Final = re.compile(r"(^|:)u:")
 _VARIABLE_FIELDS: Final = frozenset({"variables", "local", "handed", "headers", "memo"})
 _RECORD_LISTS: Final = frozenset({"told", "tasks", "dropped", "cancelled"})
@@ -46,19 +47,21 @@ def keys_in(value: Any) -> Iterator[str]:
 
 @dataclass(frozen=True, slots=True)
 class TextReplacement:
-    """A text and its replacement. Each method returns a changed copy of JSON in the tagged form of `engine.codec`.
+    """Texts, and the function that replaces them in a string.
+
+    Each method returns a changed copy of JSON in the tagged form of `engine.codec`.
 
     Only a text that could be part of an identifier, number or date needs care. Any other text, such as a full name or
     an email address, is replaced in every string and key, so that no copy of it remains.
     """
 
-    text: str
-    replacement: str
+    texts: Sequence[str]
+    edit: Callable[[str], str]
 
     @property
     def applies_everywhere(self) -> bool:
         """Whether the text is replaced in every string and key, including the names of variables."""
-        return not _IDENTIFIER_TEXT.fullmatch(self.text)
+        return not any(_IDENTIFIER_TEXT.fullmatch(text) for text in self.texts)
 
     def in_variables(self, variables: Any, /) -> Any:
         """Replace the text in the values of variables. Diagrams refer to their names, which therefore stay."""
@@ -89,12 +92,16 @@ class TextReplacement:
         editors = {"d": self.in_variables, "o": self._in_value, "b": self._in_token, "s": self._in_scopes}
         return {key: editors[key](value) if key in editors else value for key, value in part.items()}
 
+    def in_part_name(self, name: str) -> str:
+        """Replace the text in the name of a large variable's own part, such as `v:votes` or `v:votes.i2`."""
+        return _VARIABLE_IN_PART.sub(lambda match: match[1] + self.edit(match[2]), name, count=1)
+
     def _everywhere(self, value: Any) -> Any:
         if isinstance(value, list):
             return [self._everywhere(member) for member in value]
         if isinstance(value, dict):
             return {self._everywhere(key): self._everywhere(member) for key, member in value.items()}
-        return value.replace(self.text, self.replacement) if isinstance(value, str) else value
+        return self.edit(value) if isinstance(value, str) else value
 
     def _in_scopes(self, scopes: Any, /) -> Any:
         return [
@@ -129,7 +136,7 @@ class TextReplacement:
 
     def _in_value(self, value: Any, /) -> Any:
         if isinstance(value, str):
-            return value.replace(self.text, self.replacement)
+            return self.edit(value)
         if isinstance(value, list):
             return [self._in_value(member) for member in value]
         if not isinstance(value, dict):
@@ -143,4 +150,4 @@ class TextReplacement:
 
     def _in_key(self, key: str) -> str:
         """Keep a field name. Any other key is data, as in a map of votes by person."""
-        return key if _FIELD_NAME.fullmatch(key) else key.replace(self.text, self.replacement)
+        return key if _FIELD_NAME.fullmatch(key) else self.edit(key)

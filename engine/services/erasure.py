@@ -88,17 +88,39 @@ class Erasure:
         if len(text.strip()) < MIN_ERASED_LENGTH:
             raise ValueError(f"Expected at least {MIN_ERASED_LENGTH} characters to erase, but got {len(text.strip())}.")
         instead = distinct_replacement(self._keys_containing(text, instead), text, instead)
-        changed_entries = self._erase_history(text, instead, reason, synchronous_or_none("progress", progress))
-        replacement = TextReplacement(text, instead)
+        return self.rewrite([text], lambda value: value.replace(text, instead), reason=reason, progress=progress)
+
+    def rewrite(
+        self, texts: Sequence[str], edit: Callable[[str], str], *, reason: str, progress: Progress | None = None
+    ) -> int:
+        """Like `erase`, but let `edit` choose what to replace, so that it can spare somebody with a similar name.
+
+        `edit` receives the strings of all records that contain one of the `texts`, and returns each as it is to be
+        stored. It must keep different map keys different.
+
+        Raises:
+            NotAuthorized: The actor lacks permission.
+        """
+        check_permission(self._tx, "erase")
+        if not texts:
+            return 0
+        replacement = TextReplacement(texts, edit)
+        changed_entries = self._erase_history(replacement, reason, synchronous_or_none("progress", progress))
         for name, columns in _JSON_COLUMNS.items():
             for column in columns:
                 self._replace_in_json(_table(name), column, replacement)
         if replacement.applies_everywhere:
-            # A large variable has its own row, whose key contains the variable's name.
-            self._replace(_table("bpm_state_part"), ("part",), text, instead)
+            self._replace(_table("bpm_state_part"), ("part",), texts, replacement.in_part_name)
         for name, columns in _TEXT_COLUMNS.items():
-            self._replace(_table(name), columns, text, instead)
-        self._replace(_table("bpm_subject"), ("words",), fold(text), fold(instead))
+            self._replace(_table(name), columns, texts, edit)
+
+        def edit_words(words: str) -> str:
+            # Search words are folded, so a text that `edit` does not recognise in that form gets its spelling back.
+            for text in texts:
+                words = words.replace(fold(text), text)
+            return fold(edit(words))
+
+        self._replace(_table("bpm_subject"), ("words",), [fold(text) for text in texts], edit_words)
         return changed_entries
 
     def _keys_containing(self, *texts: str) -> Iterator[str]:
@@ -109,33 +131,33 @@ class Erasure:
                 for document in self._tx.connection.scalars(select(column).where(has_match)):
                     yield from (key for key in keys_in(orjson.loads(document)) if any(text in key for text in texts))
 
-    def _erase_history(self, text: str, replacement: str, reason: str, progress: Progress | None) -> int:
+    def _erase_history(self, replacement: TextReplacement, reason: str, progress: Progress | None) -> int:
         chains = self._tx.connection.scalars(
             select(_HISTORY.instance_id)
-            .where(self._contains(_HISTORY.details, _as_json(text)))
+            .where(self._has_any(_HISTORY.details, replacement))
             .distinct()
             .order_by(_HISTORY.instance_id)
         ).all()
         total = 0
         for done, instance_id in enumerate(chains, 1):
             with suppress(InstanceNotFound):  # A concurrent purge has deleted the chain.
-                total += self._erase_chain(instance_id, text, replacement, reason)
+                total += self._erase_chain(instance_id, replacement, reason)
             if progress is not None:
                 progress(done, len(chains))
         return total
 
-    def _erase_chain(self, instance_id: int, text: str, replacement: str, reason: str) -> int:
+    def _erase_chain(self, instance_id: int, replacement: TextReplacement, reason: str) -> int:
         """Erase a text from one instance's audit entries, attest their new content, and return their number."""
         instance = lock_instance(self._tx, instance_id)
         previous = func.lag(_HISTORY.hash).over(order_by=_HISTORY.seq).label("previous")
         entries = select(HistoryRow.__table__, previous).where(_HISTORY.instance_id == instance_id).subquery()
-        matching = select(entries).where(self._contains(entries.c.details, _as_json(text))).order_by(entries.c.seq)
+        matching = select(entries).where(self._has_any(entries.c.details, replacement)).order_by(entries.c.seq)
         changed: dict[int, str] = {}
         for rows in _batches(self._tx.connection.execute(matching).all()):
             attested = {}
             for row in rows:
                 original = orjson.loads(row.details)
-                edited = TextReplacement(text, replacement).in_record(original)
+                edited = replacement.in_record(original)
                 if edited == original:
                     continue
                 details = _dumps(edited)
@@ -161,21 +183,18 @@ class Erasure:
         statement = select(func.count()).select_from(table).where(has_match)
         return int(self._tx.connection.execute(statement).scalar_one())
 
-    def _replace(self, table: Table, columns: Iterable[str], text: str, replacement: str) -> None:
+    def _replace(self, table: Table, columns: Iterable[str], texts: Sequence[str], edit: Callable[[str], str]) -> None:
         for name in columns:
             column = table.c[name]
-            statement = (
-                update(table)
-                .where(self._contains(column, text))
-                .values({name: func.replace(column, text, replacement)})
-            )
-            self._tx.connection.execute(statement)
+            has_match = or_(*(self._contains(column, text) for text in texts))
+            for value in self._tx.connection.scalars(select(column).where(has_match).distinct()).all():
+                if (edited := edit(value)) != value:
+                    self._tx.connection.execute(update(table).where(column == value).values({name: edited}))
 
     def _replace_in_json(self, table: Table, name: str, replacement: TextReplacement) -> None:
         column = table.c[name]
         is_state = name == "data"
-        text = _as_json(replacement.text)
-        has_match = self._contains(column, text.encode() if is_state else text)
+        has_match = self._has_any(column, replacement, as_bytes=is_state)
         if is_state:
             # Without the lock, a concurrent transaction would write the old state back.
             instance_ids = select(table.c.instance_id).where(has_match).distinct().order_by(table.c.instance_id)
@@ -194,6 +213,13 @@ class Erasure:
                 encoded = orjson.dumps(edited)
                 statement = update(table).where(*(key == row[key.name] for key in keys))
                 self._tx.connection.execute(statement.values({name: encoded if is_state else encoded.decode()}))
+
+    def _has_any(
+        self, column: ColumnElement[Any], replacement: TextReplacement, *, as_bytes: bool = False
+    ) -> ColumnElement[bool]:
+        """Return the condition that a column of JSON contains one of the texts."""
+        texts = map(_as_json, replacement.texts)
+        return or_(*(self._contains(column, text.encode() if as_bytes else text) for text in texts))
 
     def _contains(self, column: ColumnElement[Any], text: str | bytes) -> ColumnElement[bool]:
         if self._tx.connection.dialect.name == "sqlite":

@@ -25,6 +25,7 @@ SUBPAGES: Final = (
         Subpage("audit.open_data", "audit log"),
         Subpage("audit.server", "audit log clock time lost files นาฬิกา ไฟล์สูญหาย"),
         Subpage("privacy.mine", "privacy PDPA", template="privacy/mine.html"),
+        Subpage("privacy.requests", "privacy PDPA requests log erasures ประวัติคำขอ", template="privacy/requests.html"),
         Subpage("service_accounts.new", "add create API token key", template="service_accounts/new.html"),
     ),
 )

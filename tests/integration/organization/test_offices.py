@@ -187,7 +187,7 @@ def test_an_earlier_name_stays_known_an_earlier_address_does_not(session: Sessio
     assert (person.name, person.email) == ("นางปราณี สุขใจ", "new@lampang.example")
     assert {(row.what, row.before) for row in corrections_of(session, person)} == {
         ("name", "นางสาวปราณี ใจดี"),
-        ("email", ""),
+        ("email", "old@lampang.example"),
     }
 
 

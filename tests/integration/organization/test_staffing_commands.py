@@ -8,7 +8,6 @@ from sqlalchemy import delete, select
 
 from saanphaen.engine import Actor, Base, NotAuthorized
 from saanphaen.web.administration.first_steps.views import AddFirstColleague
-from saanphaen.web.administration.privacy.anonymisation import anonymise
 from saanphaen.web.administration.privacy.person import find_subject, named_subject
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.organization.accounts.address_changes import StoredAccounts
@@ -55,6 +54,7 @@ from saanphaen.workflows.organization.staffing.term_commands import (
     UndoAppointment,
     UndoEnd,
 )
+from tests.support.organization.privacy import erase_all
 from tests.support.organization.staff_list_pages import workbook
 from tests.support.organization.staffing_forms import IDS, PLANNERS, add_people
 
@@ -343,7 +343,7 @@ def test_anonymisation_removes_names_and_addresses_from_requests_and_closes_them
 
     with engine.unit_of_work(FIRST) as uow:
         for subject in (find_subject(uow.session, "return"), named_subject(NEW), named_subject(LISTED[0])):
-            anonymise(uow, subject, reason="x")
+            erase_all(uow, subject, reason="x")
 
     with engine.reading() as read:
         requests = read.session.scalars(select(ChangeRequest).order_by(ChangeRequest.id)).all()

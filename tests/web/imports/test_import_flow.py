@@ -188,9 +188,7 @@ def test_privacy_reports_list_imports_of_every_kind(product, sqlite_url, tmp_pat
         upload(product.browser(case.person), case, case.file())
     with product.engine.unit_of_work() as uow:
         admin, planner = (
-            json.loads("".join(export(uow.session, find_subject(uow.session, one), uow.now, include_mentions=True)))[
-                "tables"
-            ]
+            json.loads("".join(export(uow.session, find_subject(uow.session, one), uow.now)))["tables"]
             for one in (ADMIN, PLANNER)
         )
         uow.session.execute(update(StoredImport).values(changed_at=uow.now.replace(year=2000)))

@@ -3,40 +3,43 @@
 from __future__ import annotations
 
 import json
-import re
 import secrets
-from collections.abc import Callable, Sequence
+from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
+from types import MappingProxyType
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import ColumnElement, Table, UniqueConstraint, delete, func, or_, select, update
+from sqlalchemy import Table, delete, func, select, update
 from sqlalchemy.orm import Session
 
-from saanphaen.engine import TaskFilter, distinct_replacement
+from saanphaen.engine import TaskFilter
 from saanphaen.web.administration.privacy import person_rows as rows
-from saanphaen.web.administration.privacy.change_requests import erase_from_requests
+from saanphaen.web.administration.privacy.change_requests import close_requests
 from saanphaen.web.administration.privacy.index_cleanup import compact_sqlite_indexes
-from saanphaen.web.administration.privacy.inventory import BY_TABLE, PERSONAL
+from saanphaen.web.administration.privacy.inventory import BY_TABLE, INVENTORY, PERSONAL
+from saanphaen.web.administration.privacy.mentions import Cell, Mentions, find_mentions
 from saanphaen.web.administration.privacy.models import PrivacyAction
-from saanphaen.web.administration.privacy.person import DataSubject, PersonUnknown
-from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
+from saanphaen.web.administration.privacy.passages import Answers, PassageFinder, replace_passages
+from saanphaen.web.administration.privacy.person import IDENTIFYING_COLUMNS, DataSubject, PersonUnknown
+from saanphaen.web.administration.privacy.replacement import Progress, Replacement
+from saanphaen.web.administration.privacy.restore_copies import restore_copies
+from saanphaen.web.administration.privacy.table_descriptions import TableDescription, Treatment
 from saanphaen.workflows.core.errors import N_, REASON_FIELDS, DomainError
 from saanphaen.workflows.core.files.erasure import erase_files
-from saanphaen.workflows.core.search.indexing import remove_name_from_index
+from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment, overlaps
 from saanphaen.workflows.organization.name_order import name_order
-from saanphaen.workflows.organization.positions.capacities import capacities_of
 from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
 from saanphaen.workflows.organization.staffing.undo_record import erase_records
-from saanphaen.workflows.plans.content.storage.change_log import count_entries_showing, note_erasure
 from saanphaen.workflows.plans.documents.public_book_recall import recall_public_books
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
 
-Progress = Callable[[int, int], None]
 _MAX_COUNTED_TASKS: Final = 20
-# Matches a field name with its colon, or else any other JSON string as group 1.
-_JSON_STRING: Final = re.compile(r'"[a-z_]\w*"\s*:|("(?:[^"\\]|\\.)*")', re.ASCII)
+_NO_ANSWERS: Final[Answers] = MappingProxyType({})
+_FILE_OWNERS: Final = {"case_file": "author", "plan_file": "uploaded_by", "plan_return_file": "uploaded_by"}
+"""The tables of submitted files, each with the column that says who uploaded the file."""
 # The person's rows in these tables are deleted before the account itself is erased.
 _SIGN_IN_TABLES: Final = (
     "web_session",
@@ -50,7 +53,7 @@ _SIGN_IN_TABLES: Final = (
 
 
 class PersonStillActive(DomainError):
-    """Expected somebody who has left, but the person holds a position or has open tasks."""
+    """Expected somebody who has left, but the person has a present or future position, or open tasks."""
 
     code = "still_acting"
     user_message = N_(
@@ -88,8 +91,12 @@ class AnonymisationPreview:
 
     subject: DataSubject
     affected_rows: tuple[AffectedRows, ...]
-    positions: tuple[str, ...]  # the positions that the person holds or acts in today
+    positions: tuple[str, ...]  # the positions that the person holds or acts in, today or later
     tasks: int  # the number of the person's open tasks
+    mentions: Mentions
+    kept_records: tuple[Cell, ...]  # the records that cannot change, and that keep or may keep the name
+    kept_files: tuple[str, ...]  # the names of the files that the person submitted
+    restore_copies: tuple[str, ...]  # the names of the replaced databases that would be deleted
 
     @property
     def rows_to_anonymise(self) -> list[AffectedRows]:
@@ -104,7 +111,7 @@ class AnonymisationPreview:
     @property
     def is_possible(self) -> bool:
         """Whether there is data to remove, and no position or task prevents it."""
-        return not self.positions and not self.tasks and bool(self.rows_to_anonymise)
+        return not self.positions and not self.tasks and bool(self.rows_to_anonymise or self.restore_copies)
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,29 +123,31 @@ class AnonymisationResult:
 
 
 def preview(read: UnitOfWork, subject: DataSubject) -> AnonymisationPreview:
-    """Count the rows that anonymising a person would remove and keep."""
-    session = read.session
-    positions: Sequence[str] = ()
-    tasks = 0
-    if subject.id:
-        positions = sorted({capacity.position for capacity in capacities_of(session, subject.id, read.now)})
-        tasks = len(read.tasks.find(TaskFilter(assignee=subject.id), limit=_MAX_COUNTED_TASKS))
-    affected_rows = [
-        AffectedRows(name, count, description.treatment)
-        for description in PERSONAL
-        for name, count in _count_affected_rows(read, description, subject).items()
-    ]
-    # In the change log, names are replaced when it is read.
-    affected_rows.append(
-        AffectedRows("content_change", count_entries_showing(session, subject.names), Treatment.REPLACED)
-    )
+    """Find what anonymising a person would remove and keep. Doubtful passages count as the person's."""
+    mentions = find_mentions(read, subject)
+    cells = [cell for cell in mentions.cells if any(not passage.is_anothers for passage in cell.passages())]
+    tasks = len(read.tasks.find(TaskFilter(assignee=subject.id), limit=_MAX_COUNTED_TASKS)) if subject.id else 0
+    kept = {(cell.description.table, cell.record): cell for cell in cells if cell.is_kept and not cell.is_own}
+    copies = () if subject.is_erased else restore_copies(read.session.connection().engine)
     return AnonymisationPreview(
-        subject, tuple(affected for affected in affected_rows if affected.rows), tuple(positions), tasks
+        subject,
+        _affected_rows(read, subject, cells),
+        _present_and_future_positions(read, subject),
+        tasks,
+        mentions,
+        tuple(kept.values()),
+        _submitted_files(read, subject),
+        tuple(copy.name for copy in copies),
     )
 
 
 def anonymise(
-    uow: UnitOfWork, subject: DataSubject, *, reason: str, progress: Progress | None = None
+    uow: UnitOfWork,
+    subject: DataSubject,
+    *,
+    reason: str,
+    answers: Answers = _NO_ANSWERS,
+    progress: Progress | None = None,
 ) -> AnonymisationResult:
     """Remove a person's personal data from all tables, in one transaction. Call `clean_after_erasure` after it.
 
@@ -146,31 +155,39 @@ def anonymise(
         uow: The unit of work, in the name of an administrator.
         subject: The person to anonymise.
         reason: The justification, which is stored permanently, also in the audit log, with the name replaced.
+        answers: The administrator's decision on each passage that could be about somebody else.
         progress: Receives the number of audit chains processed and their total.
 
     Raises:
         ReasonNeeded: There is no reason.
-        PersonStillActive: The person holds a position today or has open tasks.
+        PersonStillActive: The person has a present or future position, or open tasks.
         NothingToErase: There is no data left to remove.
+        PassagesUndecided: A doubtful passage has no answer.
         NotAuthorized: The actor is not an administrator.
     """
     if not reason.strip():
         raise ReasonNeeded
+    uow.session.get(Person, subject.id, with_for_update=True)  # An appointment at the same time has to wait.
     impact = preview(uow, subject)
     if impact.positions or impact.tasks:
         raise PersonStillActive(
-            f"Expected somebody who has left, but {subject.id} acts in {len(impact.positions)} positions and has "
-            f"{impact.tasks} open tasks; end the positions and hand the tasks over first.",
+            f"Expected somebody who has left, but {subject.id} has {len(impact.positions)} present or future positions "
+            f"and {impact.tasks} open tasks; end the positions and hand the tasks over first.",
             positions=impact.positions,
             tasks=impact.tasks,
         )
-    if not impact.rows_to_anonymise:
+    if not impact.is_possible:
         raise NothingToErase(f"Expected data of {subject.id or 'this name'}, but nothing is left that could be erased.")
+    mentions = impact.mentions
+    mentions.ensure_decided(answers, for_erasure=True)
     reference = new_reference()
-    reason = _replace_in_text(reason, subject, reference)
-    erase_subject(uow, subject, reference, reason=reason.strip(), progress=progress)
-    counts = {affected.table: affected.rows for affected in impact.rows_to_anonymise}
-    record_privacy_action(uow, "anonymise", subject, reason=reason.strip(), counts=counts)
+    reason = _without_name(reason.strip(), mentions.finder, reference)
+    affected = _affected_rows(uow, subject, [cell for cell in mentions.cells if cell.names_the_person(answers)])
+    counts = {share.table: share.rows for share in affected if share.treatment is not Treatment.BY_LAW}
+    erase_subject(uow, mentions, reference, answers=answers, reason=reason, progress=progress)
+    asked = (question.passage.key for question in mentions.questions(for_erasure=True))
+    erased = [key for key in asked if answers[key]]
+    record_privacy_action(uow, "anonymise", subject, reason=reason, counts=counts, passages=erased)
     compact_sqlite_indexes(uow.session.connection())
     return AnonymisationResult(reference, counts)
 
@@ -181,35 +198,41 @@ def new_reference() -> str:
 
 
 def erase_subject(
-    uow: UnitOfWork, subject: DataSubject, reference: str, *, reason: str, progress: Progress | None = None
+    uow: UnitOfWork,
+    mentions: Mentions,
+    reference: str,
+    *,
+    answers: Answers,
+    reason: str,
+    progress: Progress | None = None,
 ) -> None:
     """Carry out an anonymisation that has been decided, without checking or logging it."""
-    for name in subject.names:
-        uow.erasure.erase(name, reference, reason=reason, progress=progress)
-        remove_name_from_index(uow.session, name)
+    subject = mentions.subject
+    Replacement(mentions, answers, reference).apply(uow, reason=reason, progress=progress)
     _erase_account(uow.session, subject, uow)
-    # The engine has already handled its own tables (bpm_*) above.
     for description in PERSONAL:
-        if description.treatment in (Treatment.REPLACED, Treatment.ERASED) and not description.table.startswith("bpm_"):
-            _replace_names(uow.session, description, subject, reference)
-        elif description.treatment is Treatment.DELETED:
-            _delete_rows(uow, description, subject, reference)
-    erase_from_requests(uow, subject, reference)
+        if description.treatment is Treatment.DELETED:
+            _delete_rows(uow, description, subject)
+    close_requests(uow, subject, reference)
     # Published plan books may contain the name.
     recall_public_books(uow.session)
-    for name in subject.names:
-        note_erasure(uow.session, name, reference, now=uow.now)
     if subject.id:
         erase_records(uow.session, subject.id)
         _erase_person(uow.session, subject, reference, uow)
 
 
 def record_privacy_action(
-    uow: UnitOfWork, kind: str, subject: DataSubject, *, reason: str, counts: dict[str, int]
+    uow: UnitOfWork,
+    kind: str,
+    subject: DataSubject,
+    *,
+    reason: str,
+    counts: Mapping[str, int],
+    passages: Sequence[str] | None = None,
 ) -> None:
     """Log an action on a person's data, such as an export or an anonymisation.
 
-    The log can never be changed, so the person's name is left out of the reason.
+    The log can never be changed, so the person's name and addresses are left out of the reason.
     """
     uow.session.add(
         PrivacyAction(
@@ -218,104 +241,71 @@ def record_privacy_action(
             person_id=subject.id,
             actor=uow.actor.id,
             capacity=uow.actor.capacity,
-            reason=_replace_in_text(reason, subject, "[…]"),
+            reason=_without_name(reason, PassageFinder(subject, ()), "[…]"),
             counts=json.dumps(counts, sort_keys=True),
+            passages=None if passages is None else json.dumps(sorted(passages)),
         )
     )
     uow.session.flush()
 
 
-def _count_affected_rows(read: UnitOfWork, description: TableDescription, subject: DataSubject) -> dict[str, int]:
-    """Count the rows of one table that belong to the person or mention them, except those already erased."""
-    session = read.session
-    mentions_name = rows.mentions(session, description, subject)
-    if description.treatment in (Treatment.REPLACED, Treatment.ATTESTED):
-        # The person ID reveals nothing, so it stays.
-        return rows.counts(session, [(description, mentions_name)])
-    own_rows = _own_rows(read, description, subject)
-    conditions = [condition for condition in (own_rows, mentions_name) if condition is not None]
-    if description.table == "org_person" and subject.is_erased:
-        return {}
-    if description.table == "web_account":
-        table = rows.table_of(description)
-        conditions = [condition & ~table.c.login.startswith("erased-") for condition in conditions]
-    return rows.counts(session, [(description, or_(*conditions) if conditions else None)])
+def _without_name(reason: str, finder: PassageFinder, replacement: str) -> str:
+    return replace_passages(reason, (found for found in finder.find(reason) if not found.is_anothers), replacement)
 
 
-def _replace_names(session: Session, description: TableDescription, subject: DataSubject, reference: str) -> None:
-    table = rows.table_of(description)
-    for column in description.columns_of_kind(*rows.FREE_TEXT_KINDS):
-        if table.name == "org_person":
-            continue
-        for name in subject.names:
-            stored_name = rows.as_stored(description, column, name)
-            statement = update(table)
-            # A new revision invalidates the copies that processes have cached.
-            if table.name == "content_object":
-                statement = statement.values(revision=table.c.revision + 1)
-            has_name = rows.contains_text(session, table.c[column], stored_name)
-            if description.columns[column] is not ColumnKind.DATA:
-                replacement = _column_replacement(session, table, column, stored_name, reference)
-                replaced = func.replace(table.c[column], stored_name, replacement)
-                session.execute(statement.where(has_name).values({column: replaced}))
-                continue
-            keys = list(table.primary_key.columns)
-            matching = select(table).where(has_name).with_for_update(key_share=True)
-            for row in session.execute(matching).mappings().all():
-                row_update = statement.where(*(key == row[key.name] for key in keys))
-                session.execute(row_update.values({column: _replace_in_json(row[column], name, reference)}))
+def _present_and_future_positions(read: UnitOfWork, subject: DataSubject) -> tuple[str, ...]:
+    left_at = read.session.scalar(select(Person.left_at).where(Person.id == subject.id, Person.left_at <= read.now))
+    positions: set[str] = set()
+    for term in (PositionAppointment, ActingOrder):
+        query = select(term.position).where(term.person_id == subject.id, overlaps(term, read.now, None))
+        # A departure ends the terms that had begun.
+        positions.update(read.session.scalars(query if left_at is None else query.where(term.valid_from > left_at)))
+    return tuple(sorted(positions))
 
 
-def _column_replacement(session: Session, table: Table, column: str, name: str, reference: str) -> str:
-    """Return the reference, with a number if two spellings would otherwise collide in a unique column."""
-    unique_keys = [table.primary_key.columns]
-    unique_keys += [constraint.columns for constraint in table.constraints if isinstance(constraint, UniqueConstraint)]
-    unique_keys += [index.columns for index in table.indexes if index.unique]
-    if not any(column in key for key in unique_keys):
-        return reference
-    has_either = or_(*(rows.contains_text(session, table.c[column], text) for text in (name, reference)))
-    return distinct_replacement(session.scalars(select(table.c[column]).where(has_either)), name, reference)
+def _submitted_files(read: UnitOfWork, subject: DataSubject) -> tuple[str, ...]:
+    names: list[str] = []
+    for name, owner in _FILE_OWNERS.items() if subject.id else ():
+        description = BY_TABLE[name]
+        files = rows.table_of(description)
+        query = select(files.c.name).where(files.c[owner] == subject.id).order_by(*files.primary_key.columns)
+        if description.kept_rows is not None:
+            query = query.where(description.kept_rows(read, subject.id))
+        names += read.session.scalars(query)
+    return tuple(names)
 
 
-def _replace_in_text(text: str, subject: DataSubject, reference: str) -> str:
-    for name in subject.names:
-        text = text.replace(name, reference)
-    return text
+def _affected_rows(read: UnitOfWork, subject: DataSubject, cells: Collection[Cell]) -> tuple[AffectedRows, ...]:
+    """Count the person's own rows and those with the given cells, table by table."""
+    own_rows = {
+        description.table: rows.erasable_rows(read, description, subject)
+        for description in PERSONAL
+        # Where only names are replaced, the person's ID stays, because it reveals nothing.
+        if description.treatment not in (Treatment.REPLACED, Treatment.ATTESTED)
+        and not (description.treatment is Treatment.ERASED and subject.is_erased)
+    }
+    own = rows.counts(read.session, ((BY_TABLE[name], condition) for name, condition in own_rows.items()))
+    changed: dict[str, set[str]] = defaultdict(set)
+    for cell in (cell for cell in cells if not cell.is_kept and not cell.is_own):
+        changed[cell.description.table].add(cell.record)
+    affected = []
+    for description in INVENTORY:
+        name, treatment = description.table, description.treatment
+        if treatment is Treatment.BY_LAW:  # In a plan's change log, names are replaced when it is read.
+            affected += [AffectedRows(name, own.get(name, 0), treatment)]
+            affected += [AffectedRows(name, len(changed[name]), Treatment.REPLACED)]
+        else:
+            affected += [AffectedRows(name, own.get(name, 0) + len(changed[name]), treatment)]
+    return tuple(share for share in affected if share.rows)
 
 
-def _replace_in_json(document: str, name: str, reference: str) -> str:
-    """Replace a name in the strings of a JSON document, and keep its field names, numbers and layout."""
-    keys: set[str] = set()
-    try:
-        json.loads(document, object_hook=keys.update)
-    except ValueError:
-        return document.replace(name, reference)
-    reference = distinct_replacement(keys, name, reference)
-
-    def replace_string(match: re.Match[str]) -> str:
-        text = json.loads(match[1]) if match[1] else ""
-        return json.dumps(text.replace(name, reference), ensure_ascii=False) if name in text else match[0]
-
-    return _JSON_STRING.sub(replace_string, document)
-
-
-def _own_rows(read: UnitOfWork, description: TableDescription, subject: DataSubject) -> ColumnElement[bool] | None:
-    """Select the person's own rows, except those that the inventory keeps."""
-    condition = rows.belongs_to(description, subject)
-    if condition is not None and description.kept_rows is not None:
-        return condition & ~description.kept_rows(read, subject.id)
-    return condition
-
-
-def _delete_rows(uow: UnitOfWork, description: TableDescription, subject: DataSubject, reference: str) -> None:
-    """Delete the person's own rows, and replace their name in other people's rows."""
-    session = uow.session
-    condition = _own_rows(uow, description, subject)
-    if condition is not None and description.table == "case_file":
-        erase_files(uow, session.scalars(select(rows.table_of(description).c.sha256).where(condition)))
-    if condition is not None and description.table not in _SIGN_IN_TABLES:
-        session.execute(delete(rows.table_of(description)).where(condition))
-    _replace_names(session, description, subject, reference)
+def _delete_rows(uow: UnitOfWork, description: TableDescription, subject: DataSubject) -> None:
+    condition = rows.erasable_rows(uow, description, subject)
+    if condition is None or description.table in _SIGN_IN_TABLES:
+        return
+    if description.table == "case_file":
+        erase_files(uow, uow.session.scalars(select(rows.table_of(description).c.sha256).where(condition)))
+    uow.session.execute(delete(rows.table_of(description)).where(condition))
 
 
 def _erase_account(session: Session, subject: DataSubject, uow: UnitOfWork) -> None:
@@ -332,6 +322,9 @@ def _erase_account(session: Session, subject: DataSubject, uow: UnitOfWork) -> N
 
 
 def _erase_person(session: Session, subject: DataSubject, reference: str, uow: UnitOfWork) -> None:
+    corrections = rows.table_of(BY_TABLE["org_correction"])
+    is_identifying = (corrections.c.person_id == subject.id) & corrections.c.what.in_(IDENTIFYING_COLUMNS)
+    session.execute(update(corrections).where(is_identifying).values(before=reference, after=reference))
     table: Table = rows.table_of(BY_TABLE["org_person"])
     statement = update(table).where(table.c.id == subject.id)
     values = {"name": reference, "name_order": name_order(reference), "email": None}

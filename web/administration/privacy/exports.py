@@ -1,18 +1,21 @@
-"""Exports one person's data as readable JSON, with the rows of each table and the reason for storing them."""
+"""Exports one person's data as readable JSON: their part of each row, and the lines of others that name them."""
 
 from __future__ import annotations
 
 import datetime as dt
 import json
-from collections.abc import Callable, Iterator
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Final
 
-from sqlalchemy import or_
 from sqlalchemy.orm import Session
 
 from saanphaen.web.administration.privacy import person_rows
+from saanphaen.web.administration.privacy.mentions import Cell, Mentions, other_people
+from saanphaen.web.administration.privacy.other_people import OtherPeopleMask
+from saanphaen.web.administration.privacy.passages import Answers, PassageFinder
 from saanphaen.web.administration.privacy.person import DataSubject
-from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, TableDescription
+from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
 
 EXPORT_FORMAT: Final = "saanphaen-person/1"
 _TABLES_WITH_OWN_DATA: Final = frozenset({"web_task_draft", "note_notification", "bpm_history"})
@@ -20,6 +23,8 @@ _TABLES_WITH_OWN_DATA: Final = frozenset({"web_task_draft", "note_notification",
 
 In other tables, those columns hold what everybody in a process entered.
 """
+_LISTS_OF_PEOPLE: Final = {"second_person_request": ("says",)}
+"""The text columns that describe other people, although the person wrote the row."""
 Progress = Callable[[int, int], None]
 
 
@@ -28,7 +33,8 @@ def export(
     subject: DataSubject,
     now: dt.datetime,
     *,
-    include_mentions: bool,
+    mentions: Mentions | None = None,
+    answers: Answers | None = None,
     progress: Progress | None = None,
 ) -> Iterator[str]:
     """Yield the JSON export of a person's data in chunks.
@@ -37,23 +43,38 @@ def export(
         session: The database session.
         subject: The person whose data is exported.
         now: The time to record in the export.
-        include_mentions: Also include other people's rows that mention the person. This must be off for a person's own
-            export, which would otherwise show what others wrote in plans that the person may not see.
+        mentions: The texts that name the person, of which the lines with the name are exported. A person's own export
+            must not have them, because it would show what others wrote in plans that the person may not see.
+        answers: The administrator's decision on each passage that could be about somebody else.
         progress: Receives the number of tables exported and their total.
-    """
-    from saanphaen.web.administration.privacy.inventory import PERSONAL
 
+    Raises:
+        PassagesUndecided: A doubtful passage has no answer.
+    """
+    from saanphaen.web.administration.privacy.inventory import INVENTORY
+
+    answers = answers or {}
+    cells: dict[str, list[Cell]] = defaultdict(list)
+    if mentions is not None:
+        mentions.ensure_decided(answers, for_erasure=False)
+        for cell in mentions.cells:
+            cells[cell.description.table].append(cell)
+    others = other_people(session, subject)
+    mask = OtherPeopleMask(session, subject, mentions.finder if mentions else PassageFinder(subject, others), others)
     header = {"form": EXPORT_FORMAT, "made_at": now.isoformat(), "person": subject.id, "name": subject.name}
     # Cut off the header's closing brace, so that the tables can follow in the same object.
     yield json.dumps(header, ensure_ascii=False, indent=1)[:-2] + ',\n "tables": {'
-    has_output = False
-    for done, description in enumerate(PERSONAL, 1):
-        for chunk in _export_table(session, description, subject, include_mentions=include_mentions):
-            # Each table begins with a comma, which the first table must not have.
-            yield chunk if has_output or chunk[0] != "," else chunk[1:]
-            has_output = True
+    separator = ""
+    for done, description in enumerate(INVENTORY, 1):
+        rows = list(_own_parts(session, description, subject, mask, answers))
+        lines = list(_mentioning_lines(cells[description.table], mask, answers))
+        if rows or lines:
+            metadata = {"why": description.purpose, "basis": description.basis, "kept": description.retention}
+            content = json.dumps(metadata | {"rows": rows, "mentions": lines}, ensure_ascii=False, indent=1)
+            yield f"{separator}\n  {json.dumps(description.table)}: {content}"
+            separator = ","
         if progress is not None:
-            progress(done, len(PERSONAL))
+            progress(done, len(INVENTORY))
     yield "\n }\n}\n"
 
 
@@ -67,28 +88,35 @@ def counts(session: Session, subject: DataSubject) -> dict[str, int]:
     return {name: number for name, number in row_counts.items() if number}
 
 
-def _export_table(
-    session: Session, description: TableDescription, subject: DataSubject, *, include_mentions: bool
-) -> Iterator[str]:
-    conditions = [
-        person_rows.belongs_to(description, subject),
-        person_rows.mentions(session, description, subject) if include_mentions else None,
-    ]
-    applicable = [condition for condition in conditions if condition is not None]
-    if not applicable:
+def _own_parts(
+    session: Session, description: TableDescription, subject: DataSubject, mask: OtherPeopleMask, answers: Answers
+) -> Iterator[Mapping[str, object]]:
+    """Yield the person's part of each row that has their ID."""
+    condition = person_rows.belongs_to(description, subject)
+    if condition is None or description.treatment is Treatment.NONE:
         return
-    metadata = {"why": description.purpose, "basis": description.basis, "kept": description.retention}
-    hidden = (
-        ()
-        if include_mentions or description.table in _TABLES_WITH_OWN_DATA
-        else description.columns_of_kind(ColumnKind.DATA)
-    )
-    opening = json.dumps(metadata, ensure_ascii=False)[:-1]
-    separator = ""
-    for row in person_rows.iter_rows(session, description, or_(*applicable), hidden=hidden):
-        if not separator:
-            yield f',\n  {json.dumps(description.table)}: {opening}, "rows": ['
-        yield f"{separator}\n   {json.dumps(row, ensure_ascii=False)}"
-        separator = ","
-    if separator:
-        yield "]}"
+    hidden = [*_LISTS_OF_PEOPLE.get(description.table, ())]
+    if description.table not in _TABLES_WITH_OWN_DATA:
+        hidden += description.columns_of_kind(ColumnKind.DATA)
+    people = description.columns_of_kind(ColumnKind.PERSON)
+    texts = description.columns_of_kind(*person_rows.FREE_TEXT_KINDS, ColumnKind.PLAIN)
+    keys = person_rows.table_of(description).primary_key.columns.keys()
+    own_ids = {subject.id, f"u:{subject.id}", f"h:{subject.id}"}
+    for row in person_rows.iter_rows(session, description, condition, hidden=hidden):
+        part = {name: value for name, value in row.items() if name not in people or not value or value in own_ids}
+        # A row is about the person in its first such column. The others only recorded, answered or stood in.
+        if people and row[people[0]] and people[0] not in part:
+            yield {name: value for name, value in part.items() if name in (*people, *keys) or _is_moment(name)}
+        else:
+            yield {name: mask.in_own(value, answers) if name in texts else value for name, value in part.items()}
+
+
+def _is_moment(column: str) -> bool:
+    return column == "at" or column.endswith("_at")
+
+
+def _mentioning_lines(cells: Sequence[Cell], mask: OtherPeopleMask, answers: Answers) -> Iterator[Mapping[str, str]]:
+    for cell in cells:
+        lines = (line for found in cell.texts for line in mask.lines_about_person(found.text, found.passages, answers))
+        for line in dict.fromkeys(lines):
+            yield {"record": cell.record, "column": cell.column, "text": line}

@@ -10,15 +10,23 @@ from typing_extensions import override
 
 from saanphaen.web.administration.privacy.person import DataSubject
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.inputs import Code, Flag
+from saanphaen.web.core.inputs import ByKey, Code, Flag
 from saanphaen.web.core.record_forms import Form, LongText, Text
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 
 MAX_NAMES_LENGTH: Final = 2_000
+PASSAGE_PREFIX: Final = "passage-"
 
 
 class LoggedActionForm(Form):
-    """An action on a person's data, which needs a reason."""
+    """An action on a person's data, which needs a reason, and an answer for each doubtful passage."""
+
+    is_confirmed = Flag(name="sure")
+    passages = ByKey(PASSAGE_PREFIX)
+
+    def answers(self) -> dict[str, bool]:
+        """Return, for each answered passage, whether it is about the person."""
+        return {key: answer == "yes" for key, answer in self.passages.items() if answer in ("yes", "no")}
 
     @override
     def check(self, _read: Reading, /) -> None:
@@ -45,11 +53,10 @@ class AnonymisationForm(LoggedActionForm):
     also = LongText(_l("Other spellings of the name, one per line"), limit=MAX_NAMES_LENGTH, required=False, height=2)
     # Stored texts are searched for these exact spellings, so they must not be normalised.
     spellings = Code(name="also")
-    is_confirmed = Flag(name="sure")
 
     def __init__(self, subject: DataSubject) -> None:
         super().__init__(instance="anonymise")
-        self.change("also", hint=_("Searching for: %(names)s", names=", ".join(subject.names)))
+        self.change("also", hint=_("Searching for: %(names)s", names=", ".join(subject.names + subject.addresses)))
 
     def other_names(self) -> list[str]:
         """Return the other spellings of the name."""

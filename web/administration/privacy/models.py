@@ -28,3 +28,5 @@ class PrivacyAction(Base):
     capacity: Mapped[str] = mapped_column(String(100))
     reason: Mapped[str] = mapped_column(Text())
     counts: Mapped[str] = mapped_column(Text())  # JSON: table → rows
+    # JSON: the keys of the doubtful passages that were erased, for a restore to repeat. None if nobody was asked.
+    passages: Mapped[str | None] = mapped_column(Text())

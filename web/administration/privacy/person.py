@@ -1,25 +1,27 @@
-"""Identifies the person whose data is exported or anonymised, and the spellings of their name."""
+"""Identifies the person whose data is exported or anonymised, with every name and address that they have had."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Final
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from saanphaen.web.administration.privacy.tables import table
 from saanphaen.workflows.core.errors import DomainError
-from saanphaen.workflows.organization.models import Person
-from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX, corrections_of
+from saanphaen.workflows.imports.readers.values.name_titles import split_title
+from saanphaen.workflows.organization.models import Person, RegisterCorrection
+from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
 
-_TITLES: Final = re.compile(
-    r"^(?:นางสาว|นาย|นาง|น\.ส\.|ดร\.|ผศ\.|รศ\.|ศ\.|ว่าที่ร้อยตรี|ว่าที่ ร\.ต\.|ร้อยตรี|ร้อยโท|ร้อยเอก"
-    r"|พันตรี|พันโท|พันเอก|พล\S*|ม\.ล\.|ม\.ร\.ว\.|Mr\.?|Mrs\.?|Ms\.?)\s*"
-)
 _REMARK: Final = re.compile(r"\s*\([^()]*\)\s*$")
 MIN_NAME_LENGTH: Final = 5
+IDENTIFYING_COLUMNS: Final = ("name", "email")
+"""The columns of the register whose corrections hold a person's former names and addresses."""
+ADDRESS: Final = re.compile(r"(?<![\w.+%-])\w[\w.+%'-]*@[\w-]+(?:\.[\w-]+)+", re.ASCII)  # somchai.j@nan.go.th
 ERASED_ID: Final = re.compile(re.escape(ANONYMISED_NAME_PREFIX) + r"[0-9A-F]{8}\]")
 """Matches the reference that replaces an anonymised name. Its number is random and cannot be traced."""
 
@@ -36,7 +38,7 @@ class PersonUnknown(DomainError):
 
 @dataclass(frozen=True, slots=True)
 class DataSubject:
-    """A data subject and the names to search for, longest first.
+    """A data subject and the names and email addresses to search for, longest first.
 
     `id` is empty for somebody who is not in the staff register and is only mentioned in texts.
     """
@@ -44,6 +46,7 @@ class DataSubject:
     id: str
     name: str
     names: tuple[str, ...]
+    addresses: tuple[str, ...] = ()
 
     @property
     def is_erased(self) -> bool:
@@ -52,7 +55,7 @@ class DataSubject:
 
 
 def find_subject(session: Session, person_id: str, *, other_names: Sequence[str] = ()) -> DataSubject:
-    """Return a person with their registered name, that name without a title, former names and `other_names`.
+    """Return a person with all their present and former names and addresses, and `other_names`.
 
     Raises:
         PersonUnknown: There is no person with this ID.
@@ -62,26 +65,41 @@ def find_subject(session: Session, person_id: str, *, other_names: Sequence[str]
         raise PersonUnknown(
             f"Expected a person of the organisation, but {person_id!r} was not found.", person=person_id
         )
-    earlier = [row.before for row in corrections_of(session, person) if row.what == "name"]
-    return DataSubject(person.id, person.name, _name_variants(person.name, [*other_names, *earlier]))
+    accounts, channels = table("web_account").c, table("note_address").c
+    corrections = select(RegisterCorrection.before).filter_by(person_id=person_id)
+    contacts = [
+        *session.scalars(select(accounts.login).where(accounts.person_id == person_id)),
+        *session.scalars(select(channels.address).where(channels.person_id == person_id)),
+    ]
+    spellings = [
+        person.name,
+        person.email or "",
+        *other_names,
+        *session.scalars(corrections.where(RegisterCorrection.what.in_(IDENTIFYING_COLUMNS))),
+        *(contact for contact in contacts if contact and ADDRESS.fullmatch(contact)),
+    ]
+    return _subject(person.id, person.name, spellings)
 
 
 def named_subject(name: str, *, other_names: Sequence[str] = ()) -> DataSubject:
     """Return a subject who is not in the staff register, such as a speaker or guest at a consultation."""
-    return DataSubject("", name.strip(), _name_variants(name.strip(), other_names))
+    return _subject("", name.strip(), [name, *other_names])
 
 
-def _name_variants(name: str, other_names: Sequence[str]) -> tuple[str, ...]:
-    if ERASED_ID.fullmatch(name):
-        return ()
-    variants = {name, *(other.strip() for other in other_names)}
-    for full_name in (name, _REMARK.sub("", name)):
-        without_title = _TITLES.sub("", full_name).strip()
-        if " " in without_title:  # A single word could be somebody else's name, or an ordinary word.
-            variants |= {full_name, without_title}
-    return tuple(
-        sorted(
-            (variant for variant in variants if len(variant) >= MIN_NAME_LENGTH),
-            key=lambda variant: (-len(variant), variant),
-        )
-    )
+def bare_name(name: str) -> str:
+    """Return a name without its titles and without a remark in brackets, with single spaces."""
+    return " ".join(split_title(_REMARK.sub("", name))[1].split())
+
+
+def _subject(person_id: str, name: str, spellings: Iterable[str]) -> DataSubject:
+    texts = {" ".join(text.split()) for text in spellings if not ERASED_ID.search(text)}
+    addresses = {text for text in texts if ADDRESS.fullmatch(text)}
+    names = texts - addresses
+    # A single word without its title could be an ordinary word.
+    names |= {bare for bare in map(bare_name, names) if " " in bare}
+    long_enough = {text for text in names if len(text) >= MIN_NAME_LENGTH}
+    return DataSubject(person_id, name, _longest_first(long_enough), _longest_first(set(map(str.lower, addresses))))
+
+
+def _longest_first(texts: set[str]) -> tuple[str, ...]:
+    return tuple(sorted(texts, key=lambda text: (-len(text), text)))

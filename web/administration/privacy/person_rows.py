@@ -1,8 +1,7 @@
-"""Finds the rows that belong to a person or mention their name, in all tables of the inventory."""
+"""Finds the rows that belong to a person, in all tables of the inventory."""
 
 from __future__ import annotations
 
-import json
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from decimal import Decimal
 from typing import Any, Final
@@ -10,6 +9,7 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, Row, Table, Text, cast, func, literal, or_, select
 from sqlalchemy.orm import Session
 
+from saanphaen.engine import UnitOfWork
 from saanphaen.web.administration.privacy.person import DataSubject
 from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, TableDescription
 from saanphaen.web.administration.privacy.tables import table
@@ -43,20 +43,12 @@ def belongs_to(description: TableDescription, subject: DataSubject) -> ColumnEle
     return or_(*conditions) if conditions else None
 
 
-def mentions(session: Session, description: TableDescription, subject: DataSubject) -> ColumnElement[bool] | None:
-    """Return the SQL condition for rows whose texts contain the person's name, or None if none can."""
-    sql_table = table_of(description)
-    conditions = [
-        contains_text(session, sql_table.c[column], as_stored(description, column, name))
-        for column in description.columns_of_kind(*FREE_TEXT_KINDS)
-        for name in subject.names
-    ]
-    return or_(*conditions) if conditions else None
-
-
-def as_stored(description: TableDescription, column: str, text: str) -> str:
-    """Return a text as a column stores it, which means escaped if the column holds JSON."""
-    return json.dumps(text, ensure_ascii=False)[1:-1] if description.columns[column] is ColumnKind.DATA else text
+def erasable_rows(read: UnitOfWork, description: TableDescription, subject: DataSubject) -> ColumnElement[bool] | None:
+    """Return the condition for the person's own rows, except those that the inventory keeps."""
+    condition = belongs_to(description, subject)
+    if condition is not None and description.kept_rows is not None:
+        return condition & ~description.kept_rows(read, subject.id)
+    return condition
 
 
 def contains_text(session: Session, column: ColumnElement[Any], text: str) -> ColumnElement[bool]:

@@ -15,6 +15,7 @@ from saanphaen.web.administration.operations.deletion_guard import ensure_may_de
 from saanphaen.web.administration.operations.errors import DeletionPaused
 from saanphaen.web.administration.privacy.index_cleanup import clean_after_purge
 from saanphaen.web.administration.privacy.models import PrivacyAction
+from saanphaen.web.administration.privacy.restore_copies import expired_restore_copies
 from saanphaen.web.administration.privacy.tables import table
 from saanphaen.web.administration.privacy.unused_files import count_expired_files, purge_erased_files, purge_files
 from saanphaen.web.core.config.settings import Settings
@@ -35,6 +36,7 @@ from saanphaen.workflows.plans.documents.book_jobs import DRAFT_BOOK_RETENTION
 
 _ROWS_PER_BATCH: Final = 1_000
 _ADDRESS_LOGS: Final = "address_log_files"
+_RESTORE_COPIES: Final = "restore_copies"
 Progress = Callable[[int, int], None]
 
 
@@ -97,6 +99,7 @@ def count_expired(engine: ProcessEngine, settings: Settings, store: DirectorySto
     """Count the expired rows and files without changing anything."""
     with engine.reading() as read:
         counts = [ExpiredCount(rule.table, _count(read.session, rule)) for rule in rules(settings, read.now)]
+        counts.append(ExpiredCount(_RESTORE_COPIES, len(expired_restore_copies(read))))
     counts.append(ExpiredCount(_ADDRESS_LOGS, len(expired_address_logs(settings.data_dir, SystemClock().now()))))
     return [*counts, ExpiredCount("files", count_expired_files(engine, store))]
 
@@ -118,6 +121,7 @@ def purge_expired(
     with engine.reading() as read:
         retention_rules = rules(settings, read.now)
         total = sum(_count(read.session, rule) for rule in retention_rules)
+        copies = expired_restore_copies(read)
     counts: list[ExpiredCount] = []
     removed = 0
     for rule in retention_rules:
@@ -129,9 +133,9 @@ def purge_expired(
                 progress(removed, max(total, removed))
         counts.append(ExpiredCount(rule.table, count))
     address_logs = expired_address_logs(settings.data_dir, SystemClock().now())
-    for path in address_logs:
+    for path in (*address_logs, *copies):
         path.unlink(missing_ok=True)
-    counts.append(ExpiredCount(_ADDRESS_LOGS, len(address_logs)))
+    counts += [ExpiredCount(_RESTORE_COPIES, len(copies)), ExpiredCount(_ADDRESS_LOGS, len(address_logs))]
     clean_after_purge(engine)
     return [*counts, ExpiredCount("files", purge_files(engine, store))]
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from flask import Blueprint, Response, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
@@ -12,22 +12,28 @@ from sqlalchemy import select
 from werkzeug.wrappers import Response as AnyResponse
 
 from saanphaen.web.administration.privacy.exports import counts, export
-from saanphaen.web.administration.privacy.forms import AnonymisationForm, ExportForm
+from saanphaen.web.administration.privacy.forms import PASSAGE_PREFIX, AnonymisationForm, ExportForm, LoggedActionForm
 from saanphaen.web.administration.privacy.index_cleanup import clean_after_erasure
 from saanphaen.web.administration.privacy.labels import RETENTION_LABELS, TABLE_LABELS
+from saanphaen.web.administration.privacy.mentions import Mentions, PassagesUndecided, find_mentions
 from saanphaen.web.administration.privacy.person import DataSubject, find_subject
+from saanphaen.web.administration.privacy.request_log import logged_requests
 from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
 from saanphaen.web.core.forms.confirm_effects import sent_again
 from saanphaen.web.core.forms.people_picker import whole_register
 from saanphaen.web.core.http.downloads import download
-from saanphaen.web.core.inputs import Action, SearchText
+from saanphaen.web.core.inputs import Action, Query, RecordId, SearchText
+from saanphaen.web.core.pagination import cursor_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
-from saanphaen.web.core.permissions.route_guards import requires_role, signed_in
+from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor, requires_role, signed_in
 from saanphaen.web.core.task_forms import Hits, Option
 from saanphaen.web.core.text.formatting import long_date
 from saanphaen.workflows.organization.models import HAS_LEFT, Person
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
+
+if TYPE_CHECKING:
+    from saanphaen.web.administration.privacy.anonymisation import AnonymisationPreview
 
 MAX_RESULTS: Final = 50
 blueprint = Blueprint("privacy", __name__)
@@ -38,6 +44,12 @@ class PersonSearch(Action):
     """The name or ID to search for."""
 
     name = SearchText(limit=100)
+
+
+class RequestsPage(Query):
+    """The last entry of the previous page."""
+
+    before = RecordId()
 
 
 @blueprint.get("/my-data")
@@ -67,7 +79,7 @@ def my_file() -> Response:
     def record_and_export(uow: Reading) -> str:
         subject = find_subject(uow.session, current_user.person_id)
         record_privacy_action(uow, "export", subject, reason="own", counts=counts(uow.session, subject))
-        return "".join(export(uow.session, subject, uow.now, include_mentions=False))
+        return "".join(export(uow.session, subject, uow.now))
 
     return _as_file(transact(record_and_export))
 
@@ -115,6 +127,17 @@ def _former_staff(read: Reading) -> Hits:
     return Hits(options[:MAX_RESULTS], more=len(people) > MAX_RESULTS)
 
 
+@blueprint.get("/privacy-requests")
+@requires_admin_or_auditor
+@describe_route(_l("Exports and anonymisations"), expect.ADMINS_AND_AUDITORS)
+def requests() -> str:
+    """List all exports and anonymisations, with who made them, when and why."""
+    with reading() as read:
+        entries = logged_requests(read.session, before=RequestsPage().before, limit=MAX_RESULTS + 1)
+        entries, page = cursor_page("before", entries, MAX_RESULTS, lambda entry: entry.id)
+        return render_template("privacy/requests.html", entries=entries, page=page)
+
+
 @blueprint.get("/privacy/<person_id>")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("View a person's data"), expect.RECORD_ADMINS)
@@ -135,8 +158,14 @@ def file(person_id: str) -> Response | tuple[str, int]:
     def record_and_export(uow: Reading) -> str:
         subject = find_subject(uow.session, person_id)
         record_privacy_action(uow, "export", subject, reason=form.reason, counts=counts(uow.session, subject))
-        return "".join(export(uow.session, subject, uow.now, include_mentions=True))
+        mentions = find_mentions(uow, subject)
+        return "".join(export(uow.session, subject, uow.now, mentions=mentions, answers=form.answers()))
 
+    if form.validate():
+        with reading() as read:
+            found = find_mentions(read, find_subject(read.session, person_id))
+            if found.undecided(form.answers(), for_erasure=False):
+                return _confirmation_page(form, found)
     if saved := form.submit(record_and_export):
         return _as_file(saved.result)
     return _person_page(person_id, export_form=form), form.status
@@ -155,13 +184,13 @@ def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
     def subject_in(read: Reading) -> DataSubject:
         return find_subject(read.session, person_id, other_names=form.other_names())
 
-    if form.validate() and not form.is_confirmed:
+    if form.validate():
         with reading() as read:
-            subject = subject_in(read)
-            context = {"subject": subject, "found": preview(read, subject), "words": TABLE_LABELS, "request_form": form}
-            # The confirmation page sends the same form again, with `sure` added.
-            return render_template("privacy/confirm.html", sent=sent_again({"sure": "1"}), **context), 422
-    if saved := form.submit(lambda uow: anonymise(uow, subject_in(uow), reason=form.reason)):
+            impact = preview(read, subject_in(read))
+            has_open_questions = bool(impact.mentions.undecided(form.answers(), for_erasure=True))
+            if impact.is_possible and (has_open_questions or not form.is_confirmed):
+                return _confirmation_page(form, impact.mentions, impact)
+    if saved := form.submit(lambda uow: anonymise(uow, subject_in(uow), reason=form.reason, answers=form.answers())):
         clean_after_erasure(composition().engine)
         flash(
             _("The person has been anonymised. Their name was replaced with %(ref)s.", ref=saved.result.reference),
@@ -169,6 +198,26 @@ def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
         )
         return redirect(url_for("privacy.index"), code=303)
     return _person_page(person_id, anonymisation_form=form), 422
+
+
+def _confirmation_page(
+    form: LoggedActionForm, mentions: Mentions, impact: AnonymisationPreview | None = None
+) -> tuple[str, int]:
+    """Ask about each doubtful passage. For an anonymisation, `impact` also says what goes and what stays."""
+    # The page sends the same form again, with `sure` and the answers added.
+    sent = [(name, value) for name, value in sent_again({"sure": "1"}) if not name.startswith(PASSAGE_PREFIX)]
+    page = render_template(
+        "privacy/confirm.html",
+        sent=sent,
+        subject=mentions.subject,
+        found=impact,
+        doubts=mentions.questions(for_erasure=impact is not None),
+        passage_prefix=PASSAGE_PREFIX,
+        error=_(PassagesUndecided.user_message) if form.is_confirmed else "",
+        words=TABLE_LABELS,
+        request_form=form,
+    )
+    return page, 422
 
 
 def _person_page(
@@ -185,6 +234,7 @@ def _person_page(
             found=impact,
             positions=[directory().group_title(read.session, position) for position in impact.positions],
             own=counts(read.session, subject),
+            entries=logged_requests(read.session, person_id=subject.id, limit=MAX_RESULTS),
             words=TABLE_LABELS,
             retention_labels=RETENTION_LABELS,
             export_form=export_form or ExportForm(instance="export"),

@@ -45,7 +45,7 @@ _COLUMNS: Final = {
     "data_release": "id measure_id withdrawn reason recorded_at",
     "delivery_release": "id year_id recorded_at ended_at",
     "partnership": "id unit state is_public revision",
-    "web_privacy_act": "at kind person_id actor capacity reason counts",
+    "web_privacy_act": "at kind person_id actor capacity reason counts passages",
     "content_change": "at old new",
 }
 _ONLY_WHERE: Final = {

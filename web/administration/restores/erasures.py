@@ -9,8 +9,9 @@ from sqlalchemy import select
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.administration.privacy.anonymisation import erase_subject, new_reference
+from saanphaen.web.administration.privacy.mentions import find_mentions
 from saanphaen.web.administration.privacy.models import PrivacyAction
-from saanphaen.web.administration.privacy.person import ERASED_ID, DataSubject, find_subject
+from saanphaen.web.administration.privacy.person import ERASED_ID, DataSubject, find_subject, named_subject
 from saanphaen.web.administration.privacy.tables import table
 from saanphaen.web.administration.restores.accounts import REASON
 from saanphaen.web.administration.restores.decisions import Decisions, Row, TableReader, moment, row_values
@@ -45,15 +46,29 @@ def repeat_anonymisations(uow: UnitOfWork, later: Decisions, acts: list[Row]) ->
             continue
         subject = find_subject(uow.session, row["id"], other_names=names.pop(reference, ()))
         if not subject.is_erased:
-            erase_subject(uow, subject, reference, reason=REASON)
+            _erase_again(uow, subject, reference, acts)
             carried[Carried.PEOPLE] += 1
     for reference, spellings in names.items():
-        longest_first = tuple(sorted(spellings, key=len, reverse=True))
-        erase_subject(uow, DataSubject("", longest_first[0], longest_first), reference, reason=REASON)
+        _erase_again(uow, named_subject(spellings[0], other_names=spellings), reference, acts)
         carried[Carried.NAMES] += 1
     uow.session.add_all(PrivacyAction(**row_values("web_privacy_act", act)) for act in acts)
     uow.session.flush()
     return carried
+
+
+def _erase_again(uow: UnitOfWork, subject: DataSubject, reference: str, acts: list[Row]) -> None:
+    """Erase a name, and decide each doubtful passage as the administrator did.
+
+    If an anonymisation asked nobody, only the passages that name another member of staff stay.
+    """
+    logged = [act.get("passages") for act in acts if act["person_id"] == subject.id]
+    erased = {key for keys in logged for key in json.loads(keys or "[]")}
+    mentions = find_mentions(uow, subject)
+    answers = {
+        passage.key: passage.key in erased or (None in logged and not passage.others)
+        for passage in (question.passage for question in mentions.questions(for_erasure=True))
+    }
+    erase_subject(uow, mentions, reference, answers=answers, reason=REASON)
 
 
 def repeat_withdrawals(uow: UnitOfWork, later: Decisions, *, is_complete: bool) -> Counter[Carried]:

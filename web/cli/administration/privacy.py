@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import click
 
@@ -13,6 +13,8 @@ from saanphaen.web.cli.output import print_line, print_table, progress
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
+    from saanphaen.web.administration.privacy.anonymisation import AnonymisationPreview
+    from saanphaen.web.administration.privacy.mentions import Question
     from saanphaen.web.administration.privacy.person import DataSubject
 
 _also_option = click.option(
@@ -41,26 +43,31 @@ def command() -> None:
 def export(*, person: str, named: bool, also: tuple[str, ...], out: Path, reason: str) -> None:
     """Export all data about one person.
 
-    PERSON is the person's id in the staff register. The output file is readable only by you.
+    PERSON is the person's id in the staff register. The output file is readable only by you. The command asks
+    about each passage that could be somebody else's.
     """
     import os
 
     from saanphaen.web.administration.privacy.anonymisation import record_privacy_action
     from saanphaen.web.administration.privacy.exports import counts
     from saanphaen.web.administration.privacy.exports import export as export_chunks
+    from saanphaen.web.administration.privacy.mentions import find_mentions
     from saanphaen.web.cli.context import open_installation
 
     find = _subject_finder(person, also, named=named)
-    with open_installation() as engine, progress("Exporting") as report_progress:
+    with open_installation() as engine:
+        with engine.reading() as read:
+            subject = find(read.session)
+            mentions = find_mentions(read, subject)
+        answers = _ask(mentions.questions(for_erasure=False))
         with engine.unit_of_work() as uow:
-            subject = find(uow.session)
             row_counts = counts(uow.session, subject)
             record_privacy_action(uow, "export", subject, reason=reason, counts=row_counts)
-        with engine.reading() as read:
+        with progress("Exporting") as report_progress, engine.reading() as read:
             descriptor = os.open(out, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
             with os.fdopen(descriptor, "w", encoding="utf-8") as file:
                 for chunk in export_chunks(
-                    read.session, subject, read.now, include_mentions=True, progress=report_progress
+                    read.session, subject, read.now, mentions=mentions, answers=answers, progress=report_progress
                 ):
                     file.write(chunk)
     total_rows = sum(row_counts.values())
@@ -81,7 +88,8 @@ def anonymise(*, person: str, named: bool, also: tuple[str, ...], reason: str, y
     """Remove a person's identity from the stored data.
 
     The command first shows what it will remove and what the law requires it to keep. The audit log still verifies
-    afterwards. A person who holds a position or has open tasks cannot be anonymised.
+    afterwards. It asks about each passage that could be somebody else's, even with --yes. A person with a present or
+    future position, or with open tasks, cannot be anonymised.
     """
     from saanphaen.web.administration.privacy.anonymisation import anonymise as anonymise_subject
     from saanphaen.web.administration.privacy.anonymisation import preview
@@ -93,10 +101,11 @@ def anonymise(*, person: str, named: bool, also: tuple[str, ...], reason: str, y
         with engine.reading() as read:
             impact = preview(read, find(read.session))
         _print_preview(impact)
+        answers = _ask(impact.mentions.questions(for_erasure=True)) if impact.is_possible else {}
         if not yes:
             click.confirm("Take the person out? This cannot be undone", abort=True)
         with progress("Taking out") as report_progress, engine.unit_of_work() as uow:
-            result = anonymise_subject(uow, find(uow.session), reason=reason, progress=report_progress)
+            result = anonymise_subject(uow, find(uow.session), reason=reason, answers=answers, progress=report_progress)
         clean_after_erasure(engine)
     print_line(f"Done: the name gave way to {result.reference} in {sum(result.counts.values())} rows.")
 
@@ -156,7 +165,7 @@ def _subject_finder(person: str, also: tuple[str, ...], *, named: bool) -> Calla
     return lambda session: find_subject(session, person, other_names=also)
 
 
-def _print_preview(impact: Any) -> None:
+def _print_preview(impact: AnonymisationPreview) -> None:
     """Print what anonymisation would do to the person's rows in each table (`shares`)."""
     rows = [
         (share.table, share.rows, "stays by law" if share in impact.rows_kept_by_law else share.treatment)
@@ -164,4 +173,23 @@ def _print_preview(impact: Any) -> None:
     ]
     print_table("", ("table", "rows", "what becomes of them"), rows, right=("rows",))
     if impact.subject.names:
-        print_line(f"Names looked for: {'; '.join(impact.subject.names)}")
+        print_line(f"Names looked for: {'; '.join(impact.subject.names + impact.subject.addresses)}")
+    for cell in impact.kept_records:
+        print_line(f"Keeps the name: {cell.description.table} {cell.record}, in {cell.column}")
+    for name in impact.kept_files:
+        print_line(f"Submitted file that stays unchanged: {name}")
+    for name in impact.restore_copies:
+        print_line(f"Copy from a restore that will be deleted: {name}")
+
+
+def _ask(questions: Sequence[Question]) -> dict[str, bool]:
+    """Ask for each doubtful passage whether it is about the person."""
+    answers = {}
+    for question in questions:
+        passage = question.passage
+        print_line(f"{question.cell.description.table} {question.cell.record}: {question.neighbours}")
+        print_line(f"  {passage.before}>>{passage.text}<<{passage.after}")
+        if passage.others:
+            print_line(f"  It could also be: {'; '.join(passage.others)}")
+        answers[passage.key] = click.confirm("Is this the person?", default=None)
+    return answers

@@ -18,7 +18,7 @@ from saanphaen.web.core.text.formatting import bangkok_date, long_date, short_da
 from saanphaen.web.core.users.former_names import HistoricalNames
 from saanphaen.workflows.organization.approvals.authors import authors_of_endings, authors_of_terms
 from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
-from saanphaen.workflows.organization.positions.corrections import UNLOGGED_COLUMNS
+from saanphaen.workflows.organization.positions.corrections import UNSHOWN_COLUMNS
 
 _END_FIELDS: Final = frozenset({"valid_to", "left_at"})
 _TIMESTAMP_FIELDS: Final = _END_FIELDS | {"valid_from", "closed_at"}
@@ -136,7 +136,7 @@ def describe_corrections(rows: Sequence[RegisterCorrection]) -> list[CorrectionV
 
 def _format_stored_value(field_name: str, stored: str | None) -> str:
     """Format a stored value of the register, or return "" if it is no longer known."""
-    if stored is None or field_name in UNLOGGED_COLUMNS:
+    if stored is None or field_name in UNSHOWN_COLUMNS:
         return ""
     if field_name == "owes_data":
         return str(_("yes") if stored == str(True) else _("no"))

@@ -5,13 +5,13 @@ A field's answer names its file, as in `case-file:12`. The answer alone grants n
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import ColumnElement, Text, cast, exists, func, select
 
-from saanphaen.engine import EngineTables, Task, TaskState
+from saanphaen.engine import EngineTables, HistoryEntry, Task, TaskState
 from saanphaen.workflows.core.files.errors import FileRefused
 from saanphaen.workflows.core.form_values import mapping
 from saanphaen.workflows.deadlines.conversation.models import CaseFile
@@ -102,22 +102,25 @@ def files_in_use(read: UnitOfWork, author: str) -> ColumnElement[bool]:
 
 
 def _submitted_file_ids(read: UnitOfWork, author: str) -> set[int]:
-    """Return a person's files that a completed form names. Replaced and abandoned uploads are left out.
-
-    If an instance has more completions than are read, all of its files count, because an earlier form may name them.
-    """
+    """Return a person's files that a completed form names. Replaced and abandoned uploads are left out."""
     query = select(CaseFile.id, TASKS.c.instance_id).join(TASKS, TASKS.c.id == CaseFile.task_id)
-    by_instance: dict[str, list[int]] = {}
-    for file_id, instance_id in read.session.execute(query.where(CaseFile.author == author)):
-        by_instance.setdefault(str(instance_id), []).append(file_id)
-    submitted: set[int] = set()
-    for instance, file_ids in by_instance.items():
-        entries = read.history.latest(instance, limit=_MAX_COMPLETIONS_READ, kinds=("task_completed",))
-        forms = (mapping(entry.details.get("variables")) for entry in entries)
-        answers = {answer for form in forms for answer in form.values() if is_file_answer(answer)}
-        has_unread_forms = len(entries) >= _MAX_COMPLETIONS_READ
-        submitted.update(file_id for file_id in file_ids if has_unread_forms or file_answer(file_id) in answers)
-    return submitted
+    files = read.session.execute(query.where(CaseFile.author == author)).all()
+    answers = {
+        answer
+        for instance in {str(instance_id) for _file_id, instance_id in files}
+        for entry in _completions(read, instance)
+        for answer in mapping(entry.details.get("variables")).values()
+        if is_file_answer(answer)
+    }
+    return {file_id for file_id, _instance_id in files if file_answer(file_id) in answers}
+
+
+def _completions(read: UnitOfWork, instance_id: str) -> Iterator[HistoryEntry]:
+    """Yield the audit entries of all tasks that were completed in an instance, oldest first."""
+    last_seq = 0
+    while entries := read.history.of_instance(instance_id, after=last_seq, kinds=("task_completed",)):
+        yield from entries
+        last_seq = entries[-1].seq
 
 
 def may_read_files(task: Task, person: str, positions: Collection[str]) -> bool:

@@ -14,8 +14,8 @@ from saanphaen.engine import Actor, PreparedOfSome
 from saanphaen.workflows.core.database.read_cache import once_per_key
 from saanphaen.workflows.organization.models import Person, PositionAppointment, RegisterCorrection, Unit
 
-UNLOGGED_COLUMNS: Final = frozenset({"email"})
-"""Columns whose values a correction does not record, because nobody needs an old email address."""
+UNSHOWN_COLUMNS: Final = frozenset({"email"})
+"""Columns whose corrected values no page shows. An old address is kept only so that an erasure can find it."""
 
 ANONYMISED_NAME_PREFIX: Final = "[บุคคล "
 """The start of the placeholder that replaces an anonymised name."""
@@ -61,8 +61,8 @@ def apply_corrections(
                 unit=row.code if isinstance(row, Unit) else None,
                 person_id=person,
                 what=column,
-                before=_logged_value(column, before),
-                after=_logged_value(column, values[column]),
+                before=_logged_value(before),
+                after=_logged_value(values[column]),
                 reason=reason.strip(),
                 recorded_at=now,
                 recorded_by=actor.id,
@@ -74,8 +74,8 @@ def apply_corrections(
     return changed
 
 
-def _logged_value(column: str, value: object) -> str:
-    return "" if value is None or column in UNLOGGED_COLUMNS else str(value)
+def _logged_value(value: object) -> str:
+    return "" if value is None else str(value)
 
 
 def last_corrected_by(session: Session, row: Unit | Person, column: str) -> str | None:

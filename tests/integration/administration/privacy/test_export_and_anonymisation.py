@@ -32,6 +32,7 @@ from saanphaen.workflows.organization.models import Person, PositionAppointment
 from saanphaen.workflows.participation.invitations.models import WalkIn
 from saanphaen.workflows.plans.content.models import ContentObject
 from saanphaen.workflows.plans.models import Consultation, Decision, Document, FileRead, Opinion
+from tests.support.organization.privacy import erase_all, export_all
 from tests.support.plans.writing import add_content_object, chapter, content_of
 from tests.support.product import Product
 
@@ -164,7 +165,7 @@ def let_go(product: Product) -> None:
 
 def take_out(product: Product, reason: str = "คำขอที่ 1/2570", actor: Actor = ADMIN) -> str:
     with product.engine.unit_of_work(actor) as uow:
-        return anonymise(uow, find_subject(uow.session, PLANNER), reason=reason).reference
+        return erase_all(uow, find_subject(uow.session, PLANNER), reason=reason).reference
 
 
 def preview_of(product: Product) -> AnonymisationPreview:
@@ -305,7 +306,7 @@ def test_a_speaker_who_is_nobody_of_the_organisation_is_taken_out_by_name(produc
     leave_traces(product, "นางบัวผัน เดินดี")
 
     with product.engine.unit_of_work(ADMIN) as uow:
-        done = anonymise(uow, named_subject("นางบัวผัน เดินดี"), reason="คำขอ")
+        done = erase_all(uow, named_subject("นางบัวผัน เดินดี"), reason="คำขอ")
     assert content_of(product).items[uid].body.name == f"โดย {done.reference}", "though the plan was at hand"
 
     left = whole_database(product)
@@ -319,19 +320,17 @@ def test_an_export_holds_what_the_person_did_and_what_names_them_but_no_secret(p
     leave_traces(product, name)
 
     with product.engine.reading() as read:
-        told = json.loads(
-            "".join(export(read.session, find_subject(read.session, PLANNER), read.now, include_mentions=True))
-        )
-        mine = json.loads(
-            "".join(export(read.session, find_subject(read.session, PLANNER), read.now, include_mentions=False))
-        )
+        told = export_all(read, find_subject(read.session, PLANNER))
+        mine = json.loads("".join(export(read.session, find_subject(read.session, PLANNER), read.now)))
 
     tables = told["tables"]
     assert told["name"] == name
     assert tables["org_person"]["rows"][0]["name"] == name
     assert tables["plan_decision"]["rows"][0]["actor"] == PLANNER
     assert any(row["actor"] == PLANNER for row in tables["bpm_history"]["rows"])
-    assert {row["person_id"] for row in tables["note_notification"]["rows"]} == {PLANNER, ADMIN.id}
+    assert {row["person_id"] for row in tables["note_notification"]["rows"]} == {PLANNER}
+    assert name in [line["text"] for line in tables["note_notification"]["mentions"]]
+    assert not any(table["mentions"] for table in mine["tables"].values())
     assert "password_hash" not in tables["web_account"]["rows"][0]
     assert {row["person_id"] for row in mine["tables"]["note_notification"]["rows"]} == {PLANNER}
     assert all("variables" not in row for row in mine["tables"].get("bpm_process_instance", {"rows": []})["rows"])

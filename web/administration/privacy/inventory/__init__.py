@@ -2,8 +2,9 @@
 
 Each entry gives the purpose, legal basis, readers and retention period, and how anonymisation treats the data.
 
-A test fails if a text column is in no entry, so that no personal data is stored without a stated reason. `saanphaen
-privacy inventory` prints the inventory as a table.
+A test fails if a text column is in no entry, so that no personal data is stored without a stated reason, and exports
+and erasures search every column. List first the `person` column of whoever a row is about or was written by, because
+only that person's export has the row's texts. `saanphaen privacy inventory` prints the inventory as a table.
 """
 
 from __future__ import annotations

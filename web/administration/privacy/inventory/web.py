@@ -75,7 +75,7 @@ TABLES: Final = (
     table(
         "web_privacy_act",
         Treatment.BY_LAW,
-        "plain:kind,counts person:person_id,actor plain:capacity text:reason",
+        "plain:kind,counts,passages person:person_id,actor plain:capacity text:reason",
         ("proof of what was done with data of persons (s. 39)", LEGAL_DUTY, ADMINISTRATORS, "for good"),
     ),
     table(

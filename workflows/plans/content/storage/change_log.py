@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Mapping
+import re
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass
 from functools import cached_property
 from itertools import islice
 from typing import Any, Final, NamedTuple
 
 import orjson
-from sqlalchemy import ColumnElement, exists, false, func, insert, or_, select
-from sqlalchemy.orm import Session, aliased
+from sqlalchemy import ColumnElement, func, insert, select
+from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM
 from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER
@@ -21,7 +23,10 @@ from saanphaen.workflows.plans.content.storage.chapter_log import is_shortened, 
 from saanphaen.workflows.plans.content.storage.working_copy import IMPORT_SUFFIX, ChangeAction
 
 _ERASED: Final = "erased"
-"""The action of an entry without an object. In earlier entries, readers replace its `old` with its `new`."""
+"""The action of an entry without an object. In earlier entries, readers replace its `old` with its `new`.
+
+Its `field` lists the `Spared` passages. The entries for the spellings of one person have the same `revision`.
+"""
 _LABEL: Final = "label"
 """The action of an entry without an object. Its `new` describes the bulk change or undo that precedes it."""
 _Change: Final = ContentChange
@@ -80,6 +85,38 @@ def last_entry_id(session: Session, document_id: int) -> int:
 def parse_action(logged: str) -> ChangeAction:
     """Return the action that a value of the `act` column records."""
     return ChangeAction(logged.removesuffix(IMPORT_SUFFIX))
+
+
+class Spared(NamedTuple):
+    """A name that an erasure leaves because it is somebody else's, with the JSON text that stands around it."""
+
+    before: str
+    name: str
+    after: str
+
+
+@dataclass(frozen=True, slots=True)
+class _Erasure:
+    """The spellings of one person, JSON-escaped and without quotes, that the entries before `entry_id` hide."""
+
+    entry_id: int
+    names: set[str]
+    replacement: str
+    spared: set[Spared]
+
+    def apply(self, logged: str) -> str:
+        if not any(name in logged for name in self.names):
+            return logged
+
+        def replace(match: re.Match[str]) -> str:
+            is_spared = any(
+                name == match[0] and logged.endswith(before, 0, match.start()) and logged.startswith(after, match.end())
+                for before, name, after in self.spared
+            )
+            return match[0] if is_spared or match[0] not in self.names else self.replacement
+
+        longest_first = sorted({*self.names, *(passage.name for passage in self.spared)}, key=len, reverse=True)
+        return re.sub("|".join(map(re.escape, longest_first)), replace, logged)
 
 
 class Log:
@@ -154,21 +191,26 @@ class Log:
                     )
         return list(entries_by_id.values())
 
+    def masked(self, entry_id: int, logged: str) -> str:
+        """Return a logged JSON value without the names that were erased after the entry was written."""
+        for erasure in self._erasures:
+            logged = erasure.apply(logged) if entry_id < erasure.entry_id else logged
+        return logged
+
     def _parse_value(self, entry_id: int, logged: str | None) -> Any:
-        """Parse a logged JSON value, replacing the names that were erased after the entry was written."""
-        if logged is None:
-            return None
-        for erasure_id, name, replacement in self._erasures:
-            logged = logged.replace(name, replacement) if entry_id < erasure_id else logged
-        return orjson.loads(logged)
+        return None if logged is None else orjson.loads(self.masked(entry_id, logged))
 
     @cached_property
-    def _erasures(self) -> list[tuple[int, str, str]]:
-        """The entry id, name and replacement of each erasure. The texts are JSON-escaped, without quotes."""
-        query = select(_Change.id, _Change.old, _Change.new).where(
-            self._in_plan, _Change.uid == "", _Change.act == _ERASED
-        )
-        return sorted((entry_id, str(old)[1:-1], str(new)[1:-1]) for entry_id, old, new in self._session.execute(query))
+    def _erasures(self) -> list[_Erasure]:
+        query = select(_Change.id, _Change.revision, _Change.old, _Change.new, _Change.field)
+        query = query.where(self._in_plan, _Change.uid == "", _Change.act == _ERASED).order_by(_Change.id)
+        erasures: dict[tuple[int, int], _Erasure] = {}
+        for entry_id, number, old, new, spared in self._session.execute(query):
+            key = (number, 0 if number else entry_id)  # Without a number, each entry is an erasure of its own.
+            erasure = erasures.setdefault(key, _Erasure(entry_id, set(), str(new)[1:-1], set()))
+            erasure.names.add(str(old)[1:-1])
+            erasure.spared.update(Spared(*passage) for passage in orjson.loads(spared or "[]"))
+        return list(erasures.values())
 
 
 def erased_names(session: Session, document_id: int) -> list[str]:
@@ -177,44 +219,35 @@ def erased_names(session: Session, document_id: int) -> list[str]:
     return [orjson.loads(name) for name in session.scalars(erased) if name]
 
 
-def note_erasure(session: Session, name: str, reference: str, *, now: dt.datetime) -> None:
-    """Append an erasure entry to each log that contains a name, so that readers no longer see the name.
+def note_erasure(
+    session: Session,
+    document_id: int,
+    names: Iterable[str],
+    reference: str,
+    *,
+    spared: Iterable[Spared],
+    now: dt.datetime,
+) -> None:
+    """Append an erasure entry for each spelling of a name to a plan's log, so that readers no longer see the name.
 
-    Existing entries are not modified, and the name has already been removed from the working copies. `reference` is the
+    Existing entries are not modified, and the name has already been removed from the working copy. `reference` is the
     pseudonym that replaces the name. A log gets it only if its working copy contains it and so reveals it anyway.
     """
-    query = select(_Change.document_id, func.max(_Change.edition)).where(_shows_name(name))
-    logs = session.execute(query.group_by(_Change.document_id)).all()
-    replaced = _plans_containing(session, reference, [document_id for document_id, _edition in logs])
-    for document_id, edition in logs:
-        entry = {"document_id": document_id, "edition": edition, "uid": "", "revision": 0, "act": _ERASED, "field": ""}
-        replacement = {"old": dumps(name), "new": dumps(reference if document_id in replaced else NAME_PLACEHOLDER)}
+    in_plan = _Change.document_id == document_id
+    edition = session.scalar(select(func.max(_Change.edition)).where(in_plan))
+    number = session.scalar(select(func.count()).where(in_plan, _Change.uid == "", _Change.act == _ERASED)) or 0
+    has_reference = ContentObject.body.contains(reference, autoescape=True)
+    is_revealed = session.scalar(select(ContentObject.uid).filter_by(document_id=document_id).where(has_reference))
+    entry = {
+        "document_id": document_id,
+        "edition": edition,
+        "uid": "",
+        "revision": number + 1,
+        "act": _ERASED,
+        "field": dumps([list(passage) for passage in sorted(spared)]),
+        "new": dumps(reference if is_revealed else NAME_PLACEHOLDER),
+    }
+    for name in sorted(names):
         session.execute(
-            insert(_Change).values(**entry, **replacement, actor=SYSTEM.id, capacity=SYSTEM.capacity, at=now)
+            insert(_Change).values(**entry, old=dumps(name), actor=SYSTEM.id, capacity=SYSTEM.capacity, at=now)
         )
-
-
-def count_entries_showing(session: Session, names: Collection[str]) -> int:
-    """Count the entries of all change logs that still show one of the names."""
-    return session.scalar(select(func.count(_Change.id)).where(or_(false(), *map(_shows_name, names)))) or 0
-
-
-def _shows_name(name: str) -> ColumnElement[bool]:
-    """Return an SQL condition for the entries that contain a name which no later entry erases."""
-    escaped_name = dumps(name)[1:-1]
-    later = aliased(_Change)
-    erased = (
-        later.document_id == _Change.document_id,
-        later.uid == "",
-        later.id > _Change.id,
-        later.old == dumps(name),
-    )
-    contains_name = _Change.old.contains(escaped_name, autoescape=True) | _Change.new.contains(
-        escaped_name, autoescape=True
-    )
-    return contains_name & (_Change.act != _ERASED) & ~exists().where(*erased)
-
-
-def _plans_containing(session: Session, text: str, document_ids: Collection[int]) -> set[int]:
-    contains_text = ContentObject.document_id.in_(document_ids) & ContentObject.body.contains(text, autoescape=True)
-    return set(session.scalars(select(ContentObject.document_id).where(contains_text).distinct()))
