@@ -2,22 +2,28 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import json
+import re
 
 import pytest
+from lxml import html
 from sqlalchemy import func, select, update
 
 from saanphaen.engine import SYSTEM
 from saanphaen.web.administration.privacy.models import PrivacyAction
 from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import correct_person, register_person
 from saanphaen.workflows.plans.models import FileRead
 from tests.support.organization.demo_people import PLANNER, as_
 from tests.support.pages.page_text import words
 from tests.support.plans.plan_pages import LAMPANG, LAMPHUN, fetch, files_of, send
 from tests.support.plans.reviewing_bodies import fields_of
+from tests.support.plans.writing import DESK, add_content_object, chapter, texts_of
 from tests.support.product import Product
 
 ADMIN = "demo-th-system-admin"
+AUDITOR = "demo-th-auditor"
 AGENCY, GOVERNOR = "demo-th52-agency", "demo-th52-governor"
 
 
@@ -211,3 +217,57 @@ def test_the_file_of_another_person_is_given_with_the_reason_kept(drafting: Prod
 
 def test_an_unknown_person_is_not_found(drafting: Product) -> None:
     assert as_(drafting, ADMIN).get("/privacy/nobody").status_code == 404
+
+
+def test_the_administrator_decides_each_doubtful_passage_and_the_name_leaves_every_page(drafting: Product) -> None:
+    with drafting.engine.unit_of_work() as uow:
+        leaver = register_person(uow.session, "นางสาวมาลี ดอกไม้", email="old@nan.example").id
+        correct_person(uow.session, leaver, name="นางมาลี ผลไม้", email="new@nan.example", actor=SYSTEM, now=uow.now)
+        register_person(uow.session, "นางมาลี ผลไม้งาม")
+    lines = ["ถามคุณมาลี ดอกไม้ (old@nan.example)", "นางมาลี ผลไม้เสนอ", "นางมาลี ผลไม้งาม ค้าน"]
+    uid = add_content_object(drafting, chapter("ฝุ่น", *lines))
+    browser, action = as_(drafting, ADMIN), f"/privacy/{leaver}/anonymise"
+
+    def answered(page, form_action):
+        sent = fields_of(page, form_action)
+        for passage in html.fromstring(page.text).xpath("//fieldset[@data-passage]"):
+            is_colleague = "ค้าน" in passage.findtext(".//mark") + (passage.find(".//mark").tail or "")
+            sent[passage.find(".//input").name] = "no" if is_colleague else "yes"
+        return sent
+
+    asked = browser.post(f"/privacy/{leaver}/file", {"reason": "หนังสือที่ 12"})
+    file = browser.post(f"/privacy/{leaver}/file", answered(asked, "/file"))
+    asked = browser.post(action, {"reason": "คำขอของ นางมาลี ผลไม้"})
+    unanswered = browser.post(action, fields_of(asked, "/anonymise"))
+    assert (unanswered.status_code, name_of(drafting, leaver)) == (422, "นางมาลี ผลไม้")
+    assert unanswered.text.count('class="field-error"') == 2
+    done = browser.post(action, answered(unanswered, "/anonymise"))
+
+    reference = name_of(drafting, leaver)
+    assert (done.status_code, lines[0] in file.text, lines[1] in file.text) == (303, True, True)
+    assert "ผลไม้งาม" not in file.text
+    assert texts_of(drafting, uid) == [f"ถามคุณ{reference} ({reference})", f"{reference}เสนอ", lines[2]]
+    requests = words(as_(drafting, AUDITOR).get("/privacy-requests").text)
+    assert all(text in requests for text in ("หนังสือที่ 12", f"คำขอของ {reference}", name_of(drafting, ADMIN)))
+    visits = {
+        ADMIN: ["/privacy", f"/privacy/{leaver}", "/privacy-requests", "/approvals"],
+        AUDITOR: ["/audit/", "/audit/accounts", "/audit/authority"],
+        PLANNER: [f"{DESK}/changes", f"{DESK}/{uid}"],
+    }
+    for person, urls in visits.items():
+        for url in urls:
+            page = as_(drafting, person).get(url, follow_redirects=True)
+            assert page.status_code == 200, url
+            assert re.findall("ดอกไม้|ผลไม้(?!งาม)|(?:old|new)@nan", page.text) == [], url
+
+
+def test_a_future_position_refuses_an_anonymisation(drafting: Product) -> None:
+    with drafting.engine.unit_of_work() as uow:
+        future = update(PositionAppointment).where(PositionAppointment.person_id == AGENCY)
+        uow.session.execute(future.values(valid_from=uow.now + dt.timedelta(days=30)))
+    browser = as_(drafting, ADMIN)
+
+    refused = browser.post(f"/privacy/{AGENCY}/anonymise", {"reason": "คำขอ", "sure": "1"})
+
+    assert (refused.status_code, "บุคคลนี้ยังปฏิบัติหน้าที่อยู่" in refused.text) == (422, True)
+    assert not name_of(drafting, AGENCY).startswith("[")

@@ -173,9 +173,7 @@ class SqliteTarget:
         dump.chmod(0o600)
         copy_ownership(dump, like=self._path if is_kept else self._path.parent)
         dump.replace(self._path)
-        return (
-            f"The database that was there is kept as {old}, for 30 days or until an anonymisation." if is_kept else ""
-        )
+        return f"The database that was there is kept as {old} for at most 30 days." if is_kept else ""
 
     def _ensure_closed(self) -> None:
         """Refuse a corrupt file that another process has open.

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import json
 import stat
 from pathlib import Path
@@ -10,8 +11,10 @@ import pytest
 from click.testing import CliRunner, Result
 from sqlalchemy import update
 
+from saanphaen.engine import SystemClock
 from saanphaen.web.administration.privacy.inventory_page import as_markdown
 from saanphaen.web.cli import cli
+from saanphaen.workflows.install import open_engine
 from saanphaen.workflows.organization.models import Person, PositionAppointment
 from tests.support.plans.drafting import LAMPANG, open_drafting
 
@@ -35,8 +38,6 @@ def run(database: Path, *arguments: str, answer: str | None = None) -> Result:
 
 
 def name_in(database: Path) -> str:
-    from saanphaen.workflows.install import open_engine
-
     engine = open_engine(f"sqlite:///{database}")
     with engine.reading() as read:
         name = read.session.get_one(Person, PERSON).name
@@ -115,3 +116,31 @@ def test_the_plan_goes_on_after_its_planner_was_taken_out(database: Path, tmp_pa
 
     assert "draft" in product.open(LAMPANG)
     product.close()
+
+
+def test_a_copy_from_a_restore_goes_after_30_days_or_with_an_anonymisation(database: Path) -> None:
+    now = SystemClock().now()
+    old, recent = (Path(f"{database}.before-restore-{now - dt.timedelta(days):%Y%m%dT%H%M%S.%fZ}") for days in (31, 1))
+    for copy in (old, recent):
+        copy.write_text(name_in(database))
+
+    run(database, "privacy", "sweep", "--apply")
+    assert (old.exists(), recent.exists()) == (False, True)
+    done = run(database, "privacy", "anonymise", PERSON, "--reason", "คำขอ", "--yes")
+
+    assert (recent.name in done.output, recent.exists()) == (True, False)
+
+
+def test_the_operator_is_asked_about_a_doubtful_passage_even_with_yes(database: Path) -> None:
+    name = name_in(database)
+    engine = open_engine(f"sqlite:///{database}")
+    with engine.unit_of_work() as uow:
+        ended = update(PositionAppointment).where(PositionAppointment.person_id == PERSON)
+        uow.session.execute(ended.values(end_reason=f"{name}ย้าย"))
+    engine.close()
+    arguments = ("privacy", "anonymise", PERSON, "--reason", "คำขอ", "--yes")
+
+    assert (run(database, *arguments).exit_code, name_in(database)) == (1, name)
+    done = run(database, *arguments, answer="y\n")
+
+    assert (done.exit_code, "<<ย้าย" in done.output, name_in(database) == name) == (0, True, False)
