@@ -11,7 +11,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from saanphaen.web.administration.privacy import person_rows
-from saanphaen.web.administration.privacy.mentions import Cell, Mentions, other_people
+from saanphaen.web.administration.privacy.mentions import Cell, Mentions, other_people, passage_scope
 from saanphaen.web.administration.privacy.other_people import OtherPeopleMask
 from saanphaen.web.administration.privacy.passages import Answers, PassageFinder
 from saanphaen.web.administration.privacy.person import DataSubject
@@ -23,8 +23,17 @@ _TABLES_WITH_OWN_DATA: Final = frozenset({"web_task_draft", "note_notification",
 
 In other tables, those columns hold what everybody in a process entered.
 """
-_LISTS_OF_PEOPLE: Final = {"second_person_request": ("says",)}
-"""The text columns that describe other people, although the person wrote the row."""
+_TEXTS_ABOUT_OTHERS: Final = {
+    "second_person_request": ("says",),
+    "plan_opinion": ("on_what", "text", "public_text"),
+    "committee_meeting": ("guests",),
+    "site_visit": ("visitors",),
+    "budget_contract": ("contractor",),
+    "service_account": ("responsible",),
+}
+"""The text columns that list other people or hold their words, although the person recorded the row."""
+_REGISTER: Final = ("org_person", "org_correction")
+"""The tables whose name columns are the row's person's. Elsewhere, they name a speaker, guest or signer."""
 Progress = Callable[[int, int], None]
 
 
@@ -95,7 +104,7 @@ def _own_parts(
     condition = person_rows.belongs_to(description, subject)
     if condition is None or description.treatment is Treatment.NONE:
         return
-    hidden = [*_LISTS_OF_PEOPLE.get(description.table, ())]
+    hidden = [*_TEXTS_ABOUT_OTHERS.get(description.table, ())]
     if description.table not in _TABLES_WITH_OWN_DATA:
         hidden += description.columns_of_kind(ColumnKind.DATA)
     people = description.columns_of_kind(ColumnKind.PERSON)
@@ -107,8 +116,12 @@ def _own_parts(
         # A row is about the person in its first such column. The others only recorded, answered or stood in.
         if people and row[people[0]] and people[0] not in part:
             yield {name: value for name, value in part.items() if name in (*people, *keys) or _is_moment(name)}
-        else:
-            yield {name: mask.in_own(value, answers) if name in texts else value for name, value in part.items()}
+            continue
+        for name in description.columns_of_kind(ColumnKind.NAME) if description.table not in _REGISTER else ():
+            if not mask.names_person(str(part[name])):
+                del part[name]
+        record = passage_scope(description.table, row)
+        yield {name: mask.in_own(value, record, answers) if name in texts else value for name, value in part.items()}
 
 
 def _is_moment(column: str) -> bool:

@@ -193,6 +193,13 @@ def texts_in(value: str, finder: PassageFinder, record: str = "", *, splits_name
     return [found[index] for index in sorted(found)]
 
 
+def passage_scope(table_name: str, row: Mapping[Any, object]) -> str:
+    """Return what identifies a row in its passages. The engine and the change logs treat equal texts alike."""
+    if table_name.startswith("bpm_") or table_name == CHANGE_LOG:
+        return ""
+    return "/".join([table_name, *(str(row.get(key.name)) for key in table(table_name).primary_key.columns)])
+
+
 def is_json(value: str) -> bool:
     """Return whether a stored text is a JSON object, list or string."""
     try:
@@ -222,23 +229,22 @@ def _search(
     if name == CHANGE_LOG:
         query = query.where(sql_table.c.act != "erased")
     logs: dict[int, Log] = {}
-    # The engine and the change logs replace equal texts alike, in every record.
-    is_by_record = not name.startswith("bpm_") and name != CHANGE_LOG
     for row in session.execute(query, execution_options={"yield_per": _BATCH_SIZE}).mappings():
         row_key = {key.name: row[key.name] for key in keys}
-        record = f"{name}:{list(row_key.values())}" if is_by_record else ""
+        record = passage_scope(name, row)
         plan_id = row["document_id"] if name == CHANGE_LOG else None
         for column in columns:
-            value = _as_text(row[column])
+            value = as_text(row[column])
             if name == "org_correction" and row["what"] in IDENTIFYING_COLUMNS and column != "reason":
                 continue  # A former name belongs to the row's person, whoever else has had it.
             if plan_id is not None:
                 value = logs.setdefault(plan_id, Log(session, plan_id)).masked(row["id"], value)
-            if texts := texts_in(value, finder, record, splits_names=is_by_record):
+            if texts := texts_in(value, finder, record, splits_names=bool(record)):
                 yield Cell(description, column, row_key, value, texts, bool(row["is_own_row"]), plan_id)
 
 
-def _as_text(value: object) -> str:
+def as_text(value: object) -> str:
+    """Return a stored value as the text that is searched."""
     if isinstance(value, bytes | memoryview):
         return bytes(value).decode("utf-8", "replace")
     return value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)

@@ -39,13 +39,17 @@ class OtherPeopleMask:
                 last_word = name.split()[-1]
                 self._by_initial[last_word[0]].add((last_word, name))
 
-    def in_own(self, value: object, answers: Answers) -> object:
+    def in_own(self, value: object, record: str, answers: Answers) -> object:
         """Mask a value of the person's own row. There, a doubtful passage stays unless it is known to mean another."""
         if not isinstance(value, str):
             return value
         if is_json(value):
-            return json.dumps(self._in_json(json.loads(value), answers), ensure_ascii=False)
-        return self._in_own_text(value, answers)
+            return json.dumps(self._in_json(json.loads(value), record, answers), ensure_ascii=False)
+        return self._in_own_text(value, record, answers)
+
+    def names_person(self, text: str) -> bool:
+        """Return whether a text has one of the person's names or addresses."""
+        return any(not passage.is_anothers for passage in self._finder.find(text))
 
     def lines_about_person(self, text: str, passages: Sequence[Passage], answers: Answers) -> Iterator[str]:
         """Yield the lines of a text that name the person, masked."""
@@ -54,21 +58,21 @@ class OtherPeopleMask:
             if in_line := [passage for passage in own if line.start() <= passage.start < line.end()]:
                 yield self._masked(text[: max(line.end(), in_line[-1].end)], in_line, start=line.start())
 
-    def _in_json(self, value: object, answers: Answers) -> object:
+    def _in_json(self, value: object, record: str, answers: Answers) -> object:
         if isinstance(value, list):
-            return [self._in_json(member, answers) for member in value]
+            return [self._in_json(member, record, answers) for member in value]
         if not isinstance(value, dict):
-            return self._in_own_text(value, answers) if isinstance(value, str) else value
+            return self._in_own_text(value, record, answers) if isinstance(value, str) else value
         # What stands under another person's name or ID is theirs.
-        own_keys = (key for key in value if self._in_own_text(key, answers) == key)
-        return {key: self._in_json(value[key], answers) for key in own_keys}
+        own_keys = (key for key in value if self._in_own_text(key, record, answers) == key)
+        return {key: self._in_json(value[key], record, answers) for key in own_keys}
 
-    def _in_own_text(self, text: str, answers: Answers) -> str:
+    def _in_own_text(self, text: str, record: str, answers: Answers) -> str:
         if text in self._ids:
             return NAME_PLACEHOLDER
         own = [
             passage
-            for passage in self._finder.find(text)
+            for passage in self._finder.find(text, record)
             if not passage.is_anothers and answers.get(passage.key, passage.is_shared or not passage.others)
         ]
         return self._masked(text, own)

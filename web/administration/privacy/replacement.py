@@ -7,10 +7,10 @@ from collections import defaultdict
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from sqlalchemy import Table, UniqueConstraint, select, update
+from sqlalchemy import JSON, Table, UniqueConstraint, select, update
 
 from saanphaen.engine import UnitOfWork
-from saanphaen.web.administration.privacy.mentions import Cell, FoundText, Mentions, texts_in
+from saanphaen.web.administration.privacy.mentions import Cell, FoundText, Mentions, as_text, passage_scope, texts_in
 from saanphaen.web.administration.privacy.passages import CONTEXT_LENGTH, Answers, Passage, replace_passages
 from saanphaen.web.administration.privacy.tables import table
 from saanphaen.workflows.core.search.indexing import remove_name_from_index
@@ -76,9 +76,12 @@ class Replacement:
         stored = uow.session.scalar(select(sql_table.c[cell.column]).where(*is_row).with_for_update(key_share=True))
         if stored is None:
             return
-        record = next((passage.record for passage in cell.passages() if passage.record), "")
+        stored = as_text(stored)
+        record = passage_scope(sql_table.name, cell.row_key)
         texts = cell.texts if stored == cell.value else texts_in(stored, self._mentions.finder, record)
-        values: dict[str, Any] = {cell.column: self._in_value(stored, texts)}
+        edited = self._in_value(stored, texts)
+        is_parsed = isinstance(sql_table.c[cell.column].type, JSON)
+        values: dict[str, Any] = {cell.column: json.loads(edited) if is_parsed else edited}
         if sql_table.name == "content_object":  # A new revision invalidates the copies that processes have cached.
             values["revision"] = sql_table.c.revision + 1
         uow.session.execute(update(sql_table).where(*is_row).values(values))

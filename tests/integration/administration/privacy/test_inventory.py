@@ -58,7 +58,7 @@ def test_the_inventory_names_nothing_that_is_not_there() -> None:
 
 def test_every_table_with_personal_data_is_at_hand_where_it_is_needed() -> None:
     """A room of its own whose tables web/administration/privacy/tables.py does not know would fail only when somebody asks."""
-    script = "from saanphaen.web.administration.privacy.tables import table; from saanphaen.web.administration.privacy.inventory import PERSONAL; [table(k.table) for k in PERSONAL]"
+    script = "from saanphaen.web.administration.privacy.tables import table; from saanphaen.web.administration.privacy.inventory import INVENTORY; [table(k.table) for k in INVENTORY]"
 
     subprocess.run([sys.executable, "-c", script], check=True, cwd=ROOT)
 

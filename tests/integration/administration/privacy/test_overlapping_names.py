@@ -13,9 +13,10 @@ import random
 import re
 from contextlib import closing
 from dataclasses import dataclass
+from decimal import Decimal
 
 import pytest
-from sqlalchemy import JSON, LargeBinary, String, create_engine, insert, select
+from sqlalchemy import JSON, LargeBinary, String, TypeDecorator, create_engine, insert, select
 
 from saanphaen.engine import Actor, UtcDateTime, sqlite3
 from saanphaen.web.administration.privacy.anonymisation import anonymise, preview
@@ -111,7 +112,7 @@ class Office:
                 row[column.name] = data if isinstance(column.type, JSON) else json.dumps(data, ensure_ascii=False)
             elif kind in FREE_TEXT_KINDS and isinstance(column.type, String):
                 row[column.name] = self.text(owner.id if people else "")
-            elif not column.nullable:
+            elif not column.nullable or column.name == "valid_to":
                 row[column.name] = self._filler(column)
         return row | ({"document_id": 1} if description.table == "content_change" else {})
 
@@ -120,8 +121,8 @@ class Office:
         if isinstance(column.type, UtcDateTime | JSON):
             return moment if isinstance(column.type, UtcDateTime) else {}
         number = next(self.numbers)
-        fillers = {str: f"x{number}", bytes: b"x", bool: False, dt.date: moment.date(), dt.time: moment.time()}
-        return fillers.get(getattr(column.type, "impl_instance", column.type).python_type, number)
+        fillers = {str: str(number), bytes: b"x", bool: False, dt.date: moment.date(), dt.time: moment.time()}
+        return Decimal(1) if isinstance(column.type, TypeDecorator) else fillers.get(column.type.python_type, number)
 
 
 def shown_cells(product: Product) -> dict[tuple[str, str, str], str]:
@@ -148,7 +149,7 @@ def test_an_export_and_an_erasure_concern_one_person(sqlite_url, tmp_path, seed)
     with closing(Product(sqlite_url, tmp_path)) as product:
         cycle = product.open_cycle(["TH-52"])
         office = Office(product, seed)
-        product.act(f"{cycle}/TH-52", "work_plan", {"note": office.text(), "questions": office.text() * 5})
+        product.act(f"{cycle}/TH-52", "work_plan", {"note": office.text(), "questions": "\n".join([office.text()] * 9)})
         office.fill_every_table(sqlite_url)
         subject, others = office.subject, office.people[1:]
         own_lines = {mark: line for mark, (person, line) in office.lines.items() if person is subject}

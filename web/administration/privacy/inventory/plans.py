@@ -65,7 +65,7 @@ TABLES: Final = (
     table(
         "content_comment",
         Treatment.REPLACED,
-        "plain:uid,anchor,owner_position,asked_as text:quote,text,answer person:owner,asked_by,settled_by",
+        "plain:uid,anchor,owner_position,asked_as text:quote,text,answer person:asked_by,owner,settled_by",
         ("comments on a working copy", PUBLIC_TASK, "the unit that makes the plan; an office its own", ARCHIVED),
     ),
     table(
