@@ -228,20 +228,24 @@ def test_the_administrator_decides_each_doubtful_passage_and_the_name_leaves_eve
     uid = add_content_object(drafting, chapter("ฝุ่น", *lines))
     browser, action = as_(drafting, ADMIN), f"/privacy/{leaver}/anonymise"
 
-    def answered(page, form_action):
-        sent = fields_of(page, form_action)
+    def drawn(page):
+        (form,) = html.fromstring(page.text).xpath("//form[.//fieldset[@data-passage]]")
+        return {name: value for name, value in form.form_values() if name != "csrf_token"}
+
+    def answered(page):
+        sent = drawn(page)
         for passage in html.fromstring(page.text).xpath("//fieldset[@data-passage]"):
             is_colleague = "ค้าน" in passage.findtext(".//mark") + (passage.find(".//mark").tail or "")
             sent[passage.find(".//input").name] = "no" if is_colleague else "yes"
         return sent
 
     asked = browser.post(f"/privacy/{leaver}/file", {"reason": "หนังสือที่ 12"})
-    file = browser.post(f"/privacy/{leaver}/file", answered(asked, "/file"))
+    file = browser.post(f"/privacy/{leaver}/file", answered(asked))
     asked = browser.post(action, {"reason": "คำขอของ นางมาลี ผลไม้"})
-    unanswered = browser.post(action, fields_of(asked, "/anonymise"))
+    unanswered = browser.post(action, drawn(asked))
     assert (unanswered.status_code, name_of(drafting, leaver)) == (422, "นางมาลี ผลไม้")
     assert unanswered.text.count('class="field-error"') == 2
-    done = browser.post(action, answered(unanswered, "/anonymise"))
+    done = browser.post(action, answered(unanswered))
 
     reference = name_of(drafting, leaver)
     assert (done.status_code, lines[0] in file.text, lines[1] in file.text) == (303, True, True)

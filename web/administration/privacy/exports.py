@@ -132,4 +132,4 @@ def _mentioning_lines(cells: Sequence[Cell], mask: OtherPeopleMask, answers: Ans
     for cell in cells:
         lines = (line for found in cell.texts for line in mask.lines_about_person(found.text, found.passages, answers))
         for line in dict.fromkeys(lines):
-            yield {"record": cell.record, "column": cell.column, "text": line}
+            yield {"record": mask.in_key(cell.row_key.values()), "column": cell.column, "text": line}

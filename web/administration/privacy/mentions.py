@@ -6,10 +6,11 @@ import json
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import reduce
 from itertools import pairwise
 from typing import Any, Final
 
-from sqlalchemy import JSON, ColumnElement, LargeBinary, Text, case, cast, false, func, or_, select
+from sqlalchemy import ColumnElement, LargeBinary, Text, case, cast, false, func, literal_column, or_, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import UnitOfWork
@@ -221,11 +222,12 @@ def _search(
         return
     sql_table = table(name)
     keys = sql_table.primary_key.columns
-    matches = {column: _may_contain(session, sql_table.c[column], finder.fragments()) for column in columns}
     is_deleted = description.treatment is Treatment.DELETED
     is_own = person_rows.erasable_rows(read, description, subject) if is_deleted else None
     query = select(sql_table, case((false() if is_own is None else is_own, 1), else_=0).label("is_own_row"))
-    query = query.where(or_(*matches.values())).order_by(*keys)
+    query = query.where(
+        _may_contain(session, [sql_table.c[column] for column in columns], finder.fragments())
+    ).order_by(*keys)
     if name == CHANGE_LOG:
         query = query.where(sql_table.c.act != "erased")
     logs: dict[int, Log] = {}
@@ -250,20 +252,24 @@ def as_text(value: object) -> str:
     return value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)
 
 
-def _may_contain(session: Session, column: ColumnElement[Any], fragments: Collection[str]) -> ColumnElement[bool]:
+def _may_contain(
+    session: Session, columns: Sequence[ColumnElement[Any]], fragments: Collection[str]
+) -> ColumnElement[bool]:
     """Return the condition that a column contains a fragment, in any case, plainly or escaped as in JSON."""
     is_postgresql = session.connection().dialect.name == "postgresql"
-    if isinstance(column.type, LargeBinary) and is_postgresql:
-        column = func.convert_from(column, "UTF8", type_=Text)
-    elif isinstance(column.type, LargeBinary | JSON):
-        column = cast(column, Text)
+    texts: list[ColumnElement[Any]] = []
+    for column in columns:
+        is_bytes = isinstance(column.type, LargeBinary) and is_postgresql
+        text = func.convert_from(column, literal_column("'UTF8'")) if is_bytes else cast(column, Text)
+        texts.append(func.coalesce(text, literal_column("''"), type_=Text))
+    joined = reduce(lambda left, right: left.concat(right), texts)
     conditions = []
     for fragment in fragments:
         has_case = fragment != fragment.upper()
         # SQLite changes the case of ASCII letters only.
         forms = {fragment} if fragment.isascii() or not has_case else {max(re.split(r"[^ -~]", fragment), key=len)}
         forms |= {json.dumps(form, ensure_ascii=is_ascii)[1:-1] for form in forms for is_ascii in (False, True)}
-        searched = func.lower(column, type_=Text) if has_case else column
+        searched = func.lower(joined, type_=Text) if has_case else joined
         conditions += [person_rows.contains_text(session, searched, form) for form in sorted(forms)]
     return or_(*conditions)
 
@@ -288,6 +294,6 @@ def _addresses_beside(session: Session, subject: DataSubject, finder: PassageFin
 
     for description in (entry for entry in INVENTORY if entry.table in _LISTS_OF_PEOPLE and fragments):
         for column in table(description.table).c[tuple(description.columns_of_kind(ColumnKind.DATA))]:
-            for value in session.scalars(select(column).where(_may_contain(session, column, fragments))):
+            for value in session.scalars(select(column).where(_may_contain(session, [column], fragments))):
                 collect(json.loads(value) if is_json(value) else None)
     return addresses

@@ -47,6 +47,10 @@ class OtherPeopleMask:
             return json.dumps(self._in_json(json.loads(value), record, answers), ensure_ascii=False)
         return self._in_own_text(value, record, answers)
 
+    def in_key(self, values: Iterable[object]) -> str:
+        """Return a row's primary key as a text, without what identifies somebody else."""
+        return "/".join(self._in_own_text(str(value), "", {}) for value in values)
+
     def names_person(self, text: str) -> bool:
         """Return whether a text has one of the person's names or addresses."""
         return any(not passage.is_anothers for passage in self._finder.find(text))

@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Final, TypeAlias
 
-from saanphaen.web.administration.privacy.person import ADDRESS, DataSubject, bare_name
+from saanphaen.web.administration.privacy.person import ADDRESS, REMARK, DataSubject, bare_name
 from saanphaen.workflows.imports.readers.values.name_titles import FORMS_OF_ADDRESS, split_title
 
 Answers: TypeAlias = Mapping[str, bool]
@@ -82,7 +82,9 @@ class PassageFinder:
         """
         bare_names = set(map(bare_name, subject.names))
         self.names = sorted({_searched_form(name) for name in subject.names}, key=lambda name: (-len(name), name))
-        self._pattern = re.compile("|".join(map(name_pattern, self.names)) or "(?!)", re.IGNORECASE)
+        remarks = {remark[0] for remark in map(REMARK.search, subject.names) if remark}
+        any_name, any_remark = ("|".join(map(name_pattern, texts)) or "(?!)" for texts in (self.names, sorted(remarks)))
+        self._pattern = re.compile(rf"(?P<name>{any_name})(?:\s*(?:{any_remark}))?", re.IGNORECASE)
         self._titles = {word for name in subject.names for word in (split_title(name)[0] or "").split()}
         self._certain_addresses = set(subject.addresses)
         self._other_addresses: dict[str, set[str]] = {}
@@ -129,18 +131,19 @@ class PassageFinder:
                 (other, person)
                 for pattern, person in self._similar
                 for other in pattern.finditer(text)
-                if other.start() <= match.start() and match.end() <= other.end()
+                if other.start() <= match.start() and match.end("name") <= other.end()
             ]
-            is_shared = any(other.span() == match.span() for other, _person in covering)
+            is_shared = any(other.span() == match.span("name") for other, _person in covering)
             start, is_own_title = self._title_before(text, match, previous_end)
             previous_end = match.end()
             is_only_anothers_name = any(
-                other.span() != match.span() and bare_name(text) == bare_name(other[0]) for other, _person in covering
+                other.span() != match.span("name") and bare_name(text) == bare_name(other[0])
+                for other, _person in covering
             )
             has_title = start < match.start() or split_title(match[0])[0] is not None
             follows_address = _FORM_OF_ADDRESS.search(text, max(0, start - _MAX_TITLE_LENGTH), start) is not None
             starts_clearly = is_own_title if has_title else follows_address or not _is_letter(text, start - 1)
-            is_full_name = has_title or len(match[0].split()) > 1
+            is_full_name = has_title or len(match["name"].split()) > 1
             is_anothers_possible = bool(covering) or _is_letter(text, match.end())
             is_certain = starts_clearly and is_full_name and not is_anothers_possible
             others = tuple(sorted({person for _other, person in covering}))

@@ -17,7 +17,7 @@ from saanphaen.workflows.imports.readers.values.name_titles import split_title
 from saanphaen.workflows.organization.models import Person, RegisterCorrection
 from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
 
-_REMARK: Final = re.compile(r"\s*\([^()]*\)\s*$")
+REMARK: Final = re.compile(r"\s*\([^()]*\)\s*$")  # the end of นายสมชาย ใจดี (รักษาการ)
 MIN_NAME_LENGTH: Final = 5
 IDENTIFYING_COLUMNS: Final = ("name", "email")
 """The columns of the register whose corrections hold a person's former names and addresses."""
@@ -88,7 +88,7 @@ def named_subject(name: str, *, other_names: Sequence[str] = ()) -> DataSubject:
 
 def bare_name(name: str) -> str:
     """Return a name without its titles and without a remark in brackets, with single spaces."""
-    return " ".join(split_title(_REMARK.sub("", name))[1].split())
+    return " ".join(split_title(REMARK.sub("", name))[1].split())
 
 
 def _subject(person_id: str, name: str, spellings: Iterable[str]) -> DataSubject:

@@ -41,7 +41,9 @@ class Replacement:
             NotAuthorized: The actor is not an administrator.
         """
         in_engine = [cell for cell in self._cells if cell.description.table.startswith("bpm_")]
-        uow.erasure.rewrite(sorted(self._erased_texts(in_engine)), self._in_string, reason=reason, progress=progress)
+        # The full names also reach the engine's search words, which the search for mentions leaves out.
+        texts = self._erased_texts(in_engine) | {name for name in self._mentions.finder.names if " " in name}
+        uow.erasure.rewrite(sorted(texts), self._in_string, reason=reason, progress=progress)
         in_logs: dict[int, list[Cell]] = defaultdict(list)
         for cell in self._cells:
             if cell.plan_id is not None:

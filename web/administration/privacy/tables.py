@@ -7,6 +7,7 @@ from typing import Final
 from sqlalchemy import Table
 
 from saanphaen.engine import Base
+from saanphaen.web.administration.audit.anchors import models as anchors
 from saanphaen.web.administration.backups import models as backups
 from saanphaen.web.administration.operations import models as operations
 from saanphaen.web.administration.privacy import models as privacy
@@ -18,10 +19,13 @@ from saanphaen.workflows.budget.action_plans.screening import models as screenin
 from saanphaen.workflows.budget.monitoring.national import models as national
 from saanphaen.workflows.budget.monitoring.releases import models as delivery
 from saanphaen.workflows.budget.project_changes import models as project_changes
+from saanphaen.workflows.core import models as settings
 from saanphaen.workflows.core.calendar import models as calendar
 from saanphaen.workflows.core.files import models as files
+from saanphaen.workflows.core.jobs import models as jobs
 from saanphaen.workflows.data.releases import models as releases
 from saanphaen.workflows.data.subscriptions import models as subscriptions
+from saanphaen.workflows.deadlines.analytics import models as analytics
 from saanphaen.workflows.deadlines.conversation import models as conversation
 from saanphaen.workflows.deadlines.due_dates import models as due_dates
 from saanphaen.workflows.deadlines.overview import models as deadlines
@@ -36,6 +40,7 @@ from saanphaen.workflows.participation.partnerships import models as partnership
 from saanphaen.workflows.plans import models
 from saanphaen.workflows.plans.content import models as content
 from saanphaen.workflows.plans.data_requests import models as data_requests
+from saanphaen.workflows.plans.references import models as references
 from saanphaen.workflows.plans.seals import models as seals
 from saanphaen.workflows.processes.drafts import models as processes
 from saanphaen.workflows.processes.tasks import models as tasks
@@ -43,6 +48,7 @@ from saanphaen.workflows.simulation.test_runs import models as trials
 
 MODEL_MODULES: Final = (
     accounts,
+    anchors,
     backups,
     files,
     operations,
@@ -75,6 +81,10 @@ MODEL_MODULES: Final = (
     seals,
     conversation,
     translations,
+    settings,
+    jobs,
+    analytics,
+    references,
 )
 """The modules whose import registers the tables."""
 
