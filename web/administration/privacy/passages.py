@@ -136,10 +136,8 @@ class PassageFinder:
             is_shared = any(other.span() == match.span("name") for other, _person in covering)
             start, is_own_title = self._title_before(text, match, previous_end)
             previous_end = match.end()
-            is_only_anothers_name = any(
-                other.span() != match.span("name") and bare_name(text) == bare_name(other[0])
-                for other, _person in covering
-            )
+            longer_names = {bare_name(other[0]) for other, _person in covering if other.span() != match.span("name")}
+            is_only_anothers_name = bool(longer_names) and bare_name(text) in longer_names
             has_title = start < match.start() or split_title(match[0])[0] is not None
             follows_address = _FORM_OF_ADDRESS.search(text, max(0, start - _MAX_TITLE_LENGTH), start) is not None
             starts_clearly = is_own_title if has_title else follows_address or not _is_letter(text, start - 1)
