@@ -41,7 +41,7 @@ def test_pages_of_personal_data_are_accessible_and_within_the_width(site: str, p
     complaints, found = ConsoleErrors(phone), []
     sign_in(phone, site, ADMINISTRATOR)
 
-    for address in ("/my-data", "/privacy", "/privacy/demo-th52-planner", f"/privacy/{LEFT}"):
+    for address in ("/my-data", "/privacy", "/privacy-requests", "/privacy/demo-th52-planner", f"/privacy/{LEFT}"):
         phone.goto(f"{site}{address}")
         found += [f"{address}: {told}" for told in flaws(phone)]
     phone.get_by_role("button", name="ลบชื่อบุคคลนี้ออก").click()

@@ -149,7 +149,9 @@ def anonymise(
     answers: Answers = _NO_ANSWERS,
     progress: Progress | None = None,
 ) -> AnonymisationResult:
-    """Remove a person's personal data from all tables, in one transaction. Call `clean_after_erasure` after it.
+    """Remove a person's personal data from all tables, in one transaction.
+
+    After the commit, call `delete_restore_copies` and `clean_after_erasure`.
 
     Args:
         uow: The unit of work, in the name of an administrator.

@@ -16,7 +16,6 @@ from sqlalchemy import Connection, Engine, column, func, insert, select, table, 
 from sqlalchemy.exc import DBAPIError
 
 from saanphaen.engine import ConcurrentUpdate, DatabaseUnavailable, ProcessEngine
-from saanphaen.web.administration.privacy.restore_copies import restore_copies
 from saanphaen.workflows.core.search.models import FTS_TABLE, INDEXED_CATEGORIES, SearchEntry
 
 log = structlog.get_logger(__name__)
@@ -48,8 +47,6 @@ def clean_after_erasure(engine: ProcessEngine) -> None:
     """
     with _maintenance(engine) as database:
         if database.dialect.name == "sqlite":
-            for copy in restore_copies(database):
-                copy.unlink(missing_ok=True)
             _truncate_write_ahead_log(database)
             return
         _vacuum(database)

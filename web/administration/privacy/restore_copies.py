@@ -10,7 +10,7 @@ from typing import Final
 
 from sqlalchemy import Engine, func, select
 
-from saanphaen.engine import UnitOfWork
+from saanphaen.engine import ProcessEngine, UnitOfWork
 from saanphaen.web.administration.privacy.models import PrivacyAction
 
 RECOVERY_WINDOW: Final = dt.timedelta(days=30)
@@ -28,6 +28,13 @@ def restore_copies(database: Engine) -> dict[Path, dt.datetime]:
         for copy in sorted(path.parent.glob(f"{glob.escape(path.name)}.before-restore-*"))
         if (stamp := _STAMP.search(copy.name))
     }
+
+
+def delete_restore_copies(engine: ProcessEngine) -> None:
+    """Delete all kept files, once an anonymisation is committed."""
+    with engine.reading() as read:
+        for copy in restore_copies(read.session.connection().engine):
+            copy.unlink(missing_ok=True)
 
 
 def expired_restore_copies(read: UnitOfWork) -> list[Path]:

@@ -18,6 +18,7 @@ from saanphaen.web.administration.privacy.labels import RETENTION_LABELS, TABLE_
 from saanphaen.web.administration.privacy.mentions import Mentions, PassagesUndecided, find_mentions
 from saanphaen.web.administration.privacy.person import DataSubject, find_subject
 from saanphaen.web.administration.privacy.request_log import logged_requests
+from saanphaen.web.administration.privacy.restore_copies import delete_restore_copies
 from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
 from saanphaen.web.core.forms.confirm_effects import sent_again
 from saanphaen.web.core.forms.people_picker import whole_register
@@ -191,6 +192,7 @@ def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
             if impact.is_possible and (has_open_questions or not form.is_confirmed):
                 return _confirmation_page(form, impact.mentions, impact)
     if saved := form.submit(lambda uow: anonymise(uow, subject_in(uow), reason=form.reason, answers=form.answers())):
+        delete_restore_copies(composition().engine)
         clean_after_erasure(composition().engine)
         flash(
             _("The person has been anonymised. Their name was replaced with %(ref)s.", ref=saved.result.reference),

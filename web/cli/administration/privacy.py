@@ -94,6 +94,7 @@ def anonymise(*, person: str, named: bool, also: tuple[str, ...], reason: str, y
     from saanphaen.web.administration.privacy.anonymisation import anonymise as anonymise_subject
     from saanphaen.web.administration.privacy.anonymisation import preview
     from saanphaen.web.administration.privacy.index_cleanup import clean_after_erasure
+    from saanphaen.web.administration.privacy.restore_copies import delete_restore_copies
     from saanphaen.web.cli.context import open_installation
 
     find = _subject_finder(person, also, named=named)
@@ -106,6 +107,7 @@ def anonymise(*, person: str, named: bool, also: tuple[str, ...], reason: str, y
             click.confirm("Take the person out? This cannot be undone", abort=True)
         with progress("Taking out") as report_progress, engine.unit_of_work() as uow:
             result = anonymise_subject(uow, find(uow.session), reason=reason, answers=answers, progress=report_progress)
+        delete_restore_copies(engine)
         clean_after_erasure(engine)
     print_line(f"Done: the name gave way to {result.reference} in {sum(result.counts.values())} rows.")
 
