@@ -9,7 +9,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20270106_0630"
-down_revision = "20270105_2200"
+down_revision = "20270106_0620"
 branch_labels = None
 depends_on = None
 

@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20270106_0640"
-down_revision = "20270105_2200"
+down_revision = "20270106_0630"
 branch_labels = None
 depends_on = None
 

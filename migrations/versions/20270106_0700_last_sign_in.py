@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20270106_0700"
-down_revision = "20270105_2200"
+down_revision = "20270106_0650"
 
 
 def upgrade() -> None:

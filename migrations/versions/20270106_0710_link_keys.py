@@ -4,7 +4,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20270106_0710"
-down_revision = "20270105_2200"
+down_revision = "20270106_0700"
 branch_labels = None
 depends_on = None
 
