@@ -120,7 +120,7 @@ class Settings:
     """If set, only this account may sign in with a password. Everyone else must use single sign-on."""
     second_factor_roles: frozenset[str] = frozenset()
     """Who must use two-factor authentication: a list of roles (`system_admin`) or roles in one area (`governor@TH-52`),
-    or `*` for everyone. `saanphaen init` sets it to `system_admin` for a new installation."""
+    or `*` for everyone. Outside the demo, administrators always must."""
     previous_key: str = field(default="", repr=False)
     """The old secret key or factor key, while you [replace it](docs/administration/keys.md#replace-a-key). It opens no
     session or token."""

@@ -333,7 +333,8 @@ def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_
     assert ("ตามคำสั่งที่ 12/2569" in history, waived in history) == (True, True)
     assert "12/2569 ลงวันที่" not in history
     product.clock.advance(minutes=5)
-    governor.post("/away/1/end", {})
+    (end,) = html.fromstring(governor.get("/away").text).xpath("//form/@action[contains(., '/end')]")
+    governor.post(end, {})
     back = governor.get("/away").text
     (done,) = texts_in(back, "//*[@data-meanwhile][following::form[@id='go']]//li")
     assert done.endswith("ฉบับที่ 1 · หนังสือที่ ลพ 0017.2/1 · รักษาราชการแทน ตามคำสั่งที่ 12/2569")

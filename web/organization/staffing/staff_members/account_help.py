@@ -97,7 +97,7 @@ def request_factor_reset(person_id: str) -> Response:
 
 @blueprint.post("/people/<person_id>/address/checked")
 @requires_role(ADMINISTRATOR)
-@describe_route(_l("Confirm that an email address is the person's own"), expect.ADMINS)
+@describe_route(_l("Confirm that an email address is the person's own"), expect.RECORD_ADMINS)
 @requires_reauthentication
 def confirm_address(person_id: str) -> Response:
     """Record that the administrator has checked the address that the page showed."""
