@@ -47,7 +47,9 @@ def test_a_representative_who_voted_stays_in_the_minutes_when_the_member_arrives
     assert LISTED_MALEE in voters_on_page(browser, f"/meetings/{sitting.id}/items/{sitting.item(ITEM).id}")
 
     form = OpenForm(browser, f"/meetings/{sitting.id}/attendance", "guests")
-    assert form.send({"present": ["1", "2", "3", "4"], "representative_3": ""}).status_code == 303
+    only_ticked = form.send({"present": ["1", "2", "3", "4"]})
+    assert (only_ticked.status_code, "ให้ลบชื่อนี้" in only_ticked.text) == (422, True)
+    assert OpenForm(browser, only_ticked, "guests").send({"representative_3": ""}).status_code == 303
     sitting.do(meetings.close)
     sitting.sign()
 
@@ -55,7 +57,8 @@ def test_a_representative_who_voted_stays_in_the_minutes_when_the_member_arrives
     assert minutes.came[MALEE] == {"ผู้แทน", "ออกก่อนเลิกประชุม"}
     assert minutes.came[SIX_SEATS[2][0]] == {"มาหลังเริ่มประชุม"}
     assert minutes.voters[ITEM][2] == MALEE
-    assert MALEE in browser.get(f"/meetings/{sitting.id}").text
+    page = browser.get(f"/meetings/{sitting.id}").text
+    assert page.index("มาหลังเริ่มประชุม") < page.index(f"ก่อนหน้านี้: {MALEE}")
 
 
 def test_minutes_that_an_earlier_release_signed_gain_no_remarks_or_voters(office):

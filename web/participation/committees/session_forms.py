@@ -11,6 +11,7 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.inputs import Button, Parameter
 from saanphaen.web.core.record_forms import Checkbox, Checklist, Choice, EditForm, LongText, Text, WholeNumber
 from saanphaen.web.core.record_forms.field_set import Submission
@@ -67,6 +68,14 @@ class AttendanceForm(EditForm[Meeting]):
     @override
     def lock(self, uow: UnitOfWork) -> Meeting:
         return lock_meeting_at_step(uow, self.record.id, HOLD)
+
+    @override
+    def check(self, _read: Reading, /) -> None:
+        # A name outweighs a tick, so the tick of a member who relieves a representative would otherwise be lost.
+        for seat in self.present:
+            key = f"representative_{seat}"
+            if self.values[key] and self.values[key] == self._stored[key]:
+                self.add_error(key, _("If the member has come in person, clear this name. If not, untick the member."))
 
     def attendance(self) -> Attendance:
         """Return the entries for the command."""
