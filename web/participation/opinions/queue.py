@@ -22,6 +22,7 @@ from saanphaen.web.participation.opinions.current_round import RoundPage
 from saanphaen.workflows.participation.opinions import listing
 from saanphaen.workflows.participation.opinions.answers.agency_tasks import assigned_offices
 from saanphaen.workflows.participation.opinions.answers.effects import groups_without_effect
+from saanphaen.workflows.participation.opinions.answers.office_phones import topics_awaiting_phone_check
 from saanphaen.workflows.participation.opinions.listing import AWAITS_ANSWER
 from saanphaen.workflows.participation.opinions.process.unanswered_check import OpinionCounts, tally_opinions
 from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
@@ -106,6 +107,14 @@ def steps_left(read: Reading, round_page: RoundPage, counts: OpinionCounts | Non
             "%(n)s text is not published yet", "%(n)s texts are not published yet", count, n=f"{count:,}"
         )
         steps.append(RemainingStep(summary, _("Publish texts"), round_page.url("release"), "publish"))
+    if counts and not round_.is_final and (group_ids := topics_awaiting_phone_check(session, round_)):
+        summary = ngettext(
+            "%(num)d answer from an office has a masked phone number",
+            "%(num)d answers from offices have masked phone numbers",
+            len(group_ids),
+        )
+        url = round_page.url("group", group_id=group_ids[0])
+        steps.append(RemainingStep(summary, _("Confirm the office's numbers"), url, "publish"))
     return steps
 
 

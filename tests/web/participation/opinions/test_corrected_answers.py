@@ -19,6 +19,7 @@ from saanphaen.workflows.participation.documents.opinion_answers import build_an
 from saanphaen.workflows.participation.invitations import issuing, replies
 from saanphaen.workflows.participation.invitations.queries import get_invitee
 from saanphaen.workflows.participation.opinions import contacts
+from saanphaen.workflows.participation.opinions.answers import agency_tasks, groups
 from saanphaen.workflows.participation.opinions.answers.groups import GroupAnswer
 from saanphaen.workflows.participation.opinions.answers.lost_effects import list_lost_effects
 from saanphaen.workflows.participation.opinions.answers.redaction import redact_phrase
@@ -307,6 +308,19 @@ def test_only_a_confirmed_number_is_shown(hearing):
     assert readings() == {(True, False)}
     assert form().send({"office_phones": None}).status_code == 303
     assert readings() == {(False, False)}
+
+
+def test_the_planner_is_asked_about_a_number_in_an_offices_answer(hearing):
+    group = group_opinions(hearing, "ควัน", enter_opinions(hearing, SMOKE))
+    with round_transaction(hearing) as (uow, round_):
+        agency_tasks.assign_group(uow, round_, group, position=CHAMBER, due=hearing.day(3))
+    with round_transaction(hearing, CHAMBER) as (uow, round_):
+        groups.answer_group(uow, round_, group, GroupAnswer(Disposition.NOTED, "สอบถามได้ที่ 054-265-014"))
+    staff, question = planner(hearing), "หมายเลขโทรศัพท์ที่ยังปิดบังไว้"
+
+    assert question in staff.get(DESK).text
+    OpenForm(staff, f"{DESK}/topics/{group}", containing="/phones").send({"office_phones": ["054-265-014"]})
+    assert question not in staff.get(DESK).text
 
 
 def test_a_repeat_or_a_colleagues_correction_does_no_harm(hearing):

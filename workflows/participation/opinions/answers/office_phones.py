@@ -40,6 +40,16 @@ def has_unconfirmed_phones(group: OpinionGroup) -> bool:
     return not set(phones_in_answer(group)) <= set(group.office_phones)
 
 
+def topics_awaiting_phone_check(session: Session, round_: Round) -> list[int]:
+    """Return the IDs of the offices' topics whose answers have phone numbers, of which no planner has confirmed any.
+
+    A planner is asked when saving an answer, but an office cannot confirm its own numbers.
+    """
+    query = select(OpinionGroup).where(OpinionGroup.consultation_id == round_.id, OpinionGroup.owner != "")
+    topics = session.scalars(query.order_by(OpinionGroup.id))
+    return [topic.id for topic in topics if phones_in_answer(topic) and not public_phones(topic)]
+
+
 def office_phones_of_round(session: Session, round_: Round) -> list[str]:
     """Return the confirmed numbers of all of a round's answers."""
     query = select(OpinionGroup).where(OpinionGroup.consultation_id == round_.id, OpinionGroup.confirmed_phones != "")
