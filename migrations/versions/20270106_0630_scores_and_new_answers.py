@@ -15,6 +15,10 @@ depends_on = None
 
 _ONE_ANSWER = "uq_case_note_answers_id"
 _WITHDRAWN = "SELECT entry_key FROM entry_note WHERE kind = 'task_note'"
+_HAS_WITHDRAWN_ANSWER = (
+    "kind = 'question'"  # noqa: S608 (constants only)
+    f" AND id IN (SELECT answers_id FROM case_note WHERE CAST(id AS TEXT) IN ({_WITHDRAWN}))"
+)
 
 
 def upgrade() -> None:
@@ -25,13 +29,12 @@ def upgrade() -> None:
     op.create_index(op.f("ix_case_note_answers_id"), "case_note", ["answers_id"])
     op.execute(
         "UPDATE case_note SET awaits_answer = TRUE"  # noqa: S608 (constants only)
-        f" WHERE kind = 'question' AND CAST(id AS TEXT) NOT IN ({_WITHDRAWN})"
-        f" AND id IN (SELECT answers_id FROM case_note WHERE CAST(id AS TEXT) IN ({_WITHDRAWN}))"
+        f" WHERE {_HAS_WITHDRAWN_ANSWER} AND CAST(id AS TEXT) NOT IN ({_WITHDRAWN})"
     )
 
 
 def downgrade() -> None:
-    op.execute("UPDATE case_note SET awaits_answer = FALSE WHERE id IN (SELECT answers_id FROM case_note)")
+    op.execute(f"UPDATE case_note SET awaits_answer = FALSE WHERE {_HAS_WITHDRAWN_ANSWER}")  # noqa: S608 (constants only)
     op.execute(
         "UPDATE case_note SET answers_id = NULL WHERE EXISTS (SELECT 1 FROM case_note AS later"
         " WHERE later.answers_id = case_note.answers_id AND later.id > case_note.id)"

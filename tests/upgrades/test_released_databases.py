@@ -170,8 +170,9 @@ def test_whatever_people_have_written_survives_the_way_up_and_down(long_released
     before = filling.rows(url, tables)
 
     upgrade_schema(url)
-    # A downgrade removes the events that a partner has forgotten, so one new event is not among them.
-    filling.fill(url, "new", _LATER_WORDS | {("proposal_event", "forgotten_in"): ""})
+    # A downgrade removes forgotten events and invitees' contacts, so one new row of each table is of another kind.
+    kept = {("proposal_event", "forgotten_in"): "", ("opinion_contact", "invitee_email"): ""}
+    filling.fill(url, "new", _LATER_WORDS | kept)
     downgrade_schema(url, long_released.manifest["revision"])
 
     after = filling.rows(url, tables)
