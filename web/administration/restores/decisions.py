@@ -40,6 +40,7 @@ _COLUMNS: Final = {
     "site_photo": "sha256 approved_at",
     "opinion_contact": "opinion_id",
     "plan_opinion": "id given_at state ground ground_note public_text",
+    "plan_opinion_group": "id consultation_id confirmed_phones",
     "opinion_act": "consultation_id group_id text",
     "plan_publication_decision": "id at withdrawn_at",
     "plan_withholding": "id document_id sha256 name withholds reason actor capacity at",

@@ -36,6 +36,7 @@ def carry_unpublishing(uow: UnitOfWork, later: Decisions, *, is_complete: bool) 
     return Counter(
         {
             Carried.REDACTIONS: _redact_answers(uow, later),
+            Carried.PHONES: _mask_phones(uow, later) if is_complete else 0,
             Carried.HIDDEN_OPINIONS: _hide_opinions(uow, later, is_complete=is_complete),
             Carried.FILES: _withdraw_rulings(uow, later) + _withhold_files(uow, later),
             Carried.RELEASES: _withdraw_statistics(uow, later) + _withdraw_progress(uow, later),
@@ -55,6 +56,18 @@ def _redact_answers(uow: UnitOfWork, later: Decisions) -> int:
             with suppress(NothingStruck):  # The phrase was written after the backup.
                 strike_phrase(uow, round_of(uow.session, group.consultation_id), group.id, row["text"])
                 count += 1
+    return count
+
+
+def _mask_phones(uow: UnitOfWork, later: Decisions) -> int:
+    """Take back the confirmations that a number in an answer is an office's."""
+    rows = {(row["id"], row["consultation_id"]): row for row in later.rows("plan_opinion_group")}
+    count = 0
+    for group in uow.session.scalars(select(OpinionGroup).where(OpinionGroup.confirmed_phones != "")).all():
+        if row := rows.get((group.id, group.consultation_id)):
+            kept = [phone for phone in group.office_phones if phone in row.get("confirmed_phones", "").splitlines()]
+            count += len(group.office_phones) - len(kept)
+            group.confirmed_phones = "\n".join(kept)
     return count
 
 

@@ -27,6 +27,7 @@ class Carried(StrEnum):
     OPINIONS = "withdrawn opinions"
     CONTACTS = "deleted addresses of opinions"
     REDACTIONS = "phrases struck from answers"
+    PHONES = "phone numbers in answers that are masked again"
     HIDDEN_OPINIONS = "withheld opinions and changed public texts"
     FILES = "withheld files and withdrawn rulings on files"
     RELEASES = "withdrawn statistics and progress"

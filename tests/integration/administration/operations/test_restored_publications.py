@@ -21,12 +21,15 @@ from saanphaen.workflows.plans.states import FileRole
 from tests.integration.administration.operations.conftest import Installation, succeed, working
 from tests.support.pages.task_targets.demo_run import copy_of_demo
 
+OFFICE_PHONE, PRIVATE_PHONE = "054-265-014", "081-234-5678"
+
 
 def public(installation):
     queries = {
         "opinions": select(Opinion.id, Opinion.state, Opinion.public_text, Opinion.group_id),
         "addresses": select(Contact.opinion_id),
         "answers": select(OpinionGroup.id, OpinionGroup.reason),
+        "phones": select(OpinionGroup.id, OpinionGroup.confirmed_phones),
         "files": select(PlanFile.id).where(~PlanFile.withheld),
         "progress": select(DeliveryRelease.id).filter_by(ended_at=None),
         "partnerships": select(Partnership.id).filter_by(is_public=True),
@@ -51,6 +54,7 @@ def unpublish(uow):
     first(Opinion, IS_ADMITTED, Opinion.public_text.is_(None)).public_text = ""
     group = first(OpinionGroup, OpinionGroup.reason != "")
     strike_phrase(uow, round_of(session, group.consultation_id), group.id, group.reason[:6])
+    first(OpinionGroup, OpinionGroup.confirmed_phones.contains(PRIVATE_PHONE)).confirmed_phones = OFFICE_PHONE
     book = first(PlanFile, PlanFile.role == FileRole.PLAN)
     set_withheld(uow, session.get(Document, book.document_id), book.id, withholds=True, reason="มีชื่อบุคคล")
     end_release(uow, session.get(Measure, first(Release).measure_id), "ตัวเลขผิด")
@@ -66,6 +70,7 @@ def test_a_restore_publishes_nothing_that_was_withdrawn_and_hides_nothing_else(t
     with working(installation) as uow:
         opinion_id = uow.session.scalars(select(Opinion.id).order_by(Opinion.id.desc())).first()
         uow.session.merge(Contact(opinion_id=opinion_id, sealed="", mailbox="", attempts=0, given_at=uow.now))
+        uow.session.scalars(select(OpinionGroup)).first().confirmed_phones = f"{OFFICE_PHONE}\n{PRIVATE_PHONE}"
     succeed(installation, "backup", tmp_path / "monday.backup")
     before = public(installation)
     with working(installation) as uow:
