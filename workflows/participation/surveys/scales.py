@@ -43,7 +43,7 @@ _NUMBERED_LEVELS: Final = (
 _NOT_RATED: Final = re.compile(
     r"(?:ไม่แน่ใจ(?:\W|หรือ))?(?:ไม่(?:ทราบ|(?:รู้|ตอบ)(?=$|[/,(]|หรือ)|ประสงค์|ขอตอบ|ระบุ|เกี่ยวข้อง|มีข้อมูล"
     r"|(?:มี|แสดง|ออก)ความ(?:คิด)?เห็น|(?:เคย|ได้)(?:ใช้|รับ)บริการ|สามารถประเมิน)"
-    r"|ประเมินไม่ได้|don.?tknow|donotknow|noopinion|notapplicable).*|n/a"
+    r"|ประเมินไม่ได้|don.?tknow|donotknow|noopinion|notapplicable|อื่น).*|n/a|others?(?:\W.*)?"
 )
 _UNSURE: Final = frozenset({"ไม่แน่ใจ", "notsure", "unsure"})  # a level only if it stands between other levels
 _MISSING_CODES: Final = frozenset({"9", "99"})  # what typists enter for an unanswered question
