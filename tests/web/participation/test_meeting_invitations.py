@@ -184,7 +184,7 @@ def test_links_and_contacts_outlast_a_postponement(product):
     assert visit(product, without_comment).status_code == 200
     product.clock.advance(days=1)
     assert (visit(product, without_comment).status_code, representatives_after_purge()) == (404, ["นางสมมติ"])
-    assert WISH in visit(product, link).text
+    assert WISH in html.fromstring(visit(product, link).text).text_content()
     product.clock.advance(days=30)
     assert representatives_after_purge() == []
 

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from saanphaen.engine import AnchorSeries, SigningKey, TaskFollowed
 from saanphaen.engine.purge import service
+from tests.support.core.lock_waits import wait_until_blocked
 from tests.support.engine.purging import AT_ONCE
 
 pytestmark = pytest.mark.both_databases
@@ -20,19 +20,6 @@ def complete_reversibly(embedded, element):
         uow.tasks.complete(task.id)
     assert journal.is_reversible
     return task
-
-
-def wait_until_blocked(embedded):
-    """Wait until another PostgreSQL transaction waits for a lock. On SQLite, a second writer cannot even begin."""
-    if embedded.url.startswith("sqlite"):
-        return
-    waiting = "SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'"
-    for _ in range(1_000):
-        with embedded.connected() as connection:
-            if connection.exec_driver_sql(waiting).first():
-                return
-        time.sleep(0.02)
-    pytest.fail("The purge did not wait for the lock.")
 
 
 def test_a_large_tree_that_a_crash_interrupts_cannot_be_revived_and_is_finished_later(embedded, monkeypatch):
@@ -77,7 +64,7 @@ def test_an_instance_whose_completion_is_being_withdrawn_stays(embedded):
     with ThreadPoolExecutor() as pool, embedded.engine.unit_of_work() as uow:
         uow.reopenings.reopen(task.id)
         purging = pool.submit(embedded.purge)
-        wait_until_blocked(embedded)
+        wait_until_blocked(embedded.url)
 
     assert purging.result().deleted == 0
     embedded.complete("work", instance=instance)
@@ -89,7 +76,7 @@ def test_an_instance_that_is_starting_keeps_the_subject_of_its_key(embedded):
     with ThreadPoolExecutor() as pool, embedded.engine.unit_of_work() as uow:
         uow.instances.get(uow.instances.start("simple", business_key="order-1").id)
         purging = pool.submit(embedded.purge)
-        wait_until_blocked(embedded)
+        wait_until_blocked(embedded.url)
 
     assert (purging.result().deleted, embedded.row_counts()["bpm_subject"]) == (1, 1)
 

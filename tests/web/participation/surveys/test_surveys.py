@@ -1,14 +1,17 @@
 """A lone province runs a survey and uses its results."""
 
 import io
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from lxml import html
 from openpyxl import load_workbook
 
+from saanphaen.engine import SYSTEM
 from saanphaen.web.administration.privacy.retention import purge_expired
 from saanphaen.web.core.composition import EXTENSION
 from saanphaen.workflows.imports.codec import dump
+from saanphaen.workflows.participation.surveys.commands import lock_survey, set_closing_time
 from saanphaen.workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
 from saanphaen.workflows.participation.surveys.questions import QuestionKind, SurveyQuestion
 from saanphaen.workflows.participation.surveys.results import Tally
@@ -18,6 +21,7 @@ from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.editions.required_files import missing_files_at_step, signing_step_for
 from saanphaen.workflows.plans.models import PlanFile
 from saanphaen.workflows.simulation.replay.participation.surveys import add_survey
+from tests.support.core.lock_waits import wait_until_blocked
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.files.scanner_outage import scanner_outage
 from tests.support.pages.edit_forms import OpenForm
@@ -98,6 +102,32 @@ def test_a_reply_that_arrives_after_the_closing_is_refused_with_its_text(office,
     (kept,) = html.fromstring(refused.text).forms
     assert (dict(kept.form_values())["q1"], dict(kept.form_values())["q6-text"]) == (ROADS, "ขุดลอกคลอง")
     assert "<form" not in citizen.get(url).text
+
+
+@pytest.mark.parametrize("is_invited", [False, True])
+def test_a_counted_reply_that_is_repeated_after_the_closing_is_still_confirmed(office, planner, citizen, is_invited):
+    url = personal_link(planner) if is_invited else PUBLIC
+    form = filled_form(citizen, url)
+    citizen.post(url, data=form)
+    submit(planner, "/surveys/1", close="1")
+
+    repeated = citizen.post(url, data=form, follow_redirects=True)
+
+    assert (repeated.status_code, "data-sent" in repeated.text, len(office.rows(SurveyReply))) == (200, True, 1)
+
+
+@pytest.mark.both_databases
+def test_a_reply_that_waits_for_the_closing_is_refused(office, citizen, database_url):
+    form = filled_form(citizen)
+
+    with ThreadPoolExecutor() as pool, office.engine.unit_of_work(SYSTEM) as uow:
+        survey = lock_survey(uow, 1)
+        sending = pool.submit(citizen.post, PUBLIC, data=form)
+        wait_until_blocked(database_url)
+        office.clock.advance(seconds=1)
+        set_closing_time(uow.session, survey, office.clock.now())
+
+    assert (sending.result().status_code, office.rows(SurveyReply)) == (409, [])
 
 
 def test_a_link_says_that_its_survey_has_not_opened_and_works_once_it_has(office, planner):
