@@ -28,6 +28,7 @@ from saanphaen.web.public.blueprint import full_address
 from saanphaen.workflows.core.typed_values.email_addresses import is_email_address, split_addresses
 from saanphaen.workflows.participation.invitations.queries import find_invitee
 from saanphaen.workflows.participation.opinions import contacts
+from saanphaen.workflows.participation.opinions.intake import receipts
 from saanphaen.workflows.participation.opinions.public_queries import as_public
 from saanphaen.workflows.participation.opinions.rounds import round_of
 
@@ -76,7 +77,9 @@ class Teller(EmailQueue[tuple[int, str], contacts.DueEmail]):
         settings = self._settings
         with self._engine.reading() as read:
             round_ = as_public(read.session, round_of(read.session, due.round_id), now=read.now)
-            receivers, links = _for_invitee(read.session, due) if due.invitee_email else _for_citizen(settings, due)
+            receivers, links = (
+                _for_invitee(read.session, due) if due.invitee_email else _for_citizen(read.session, settings, due)
+            )
             subject = _subject(due, round_.document.title)
             message_id = f"answers.{due.round_id}.{due.mailbox}"
             if due.changed_at:
@@ -110,8 +113,8 @@ def _subject(due: contacts.DueEmail, plan: str) -> str:
     return str(_("The answers to opinions on %(plan)s are published", plan=plan))
 
 
-def _for_citizen(settings: Settings, due: contacts.DueEmail) -> tuple[list[str], list[str]]:
-    """Return the receiver, and the paragraphs that lead to their receipts."""
+def _for_citizen(session: Session, settings: Settings, due: contacts.DueEmail) -> tuple[list[str], list[str]]:
+    """Return the receiver, and the paragraphs that lead to their receipts, except for revoked ones."""
     cipher = cipher_for_settings(settings)
     decrypted = [
         (cipher.unseal(sealed, purpose=contacts.CONTACT_PURPOSE).split(), is_admitted)
@@ -119,8 +122,9 @@ def _for_citizen(settings: Settings, due: contacts.DueEmail) -> tuple[list[str],
     ]
     (receiver, _code), _is_admitted = decrypted[0]
     codes = [code for (address, code), is_admitted in decrypted if is_admitted and address == receiver]
+    valid_codes = [code for code in codes if receipts.find_opinion(session, code)]
     return [receiver], [
-        *(f"{_('Read your answer')}\n{full_address(url_for('public.receipt', code=code))}" for code in codes),
+        *(f"{_('Read your answer')}\n{full_address(url_for('public.receipt', code=code))}" for code in valid_codes),
         _("Do not forward this email: whoever has its links can withdraw your opinion."),
         f"{_('Look up your answer with your receipt code')}\n{full_address(url_for('public.find_receipt'))}",
         _("This address was given with an opinion. If that was not you, there is nothing to do."),

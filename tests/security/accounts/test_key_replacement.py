@@ -20,7 +20,7 @@ from saanphaen.web.notifications.delivery.http_transports import new_webhook_sec
 from saanphaen.web.notifications.delivery.worker import Courier
 from saanphaen.web.organization.accounts.credentials import one_time_links
 from saanphaen.web.organization.accounts.models import Account
-from saanphaen.web.public.worker import Teller
+from saanphaen.web.public.worker import Teller, encrypt_contact
 from saanphaen.workflows.notifications.channels import Channel
 from saanphaen.workflows.notifications.delivery.confidential_emails import (
     ConfidentialEmail,
@@ -31,6 +31,7 @@ from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.models import Delivery
 from saanphaen.workflows.participation.invitations import links
 from saanphaen.workflows.participation.invitations.models import PersonalLink
+from saanphaen.workflows.participation.opinions import contacts
 from saanphaen.workflows.participation.opinions.process.closing import publish
 from saanphaen.workflows.plans.models import Opinion
 from tests.support.command import Command
@@ -51,6 +52,7 @@ from tests.support.servers.http_receiver_process import receiver
 from tests.support.servers.smtp_process import running_smtp_server
 
 OLD, NEW, THIRD = "k" * 40, "n" * 40, "t" * 40
+MAIL = {"mail_from": "plan@example.go.th", "site_url": "https://plan.example.go.th"}
 REASON = "ถนนสายนี้เป็นของกรมทางหลวง"
 
 
@@ -82,8 +84,17 @@ def paper_receipt(product):
 
 
 def revoke_links(url, folder):
-    result = Command(url, folder)("revoke-links", "--yes")
+    command = Command(url, folder)
+    command.environment |= {"SAANPHAEN_SECRET_KEY": NEW, "SAANPHAEN_PREVIOUS_KEY": OLD}
+    result = command("revoke-links", "--yes")
     assert result.exit_code == 0, result.output
+
+
+def publish_answers(product):
+    group_opinions(product, "ถนน", [opinion for (opinion,) in rows(product, Opinion.id)], "passed_on", REASON)
+    with round_transaction(product) as (uow, round_):
+        publish(uow.session, round_, edition=None, actor=uow.actor, now=uow.now)
+    Teller(product.engine, settings_of(product), lambda: product.app).send_due()
 
 
 @pytest.fixture
@@ -171,8 +182,7 @@ def test_receipts_open_and_a_citizen_gets_one_email_after_the_old_key_is_removed
     sqlite_url, tmp_path, tmp_path_factory
 ):
     with running_smtp_server(tmp_path_factory.mktemp("mail")) as server:
-        mail = {"smtp_url": server.url, "mail_from": "plan@example.go.th", "site_url": "https://plan.example.go.th"}
-        with closing(open_hearing(sqlite_url, tmp_path, **mail)) as product:
+        with closing(open_hearing(sqlite_url, tmp_path, smtp_url=server.url, **MAIL)) as product:
             paper, first = paper_receipt(product), send_public_opinion(product, "ขอถนน", {"email": "malee@example.com"})
 
             restart(product, secret_key=NEW, previous_key=OLD)
@@ -180,10 +190,7 @@ def test_receipts_open_and_a_citizen_gets_one_email_after_the_old_key_is_removed
 
             second = send_public_opinion(product, "ขอไฟฟ้า", {"email": "malee@example.com"})
             assert (opens(product, paper), opens(product, first)) == (True, True)
-            group_opinions(product, "ถนน", [opinion for (opinion,) in rows(product, Opinion.id)], "passed_on", REASON)
-            with round_transaction(product) as (uow, round_):
-                publish(uow.session, round_, edition=None, actor=uow.actor, now=uow.now)
-            Teller(product.engine, settings_of(product), lambda: product.app).send_due()
+            publish_answers(product)
         (email,) = server.messages()
     assert (email["To"], first in email.get_content(), second in email.get_content()) == (
         "malee@example.com",
@@ -222,9 +229,9 @@ def test_after_a_breach_the_old_key_gives_no_personal_link_or_password_link(sqli
             links.revoke(uow.session.get(PersonalLink, 2), uow.now)
             account, purpose = uow.session.scalar(select(Account.id)), one_time_links.Purpose.NEW_PASSWORD
             token = one_time_links.new_link(uow.session, account_id=account, purpose=purpose, now=uow.now)
-        restart(product, secret_key=NEW, previous_key=OLD)
 
-        revoke_links(sqlite_url, tmp_path)
+        revoke_links(sqlite_url, tmp_path)  # before any service has started with the new key, as after a restore
+        restart(product, secret_key=NEW, previous_key=OLD)
 
         replacement, revoked, *_others = links_of(product)
         assert [opens(product, link) for link in (stolen, replacement, revoked)] == [False, True, False]
@@ -244,3 +251,19 @@ def test_after_a_breach_a_paper_receipt_is_issued_anew_and_a_citizens_own_receip
         slips = desk.send(desk.open("/keyed"), "/slips", of=rows(product, Opinion.id)[0][0])
         reissued = f"/p/receipt/{slips.xpath('string(//*[@data-code])')}"
         assert [opens(product, receipt) for receipt in (paper, reissued, own)] == [False, True, True]
+
+
+def test_after_a_breach_no_email_links_to_a_revoked_receipt(sqlite_url, tmp_path, tmp_path_factory):
+    with running_smtp_server(tmp_path_factory.mktemp("mail")) as server:
+        with closing(open_hearing(sqlite_url, tmp_path, smtp_url=server.url, **MAIL)) as product:
+            paper = paper_receipt(product)
+            contact = encrypt_contact(settings_of(product), "malee@example.com", paper.rpartition("/")[2])
+            with product.engine.unit_of_work() as uow:
+                contacts.store_contact(uow.session, uow.session.scalar(select(Opinion)), contact, now=uow.now)
+            own = send_public_opinion(product, "ขอถนน", {"email": "malee@example.com"})
+
+            revoke_links(sqlite_url, tmp_path)
+            restart(product, secret_key=NEW)
+            publish_answers(product)
+        (email,) = server.messages()
+    assert (paper in email.get_content(), own in email.get_content()) == (False, True)

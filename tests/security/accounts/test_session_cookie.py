@@ -8,10 +8,10 @@ from http.cookies import SimpleCookie
 import pytest
 from flask import session
 from flask.sessions import SecureCookieSessionInterface
-from flask_wtf.csrf import generate_csrf
 from itsdangerous import URLSafeSerializer, URLSafeTimedSerializer
 from markupsafe import Markup
 
+from saanphaen.web.core.http.csrf_tokens import csrf_token
 from tests.support.organization.accounts import Accounts, attempt_sign_in
 
 # -- the cookie -------------------------------------------------------------------------------------------------------
@@ -69,11 +69,18 @@ def test_cookies_are_signed_as_flask_signs_them_but_with_sha_256(office: Account
 def test_form_tokens_and_other_signed_texts_use_sha_256(office: Accounts) -> None:
     app = office.another_process()
     with app.test_request_context():
-        token, secret = generate_csrf(), session["csrf_token"]
+        token, secret = csrf_token(), session["csrf_token"]
     sha_256 = {"digest_method": hashlib.sha256}
 
     assert URLSafeTimedSerializer(app.secret_key, "wtf-csrf-token", signer_kwargs=sha_256).loads(token) == secret
     assert URLSafeSerializer("key").dumps(1) == URLSafeSerializer("key", signer_kwargs=sha_256).dumps(1)
+
+
+def test_a_page_makes_its_form_token_without_sha_1(office: Accounts, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delattr("flask_wtf.csrf.hashlib")
+
+    assert office.another_process().test_client().get("/sign-out").status_code == 200
+    assert office.sign_in().client.get("/sign-out").status_code == 200
 
 
 # -- where signing in leads -------------------------------------------------------------------------------------------

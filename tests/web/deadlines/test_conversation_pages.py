@@ -133,6 +133,16 @@ def test_a_refused_comment_keeps_its_text_and_its_file(product):
     assert html.fromstring(too_long.text).xpath("//textarea[@aria-invalid]")
 
 
+def test_a_comment_is_not_sent_without_a_file_that_another_key_signed(product):
+    officer, url = browser_of(product, AGENCY), f"/conversations/{give_task(product).id}/comment"
+    values = {"text": "My words", "attachment:kept": "signed.before"}
+
+    refused = officer.post(url, values)
+
+    assert (refused.status_code, "My words" in refused.text) == (422, True)
+    assert officer.post(url, values | {"attachment": (io.BytesIO(PDF), "a.pdf")}).status_code == 303
+
+
 def test_a_superior_reassigns_only_to_somebody_who_may_do_the_task(product):
     url = f"/conversations/{give_task(product).id}/reassign"
 

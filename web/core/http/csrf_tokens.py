@@ -2,12 +2,20 @@
 
 from __future__ import annotations
 
-from flask import g, request
-from flask_wtf.csrf import CSRFError, CSRFProtect, same_origin
+import secrets
+
+from flask import Flask, g, request, session
+from flask_wtf.csrf import CSRFError, CSRFProtect, generate_csrf, same_origin
 
 
 class FormTokens(CSRFProtect):  # type: ignore[misc]  # Flask-WTF has no types
     """Replaces Flask-WTF's strict check, which needs the `Referer` that privacy settings and proxies remove."""
+
+    def init_app(self, app: Flask) -> None:
+        """Install the check, and give templates this module's `csrf_token`."""
+        super().init_app(app)
+        app.jinja_env.globals["csrf_token"] = csrf_token
+        app.context_processor(lambda: {"csrf_token": csrf_token})
 
     def protect(self, *arguments: object, **options: object) -> None:
         """Refuse a request without the session's token, or from another site."""
@@ -19,6 +27,13 @@ class FormTokens(CSRFProtect):  # type: ignore[misc]  # Flask-WTF has no types
         if g.get("csrf_valid") and request.is_secure and not is_same_origin():
             g.csrf_valid = False
             raise CSRFError("Expected a form from this site, but the browser reports another origin or none.")
+
+
+def csrf_token() -> str:
+    """Return the session's signed token. Its random value is made here, because Flask-WTF would use SHA-1."""
+    if "csrf_token" not in session:
+        session["csrf_token"] = secrets.token_urlsafe(32)
+    return str(generate_csrf())
 
 
 def has_stale_csrf_token() -> bool:

@@ -8,13 +8,13 @@ from urllib.parse import unquote, urlsplit
 from flask import Blueprint, Flask, current_app, redirect, request, session, url_for
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
-from flask_wtf.csrf import generate_csrf
 from werkzeug.exceptions import HTTPException
 from werkzeug.routing import RequestRedirect
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import present_user, transact
+from saanphaen.web.core.http.csrf_tokens import csrf_token
 from saanphaen.web.core.inputs import Action, Button, Code, OneOf
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -123,7 +123,7 @@ def language() -> Response:
 @describe_route(_l("A fresh form token for a page that stayed open"), expect.ANY_USER)
 def token() -> dict[str, str]:
     """Return a fresh CSRF token for a page that stayed open while its session was replaced, and whose it is."""
-    return {"token": generate_csrf(), "person": current_user.person_id}
+    return {"token": csrf_token(), "person": current_user.person_id}
 
 
 @blueprint.post("/shortcuts")

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from contextlib import suppress
 from dataclasses import astuple, dataclass
 
 from flask import request
@@ -44,13 +43,16 @@ class FileField:
 
     def receive(self) -> None:
         """Store the uploaded file, or keep the one from before. The worker removes files that stay unused."""
-        store = composition().files
         upload = request.files.get(self.key)
-        with suppress(BadData, FileGone):
-            name, *stored = _signer(self).loads(request.form.get(f"{self.key}:kept", ""))
-            store.open(stored[0]).close()
-            self.value = Attachment(name, StoredFile(*stored))
-        if upload is not None and upload.filename:
+        if token := request.form.get(f"{self.key}:kept"):
+            try:
+                name, *stored = _signer(self).loads(token)
+                composition().files.open(stored[0]).close()
+                self.value = Attachment(name, StoredFile(*stored))
+            except (BadData, FileGone):  # The key was replaced, or the worker has removed the file.
+                if not upload:
+                    self.error = _("The file that you attached earlier is no longer available. Attach it again.")
+        if upload:  # An input without a file has no name, and counts as false.
             self.store(upload)
         if self.required and self.value is None and not self.error:
             self.error = _("Attach a file for “%(label)s”.", label=self.label)

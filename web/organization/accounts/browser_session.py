@@ -12,10 +12,10 @@ from dataclasses import dataclass
 from typing import Final
 
 from flask import request, session
-from flask_wtf.csrf import generate_csrf
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import composition, directory
+from saanphaen.web.core.http.csrf_tokens import csrf_token
 from saanphaen.web.core.http.preferences import JUST_CHOSEN, resolve_sign_in_language, set_session_language
 from saanphaen.web.core.permissions.visibility import count_work
 from saanphaen.web.core.users.current_user import Capacity
@@ -163,7 +163,7 @@ def _reset_cookie() -> None:
     session.clear()
     session.update(preserved)
     session.permanent = True
-    generate_csrf()  # Do this now, so that two pages opened at once do not each create their own token.
+    csrf_token()  # Do this now, so that two pages opened at once do not each create their own token.
 
 
 def describe_browser(user_agent: str) -> str:

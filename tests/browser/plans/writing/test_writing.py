@@ -84,7 +84,7 @@ def test_two_see_where_the_other_writes_and_what_a_comment_is_about(
     product.close()
 
 
-def test_signing_out_deletes_the_text_that_only_the_browser_has(prepared: Path, tmp_path: Path, desk: Page) -> None:
+def test_signing_out_warns_before_it_deletes_the_writers_own_text(prepared: Path, tmp_path: Path, desk: Page) -> None:
     product = open_drafting(prepared, tmp_path)
     uid = add_content_object(product, chapter("สภาพทั่วไป", "ฝุ่นเกินมาตรฐาน 68 วัน"))
     with served(product.app) as address:
@@ -96,12 +96,18 @@ def test_signing_out_deletes_the_text_that_only_the_browser_has(prepared: Path, 
         save(desk, "เก็บไว้ในเครื่องนี้")
         desk.once("dialog", lambda question: question.accept())
         desk.goto(f"{address}{DESK}")
+        desk.evaluate("localStorage.setItem('writing:colleague:1', '{}')")
+
+        desk.locator("form[data-sign-out]").first.evaluate("(form) => form.requestSubmit()")
+
+        warning = desk.locator("form[data-sign-out] unsaved-parts")
+        expect(warning.get_by_role("link", name="สภาพทั่วไป")).to_have_attribute("href", f"{DESK}/{uid}")
         assert "ตอนสายหลุด" in desk.evaluate("JSON.stringify({ ...localStorage })")
 
         with desk.expect_navigation():
-            desk.locator("form[data-sign-out]").first.evaluate("(form) => form.requestSubmit()")
+            desk.get_by_role("button", name="ออกจากระบบ").click()
 
-        assert desk.evaluate("Object.keys(localStorage)") == []
+        assert desk.evaluate("Object.keys(localStorage)") == ["writing:colleague:1"]
         # htmx notes the path of the sign-in page.
         assert set(desk.evaluate("Object.keys(sessionStorage)")) <= {"htmx-current-path-for-history"}
     product.close()

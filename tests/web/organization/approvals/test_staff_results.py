@@ -60,7 +60,9 @@ def test_only_an_administrator_s_word_checks_an_address(lampang):
         lampang.ask("admin", ConfirmAddress(person, "other@example.go.th"))
 
     admin = lampang.admin()
-    form = re.search(r'action="(\S+/checked)".*?name="email" value="(\S+)"', admin.get(f"/people/{person}").text, re.DOTALL)
+    form = re.search(
+        r'action="(\S+/checked)".*?name="email" value="(\S+)"', admin.get(f"/people/{person}").text, re.DOTALL
+    )
     admin.post(form[1], {"email": form[2]})
 
     assert lampang.ask("governor", AppointPerson(SECRETARY, person, TODAY)) is None

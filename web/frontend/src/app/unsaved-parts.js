@@ -14,7 +14,7 @@ class UnsavedParts extends HTMLElement {
   }
 
   show() {
-    const titles = new Map(readUnsavedRecords().filter(({ to }) => to?.startsWith(`${this.dataset.plan}/`)).map(({ to, title }) => [to, title]));
+    const titles = new Map(readUnsavedRecords(this.dataset.person).filter(({ to }) => to?.startsWith(`${this.dataset.plan}/`)).map(({ to, title }) => [to, title]));
     this.querySelector("ul").replaceChildren(...[...titles].map(([href, title]) => make("li", {}, make("a", { href }, title))));
     this.hidden = titles.size === 0;
   }

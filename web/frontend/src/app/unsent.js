@@ -2,6 +2,7 @@
 // browser's error page. A snapshot belongs to one tab and one user, and is deleted once the server has
 // responded. A form with [data-keep-on-device] also has a copy in localStorage.
 
+import { PREFIX, prefixOf } from "../writing/kept.js";
 import { isDisconnected } from "./line.js";
 import { readStored, storedKeys, writeStored } from "./stored-values.js";
 
@@ -49,16 +50,20 @@ export function startUnsent() {
     const snapshot = takeSnapshot(form);
     setDeviceCopy(snapshot.to, { ...snapshot, names: snapshot.entries.map(([name]) => name), at: Date.now(), isCopy: true });
   });
-  document.addEventListener(
-    "submit",
-    ({ target }) => {
-      if (!target.matches("[data-sign-out]")) return;
-      editedFields.clear();
-      // This also deletes what other modules keep, such as the unsaved text of a plan.
-      for (const storage of ["sessionStorage", DEVICE]) for (const key of storedKeys("", storage)) writeStored(key, null, storage);
-    },
-    true,
-  );
+  document.addEventListener("submit", (event) => {
+    const { target: form, defaultPrevented } = event;
+    if (defaultPrevented || !form.matches("[data-sign-out]")) return;
+    // A plan's text is deleted only by its writer, and only on the sign-out page, which lists it.
+    const ownText = prefixOf(form.dataset.signOut);
+    if (storedKeys(ownText, DEVICE).length > 0 && !form.querySelector("unsaved-parts")) {
+      event.preventDefault();
+      return location.assign(form.action);
+    }
+    editedFields.clear();
+    for (const storage of ["sessionStorage", DEVICE]) {
+      for (const key of storedKeys("", storage)) if (key.startsWith(ownText) || !key.startsWith(PREFIX)) writeStored(key, null, storage);
+    }
+  });
   if (!person) return;
 
   let leftAt = 0;
