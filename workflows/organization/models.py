@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import datetime as dt
 
-from sqlalchemy import ColumnElement, ForeignKey, Index, SQLColumnExpression, and_, or_, text
+from sqlalchemy import ColumnElement, ForeignKey, Index, SQLColumnExpression, and_, false, or_, text
 from sqlalchemy.engine.default import DefaultExecutionContext
 from sqlalchemy.orm import Mapped, mapped_column, validates
 
@@ -135,6 +135,12 @@ class Person(Base):
     # The head who supplied the address. It is empty once an administrator has typed or checked the address.
     email_supplied_by: Mapped[Txt] = mapped_column(default="", server_default="")
     left_at: Mapped[Moment | None]  # from then on they have no permissions, whatever positions they hold
+    left_by_head_alone: Mapped[bool] = mapped_column(default=False, server_default=false())  # with no administrator
+
+    @validates("left_at")
+    def _forget_who_decided(self, _key: str, left_at: dt.datetime | None) -> dt.datetime | None:
+        self.left_by_head_alone = False
+        return left_at
 
     @validates("name")
     def _update_name_order(self, _key: str, name: str) -> str:

@@ -46,6 +46,7 @@ ACTIONS = [
     ("undo_end", 2, _BY, _WHO, _NTH),
     ("undo_appointment", 1, _BY, _WHO, _NTH),
     ("set_last_day", 2, _BY, _WHO, _NTH, (1, 9, None)),
+    ("postpone", 1, _BY, _WHO, _NTH),
     ("leave", 3, _BY, _WHO, (-1, 0, 2)),
     ("leave_at_once", 1, _BY, _WHO),
     ("undo_departure", 2, _BY, _WHO),
@@ -126,6 +127,9 @@ class RandomStaffing:
         term = self._term(who, nth)
         end = None if days is None else self._day(days)
         self._submit(by, term_commands.CorrectTerm(term.id, day_of(term.valid_from), end, "", "x"))
+
+    def postpone(self, by, who, nth):
+        self._submit(by, term_commands.CorrectTerm(self._term(who, nth).id, self._day(5), None, "", "x"))
 
     def leave(self, by, who, days):
         self._submit(by, people.RecordDeparture(self._id(who), self._day(days), "x"))

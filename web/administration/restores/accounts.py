@@ -90,6 +90,7 @@ def carry_staff(uow: UnitOfWork, later: Decisions, *, skipped: Collection[str]) 
             carried[Carried.DEPARTURES] += 1
         if person.email != row["email"] and not ERASED_ID.fullmatch(row["name"]):
             apply_corrections(uow.session, person, {"email": row["email"]}, reason=REASON, actor=SYSTEM, now=uow.now)
+            person.email_supplied_by = row.get("email_supplied_by", person.email_supplied_by)
             carried[Carried.EMAIL_ADDRESSES] += 1
     for model in _TERM_MODELS:
         restored: Iterable[_Term] = uow.session.scalars(select(model))

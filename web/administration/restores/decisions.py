@@ -30,7 +30,7 @@ _COLUMNS: Final = {
     "web_identity": "account_id issuer linked_at",
     "web_one_time_link": "token_hash used_at replaced_at suspended_at",
     "note_address": "channel lookup",
-    "org_person": "id name email left_at",
+    "org_person": "id name email email_supplied_by left_at",
     "org_holding": _TERM,
     "org_acting_order": _TERM,
     "org_absence": _TERM,

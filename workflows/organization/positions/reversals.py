@@ -17,7 +17,13 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import Actor
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.organization.errors import OfficeRefused, PeriodRefused, PositionTaken
-from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment
+from saanphaen.workflows.organization.models import (
+    ActingOrder,
+    Person,
+    PositionAppointment,
+    RegisterCorrection,
+    overlaps,
+)
 from saanphaen.workflows.organization.positions.acting_orders import ActingKind, acts_in_place_of
 from saanphaen.workflows.organization.positions.appointments import (
     ProposedAppointment,
@@ -25,6 +31,7 @@ from saanphaen.workflows.organization.positions.appointments import (
     clear_departures,
     get_appointment,
     get_person,
+    record_departure,
 )
 from saanphaen.workflows.organization.positions.corrections import apply_corrections
 from saanphaen.workflows.organization.positions.endings import acted_until, end_term
@@ -45,7 +52,8 @@ def correct_appointment(
 ) -> PositionAppointment:
     """Correct the job title and the dates of an appointment. The history keeps the previous values.
 
-    A predecessor whose appointment ended at the old start now holds the position until the new start.
+    A predecessor whose appointment ended at the old start now holds the position until the new start, or until they
+    leave the service.
 
     Raises:
         UnknownRecord: There is no such appointment.
@@ -61,8 +69,9 @@ def correct_appointment(
         if predecessor is not None and appointment.valid_from != start:
             if start <= predecessor.valid_from:
                 raise _position_taken_error(predecessor)
+            handover = min(start, get_person(session, predecessor.person_id).left_at or start)
             with logging_term_change(predecessor, TermChangeKind.DAYS, **attribution):
-                _set_end(session, predecessor, start, **attribution)
+                _set_end(session, predecessor, handover, **attribution)
         proposal = ProposedAppointment(appointment.person_id, appointment.position, start, end)
         check_position_free(session, proposal, appointment_id=appointment.id, now=now)
         with logging_term_change(appointment, TermChangeKind.DAYS, **attribution):
@@ -175,7 +184,7 @@ def undo_appointment(
 ) -> tuple[Sequence[PositionAppointment], Sequence[PositionAppointment]]:
     """Cancel a mistaken appointment. A person who was transferred to it returns to their previous positions.
 
-    The `displaced_predecessor` returns too.
+    The `displaced_predecessor` returns too, and a departure that the appointment cleared applies again.
 
     The predecessor's acting orders are not restored. A governor's appointment as head of a cluster must be undone
     separately.
@@ -188,15 +197,36 @@ def undo_appointment(
         PeriodRefused: No reason is given.
     """
     enforce_two_person_rule(session, actor, "dismiss", "appoint")
-    origins = terms_ended_by_appointment(session, get_appointment(session, appointment_id))
+    appointment = get_appointment(session, appointment_id)
+    origins = terms_ended_by_appointment(session, appointment)
     cancel_appointment(session, appointment_id, reason=reason, actor=actor, now=now)
+    person = get_person(session, appointment.person_id)
+    departure = _departure_cleared_by(session, appointment, person)
+    # A term that ended with the departure only looks like the origin of a transfer.
+    origins = [origin for origin in origins if (origin.person_id, origin.valid_to) != (person.id, departure)]
     unavailable = []
     for origin in origins:
         try:
             _resume_term(session, origin, actor, now)
         except (PositionTaken, OfficeRefused):
             unavailable.append(origin)
+    if departure is not None:
+        apply_corrections(session, person, {"left_at": departure}, reason=reason, actor=actor, now=now)
+        record_departure(session, person.id, at=departure, reason=reason, actor=actor, now=now)
     return [origin for origin in origins if origin not in unavailable], unavailable
+
+
+def _departure_cleared_by(session: Session, cancelled: PositionAppointment, person: Person) -> dt.datetime | None:
+    """Return the departure that a cancelled appointment cleared, unless another appointment lasts beyond it."""
+    corrections = select(RegisterCorrection).filter_by(person_id=person.id, what="left_at")
+    latest = session.scalar(corrections.order_by(RegisterCorrection.id.desc()).limit(1))
+    if person.left_at is not None or latest is None or not latest.before:
+        return None
+    if (latest.recorded_by, latest.recorded_at) != (cancelled.recorded_by, cancelled.recorded_at):
+        return None
+    departure = dt.datetime.fromisoformat(latest.before)
+    later = select(PositionAppointment.id).filter_by(person_id=person.id)
+    return None if session.scalar(later.where(overlaps(PositionAppointment, departure, None)).limit(1)) else departure
 
 
 def terms_ended_by_appointment(session: Session, appointment: PositionAppointment) -> Sequence[PositionAppointment]:

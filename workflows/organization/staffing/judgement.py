@@ -17,9 +17,7 @@ from saanphaen.workflows.organization.approvals.unit_staff import managing_unit
 from saanphaen.workflows.organization.authority import administers
 from saanphaen.workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit, overlaps
 from saanphaen.workflows.organization.positions.dates import last_day
-from saanphaen.workflows.organization.positions.reversals import terms_ended_by_departure
 from saanphaen.workflows.organization.roles import needs_known_identity
-from saanphaen.workflows.organization.safeguards.last_administrator import appointed_administrators
 from saanphaen.workflows.organization.safeguards.unchecked_addresses import with_unchecked_address
 from saanphaen.workflows.organization.staffing.accounts import connected_accounts
 from saanphaen.workflows.organization.staffing.rules import StaffingRules
@@ -83,7 +81,7 @@ def judge(read: UnitOfWork, change: StaffChange) -> list[str]:
         actions += [action for action, applies in reserved.items() if applies]
     actions += _term_actions(read, rules, change)
     # An undone import erases the addresses of the people whom it added, and a later import reuses their records.
-    serving = [(before, row) for before, row in change.corrected if not _is_added_or_removed(before, row)]
+    serving = [(before, row) for before, row in change.corrected if not _is_added_or_removed(before, row, read.now)]
     actions += rules.email_change_actions([row.id for before, row in serving if row.email != before.email])
     actions += rules.rename_actions([row.id for before, row in serving if row.name != before.name])
     if reopened:
@@ -142,14 +140,8 @@ def _reopened_accounts(read: UnitOfWork, change: StaffChange) -> Iterator[str]:
         if _leaves_at(row) <= max(_leaves_at(before), read.now):
             continue
         has_way_in = before.email or (accounts and accounts.in_use(read.session, [row.id]))
-        if has_way_in and (_leaves_at(before) <= read.now or not _was_recorded_by_head_alone(read, before)):
+        if has_way_in and (_leaves_at(before) <= read.now or not before.left_by_head_alone):
             yield row.id
-
-
-def _was_recorded_by_head_alone(read: UnitOfWork, leaver: Person) -> bool:
-    terms = terms_ended_by_departure(read.session, leaver)
-    superiors = {SYSTEM.id, *appointed_administrators(read.session, read.now)}
-    return bool(terms) and all(term.ended_request_id is None and term.ended_by not in superiors for term in terms)
 
 
 def _takes_on_outsiders(read: UnitOfWork, change: StaffChange) -> bool:
@@ -187,6 +179,6 @@ def _was_cut(order: Authorisation | None) -> bool:
     return order is not None and order.ended_by == SYSTEM.id
 
 
-def _is_added_or_removed(before: Person, row: Person) -> bool:
-    has_blank_state = any(state.left_at is not None and state.email is None for state in (before, row))
+def _is_added_or_removed(before: Person, row: Person, now: dt.datetime) -> bool:
+    has_blank_state = any(_leaves_at(state) <= now and state.email is None for state in (before, row))
     return has_blank_state and (before.left_at is None) != (row.left_at is None)

@@ -16,12 +16,14 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
+from saanphaen.engine import SYSTEM
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.core.typed_values.email_addresses import is_email_address
 from saanphaen.workflows.organization.approvals.change_queries import approver_of_running_change
 from saanphaen.workflows.organization.approvals.commands import require_valid
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, text
+from saanphaen.workflows.organization.authority import administers
 from saanphaen.workflows.organization.directory.shared_emails import others_with_email
 from saanphaen.workflows.organization.models import Person, PositionAppointment
 from saanphaen.workflows.organization.positions.appointments import (
@@ -172,15 +174,16 @@ class RecordDeparture(_PersonCommand[None]):
 
     @override
     def apply(self, uow: UnitOfWork, /) -> None:
+        person = get_person(uow.session, self.person)
+        approver = approver_of_running_change(uow.session)
+        is_alone = not (approver or uow.actor is SYSTEM or administers(uow.actor.groups))
+        # A departure that an administrator decided does not become the head's own by being brought forward.
+        had_administrator = person.left_at is not None and not person.left_by_head_alone
         record_departure(
             uow.session, self.person, at=end_of_day(self.end), reason=self.reason, actor=uow.actor, now=uow.now
         )
-        STAFF_NOTIFIER.get().service_changed(
-            uow,
-            get_person(uow.session, self.person),
-            approver=approver_of_running_change(uow.session),
-            reason=self.reason,
-        )
+        person.left_by_head_alone = is_alone and not had_administrator
+        STAFF_NOTIFIER.get().service_changed(uow, person, approver=approver, reason=self.reason)
 
 
 @dataclass(frozen=True, slots=True)

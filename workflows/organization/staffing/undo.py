@@ -98,7 +98,7 @@ class UndoStaffImport(UndoImport):
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        return register_differences(uow, try_change(uow, self.apply))
+        return self.assess(uow)[1]()
 
     @override
     def reverse(self, uow: UnitOfWork, stored_import: StoredImport, /) -> None:

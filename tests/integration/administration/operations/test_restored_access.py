@@ -98,6 +98,7 @@ def take_access_away(installation):
         session, now, malee = uow.session, uow.now, account(uow, "malee")
         malee.password_hash = "new"
         session.get(Person, "malee").email = "new@example.org"
+        session.get(Person, "malee").email_supplied_by = "wichai"
         one_time_links.end_links(session, [malee.id], now=now)
         two_factor.enable(session, malee.id, "new secret", step=2, now=now)
         sessions.end_all_sessions(session, malee.id, sessions.EndReason.BY_OWNER, now=now)
@@ -114,7 +115,7 @@ def take_access_away(installation):
 
 def access(installation):
     columns = (
-        (Person.id, Person.name, Person.email, Person.left_at),
+        (Person.id, Person.name, Person.email, Person.email_supplied_by, Person.left_at),
         (Account.person_id, Account.password_hash, Account.disabled_at),
         (PositionAppointment.id, PositionAppointment.valid_to),
         (SecondFactor.account_id, SecondFactor.sealed),

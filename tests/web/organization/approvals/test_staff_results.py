@@ -15,8 +15,15 @@ from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment, covers
 from saanphaen.workflows.organization.roles import ADMIN
 from saanphaen.workflows.organization.staffing.appointments import AppointmentCandidate, AppointPerson, NameSuccessor
+from saanphaen.workflows.organization.staffing.judgement import judge
 from saanphaen.workflows.organization.staffing.people import CorrectPerson, RecordDeparture, UndoDeparture
-from saanphaen.workflows.organization.staffing.term_commands import UndoEnd
+from saanphaen.workflows.organization.staffing.preview import try_change
+from saanphaen.workflows.organization.staffing.term_commands import (
+    CorrectTerm,
+    TransferPerson,
+    UndoAppointment,
+    UndoEnd,
+)
 from saanphaen.workflows.organization.staffing.undo import UndoStaffImport
 from tests.support.core.conversions import run_conversion
 from tests.support.core.task_forms import date_fields
@@ -48,7 +55,7 @@ def acting(lampang):
 
 
 def term_of(lampang, person):
-    return lampang.rows(select(PositionAppointment.id).filter_by(person_id=person))[0][0]
+    return max(lampang.rows(select(PositionAppointment.id).filter_by(person_id=person)))[0]
 
 
 def test_only_an_administrator_s_word_checks_an_address(lampang):
@@ -91,6 +98,7 @@ def test_a_signer_s_absence_waits_if_the_substitute_s_address_is_unchecked(lampa
 
     (number,) = lampang.waiting()
     assert f"/offices/requests/{number}/withdrawn" in page.text
+    assert secretary.get(f"/approvals/{number}").status_code == 200  # The notification of the answer links here.
     assert (acting(lampang), lampang.approvers(number)) == ([], {"admin"})
     lampang.clock.advance(days=1)
     admin = lampang.admin()
@@ -130,6 +138,51 @@ def test_every_way_back_for_a_leaver_gets_the_same_verdict(lampang, by, days, wa
             lampang.approve("admin", number)
 
     assert lampang.rows(select(Person.id).where(Person.left_at.is_not(None))) == []
+
+
+def test_a_head_does_not_make_an_administrator_s_departure_her_own_by_bringing_it_forward(lampang):
+    assert lampang.ask("admin", RecordDeparture("planner", day(5), "x")) is None
+    assert lampang.ask("head", RecordDeparture("planner", day(4), "x")) is None
+
+    assert lampang.approvers(lampang.ask("head", UndoDeparture("planner"))) == {"admin"}
+
+
+@pytest.mark.parametrize("is_transfer", [False, True])
+def test_withdrawing_a_reappointment_restores_the_departure(lampang, is_transfer):
+    old = term_of(lampang, "planner")
+    ends = select(Person.left_at, PositionAppointment.valid_to).join_from(Person, PositionAppointment).filter_by(id=old)
+    lampang.ask("governor", RecordDeparture("planner", day(5), "x"))
+    recorded = lampang.rows(ends)
+    command = TransferPerson(old, SECRETARY, day(2), "x") if is_transfer else AppointPerson(PLANNERS, "planner", day(6))
+    assert lampang.ask("governor", command) is None
+    assert lampang.rows(ends)[0][0] is None
+
+    assert lampang.ask("governor", UndoAppointment(term_of(lampang, "planner"), "x")) is None
+
+    assert lampang.rows(ends) == recorded
+
+
+def test_a_successor_s_later_start_does_not_keep_a_leaver_in_the_position(lampang):
+    old = term_of(lampang, "planner")
+    lampang.ask("head", NameSuccessor(PLANNERS, AppointmentCandidate("governor"), day(3), "x", after=old))
+    lampang.ask("head", RecordDeparture("planner", day(4), "x"))
+
+    assert lampang.ask("head", CorrectTerm(term_of(lampang, "governor"), day(9), None, "", "x")) is None
+
+    end = select(PositionAppointment.valid_to).filter_by(id=old)
+    assert lampang.rows(end) == lampang.rows(select(Person.left_at).filter_by(id="planner"))
+
+
+def test_a_pending_departure_hides_no_new_address_of_an_account_in_use(lampang):
+    lampang.ask("admin", CorrectPerson("planner", "นางสมมติ planner", ""))
+    lampang.ask("head", RecordDeparture("planner", day(5), "x"))
+
+    def reappoint_with_address(uow):  # as a staff list does
+        person = uow.session.get(Person, "planner")
+        person.left_at, person.email = None, "mine@example.go.th"
+
+    with lampang.engine.unit_of_work(lampang.actor("head")) as uow:
+        assert "account_access" in judge(uow, try_change(uow, reappoint_with_address))
 
 
 def test_undoing_an_import_brings_back_an_unchecked_address_as_unchecked(lampang):
