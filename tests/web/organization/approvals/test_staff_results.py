@@ -150,7 +150,8 @@ def test_a_head_does_not_make_an_administrator_s_departure_her_own_by_bringing_i
 @pytest.mark.parametrize("is_transfer", [False, True])
 def test_withdrawing_a_reappointment_restores_the_departure(lampang, is_transfer):
     old = term_of(lampang, "planner")
-    ends = select(Person.left_at, PositionAppointment.valid_to).join_from(Person, PositionAppointment).filter_by(id=old)
+    ends = select(Person.left_at, PositionAppointment.valid_to).join_from(Person, PositionAppointment)
+    ends = ends.where(PositionAppointment.id == old)
     lampang.ask("governor", RecordDeparture("planner", day(5), "x"))
     recorded = lampang.rows(ends)
     command = TransferPerson(old, SECRETARY, day(2), "x") if is_transfer else AppointPerson(PLANNERS, "planner", day(6))
