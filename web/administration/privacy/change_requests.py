@@ -6,9 +6,9 @@ from sqlalchemy import or_, select
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.administration.privacy.person import DataSubject
+from saanphaen.workflows.organization.approvals.authors import TERM_ACTIONS
 from saanphaen.workflows.organization.approvals.changes import expire
 from saanphaen.workflows.organization.approvals.models import ChangeRequest, RequestState
-from saanphaen.workflows.organization.safeguards.two_person_rule import HEAD_ACTIONS
 
 
 def close_requests(uow: UnitOfWork, subject: DataSubject, reference: str) -> None:
@@ -17,7 +17,7 @@ def close_requests(uow: UnitOfWork, subject: DataSubject, reference: str) -> Non
     columns = (ChangeRequest.payload, ChangeRequest.differences, ChangeRequest.says)
     query = select(ChangeRequest).where(
         ChangeRequest.state == RequestState.WAITING,
-        ChangeRequest.act.in_({*HEAD_ACTIONS, "account_access"}),
+        ChangeRequest.act.in_(TERM_ACTIONS),
         or_(*(column.contains(marker, autoescape=True) for column in columns for marker in markers)),
     )
     for request in uow.session.scalars(query.execution_options(populate_existing=True)).all():

@@ -29,7 +29,7 @@ _Records: TypeAlias = Sequence[tuple[RecordOrigin, Collection[str]]]
 
 STAFFING_ACTIONS: Final = ("appoint", "dismiss", "account_access", *ADMINISTRATOR_ACTIONS)
 """The actions that start and end terms, and correct the register."""
-_TERM_ACTIONS: Final = (*STAFFING_ACTIONS, "acting_order")
+TERM_ACTIONS: Final = (*STAFFING_ACTIONS, "acting_order")
 _ACTIONS_BY_TERM_TYPE: Final = {PositionAppointment: STAFFING_ACTIONS, ActingOrder: ("acting_order", "appoint")}
 _APPROVED: Final = ChangeRequest.state == RequestState.APPROVED
 _LEGACY_APPROVED: Final = _APPROVED & (ChangeRequest.kind == "")
@@ -51,7 +51,7 @@ def authors_of_endings(session: Session, terms: Sequence[PositionAppointment | A
 
 def authors_of_changes(session: Session, changes: Sequence[RegisterCorrection]) -> list[tuple[str, str]]:
     """Return who requested and who approved each change to a term."""
-    return authors_of_records(session, [(origin_of_record(change), _TERM_ACTIONS) for change in changes])
+    return authors_of_records(session, [(origin_of_record(change), TERM_ACTIONS) for change in changes])
 
 
 def capacities_of_changers(session: Session, changes: Sequence[TermChange]) -> list[str]:
@@ -59,7 +59,7 @@ def capacities_of_changers(session: Session, changes: Sequence[TermChange]) -> l
 
     The capacity is empty if it is unknown.
     """
-    requests = _find_requests(session, [(origin_of_record(change.record), _TERM_ACTIONS) for change in changes])
+    requests = _find_requests(session, [(origin_of_record(change.record), TERM_ACTIONS) for change in changes])
     return [(request or change).capacity for change, request in zip(changes, requests, strict=True)]
 
 
@@ -98,7 +98,7 @@ def staffing_requests_at(session: Session, moments: Collection[dt.datetime]) -> 
     The lookup is by time because the evidence of authority that is stored with a decision has no request id.
     """
     query = select(ChangeRequest.asked_by, ChangeRequest.answered_at).where(
-        _APPROVED, ChangeRequest.act.in_(_TERM_ACTIONS), ChangeRequest.answered_at.in_(moments)
+        _APPROVED, ChangeRequest.act.in_(TERM_ACTIONS), ChangeRequest.answered_at.in_(moments)
     )
     return {(person, at) for person, at in session.execute(query)} if moments else set()
 

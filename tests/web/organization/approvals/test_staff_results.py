@@ -8,6 +8,7 @@ import pytest
 from sqlalchemy import select, update
 
 from saanphaen.engine import SYSTEM, NotAuthorized
+from saanphaen.web.administration.privacy.person import find_subject
 from saanphaen.web.organization.accounts.commands import AccountChangeRefused, ConfirmAddress
 from saanphaen.web.organization.staffing.absence_command import RecordAbsence
 from saanphaen.workflows.imports.models import StoredImport
@@ -27,6 +28,7 @@ from saanphaen.workflows.organization.staffing.term_commands import (
 from saanphaen.workflows.organization.staffing.undo import UndoStaffImport
 from tests.support.core.conversions import run_conversion
 from tests.support.core.task_forms import date_fields
+from tests.support.organization.privacy import erase_all
 from tests.support.organization.staff_list_pages import fields, send, workbook
 from tests.support.organization.staffed_installation import PLANNERS
 from tests.support.organization.staffed_province import GOVERNOR, SECRETARY, TODAY, Province, newcomer
@@ -197,6 +199,17 @@ def test_undoing_an_import_brings_back_an_unchecked_address_as_unchecked(lampang
     lampang.ask("admin", UndoStaffImport(*lampang.rows(select(StoredImport.id))[0]))
 
     assert unchecked(lampang) == {person: "head"}
+
+
+def test_erasing_a_leaver_closes_the_request_that_would_bring_them_back(lampang):
+    lampang.clock.advance(days=3)
+    lampang.ask("head", RecordDeparture("planner", day(1), "x"))
+    assert lampang.ask("head", UndoDeparture("planner")) is not None
+
+    with lampang.engine.unit_of_work(lampang.actor("admin")) as uow:
+        erase_all(uow, find_subject(uow.session, "planner"), reason="x")
+
+    assert lampang.waiting() == []
 
 
 def test_administrators_are_notified_once_when_a_request_passes_to_them(lampang):
