@@ -28,6 +28,7 @@ from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
 from tests.soak.harness.staff import ADMINISTRATORS, PASSWORD, PLANNERS
 from tests.soak.harness.workspace import SoakWorkspace
 from tests.support.clock import ManualClock
+from tests.support.organization.enrolment import skip_enrolment
 
 WHAT = "soak under a simulated clock"
 _MORNING = dt.datetime(2027, 1, 4, 1, 30, tzinfo=dt.UTC)  # 08:30 on a Monday in Thailand
@@ -192,6 +193,7 @@ class Day:
         person = Person(client, _token(client.get("/sign-in").text))
         answer = person.post("/sign-in", {"login": name, "password": PASSWORD})
         assert answer.status_code == HTTPStatus.SEE_OTHER, answer.text
+        skip_enrolment(self._app, answer.location)
         person.token = _token(client.get("/tasks").text)
         return person
 

@@ -17,6 +17,7 @@ from saanphaen.web.organization.accounts.models import Account
 from saanphaen.web.organization.accounts.service import any_account, create_account, disable_account
 from saanphaen.workflows.organization.models import Person
 from saanphaen.workflows.organization.positions.appointments import record_departure
+from saanphaen.workflows.organization.positions.reversals import undo_departure
 from tests.support.organization.staffed_installation import TUESDAY, StaffedInstallation, set_password
 from tests.support.web import PASSWORD, Browser
 
@@ -108,6 +109,22 @@ def test_who_comes_back_signs_in_as_before(staffed: StaffedInstallation) -> None
         uow.session.get_one(Person, "kanda").left_at = None
 
     assert [sign_in(staffed, name)[0] for name in (ADDRESS, NUMBER)] == [303] * 2
+
+
+@pytest.mark.both_databases
+def test_a_return_revives_no_link_or_session_but_a_withdrawn_notice_ends_none(staffed: StaffedInstallation) -> None:
+    _status, browser = sign_in(staffed, NUMBER)
+    leavers_link, stayers_link = link(staffed, "kanda", Purpose.NEW_PASSWORD), link(staffed, "wipa", Purpose.INVITATION)
+    let_leave(staffed, "kanda")
+    let_leave(staffed, "wipa", days=1)
+
+    with staffed.engine.unit_of_work(SYSTEM) as uow:
+        for person in ("kanda", "wipa"):
+            undo_departure(uow.session, person, actor=SYSTEM, now=uow.now)
+
+    assert browser.get("/tasks").status_code == 303
+    new = "ข้าวเหนียว น้ำพริกอ่อง"
+    assert [set_password(staffed.visitor(), code, new) for code in (leavers_link, stayers_link)] == [422, 303]
 
 
 def test_administrators_see_who_has_left_and_close_and_open_the_others(staffed: StaffedInstallation) -> None:

@@ -98,16 +98,11 @@ def _import_staff(
     from saanphaen.web.cli.importing.common import begin_import
     from saanphaen.web.core.text.imports.causes import file_notices
     from saanphaen.web.organization.accounts.account_log import operator_name
-    from saanphaen.web.organization.accounts.address_changes import StoredAccounts, resend_links_to_new_addresses
+    from saanphaen.web.organization.accounts.address_changes import StoredAccounts
     from saanphaen.web.organization.accounts.invites.link_emails import has_mail
-    from saanphaen.web.organization.accounts.owner_notifications import (
-        log_and_notify_owners,
-        people_using_accounts,
-        report_email_changes,
-    )
+    from saanphaen.web.organization.staffing.confirmations import unreachable_message
     from saanphaen.web.organization.staffing.staff_import.store import earlier_choice, finish_import, load_staff
     from saanphaen.workflows.imports.models import ImportKind
-    from saanphaen.workflows.notifications.kinds import AccountChangeKind
     from saanphaen.workflows.organization.positions.term_history import record_import_operator
     from saanphaen.workflows.organization.staff_import.applying import import_staff_list, preview_staff_import
     from saanphaen.workflows.organization.staffing.accounts import connect_accounts
@@ -155,15 +150,11 @@ def _import_staff(
                 finish_import(stored, choice, applied, now=uow.now)
                 uow.session.add(stored)
                 record_import_operator(uow.session, province_code, operator_name(), actor=uow.actor, now=uow.now)
-            log_and_notify_owners(
-                uow, people_using_accounts(uow.session, applied.renamed), AccountChangeKind.NAME, by=uow.actor.id
-            )
-            if applied.people_with_new_email:
-                settings = read_settings(needs_secret_key=has_mail(read_settings()))
-                resend_links_to_new_addresses(
-                    uow.session, applied.people_with_new_email, now=uow.now, settings=settings
-                )
-                report_email_changes(uow, applied.people_with_new_email, by=uow.actor.id)
+            may_email_links = bool(applied.people_with_new_email) and has_mail(read_settings())
+            accounts = StoredAccounts(read_settings(needs_secret_key=may_email_links))
+            updates = accounts.update(uow, applied.renamed, applied.people_with_new_email)
+    if updates.unreachable:
+        click.echo(unreachable_message(updates.unreachable), err=True)
     return applied.proposal, applied, province_code
 
 

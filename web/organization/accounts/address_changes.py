@@ -51,6 +51,11 @@ class StoredAccounts:
         end_links(uow.session, [account.id for account in accounts], now=uow.now)
         cancel_queued_emails(uow.session, [account.person_id for account in accounts])
 
+    def revoke_for_return(self, session: Session, person: str, now: dt.datetime) -> None:
+        """End the links and sessions that somebody had when they left."""
+        if accounts := session.scalars(select(Account).filter_by(person_id=person)).all():
+            revoke_links_and_sessions(session, accounts, EndReason.DISABLED, now=now)
+
     def update(self, uow: UnitOfWork, renamed: Collection[str], readdressed: Collection[str]) -> AccountUpdates:
         """Notify the owners of new names and addresses, and replace the links that went to earlier addresses.
 
@@ -66,7 +71,7 @@ class StoredAccounts:
         unchecked = Account.person_id.in_(with_unchecked_address(uow.session, readdressed))
         restarted = uow.session.scalars(select(Account).where(unchecked, Account.has_begun)).all()
         invited = [account for account in restarted if account.is_open(uow.now)]
-        admissions = resend_links_to_new_addresses(
+        admissions = _resend_links_to_new_addresses(
             uow.session, readdressed, now=uow.now, settings=self.settings, by=uow.actor.id, also_invited=invited
         )
         report_email_changes(uow, readdressed, by=uow.actor.id)
@@ -97,24 +102,25 @@ def _login_of(uow: UnitOfWork, persons: Collection[str]) -> str:
     return sign_in_names_of(uow.session, [account], now=uow.now)[account.id] if account else ""
 
 
-def resend_links_to_new_addresses(
+def _resend_links_to_new_addresses(
     session: Session,
     persons: Collection[str],
     *,
     now: dt.datetime,
     settings: Settings,
-    by: str = "",
-    also_invited: Collection[Account] = (),
+    by: str,
+    also_invited: Collection[Account],
 ) -> list[IssuedLink]:
     """End these people's links and sessions, and replace each emailed link with one to the current address.
 
-    Somebody who changes their own address stays signed in. A person whose link or slip is not replaced is returned with
-    an empty address. The accounts in `also_invited` get an invitation although they have no open link.
+    The accounts in `also_invited` start again, and get an invitation although they have no open link. Anybody else who
+    changes their own address stays signed in. A person whose link or slip is not replaced is returned with an empty
+    address.
     """
     session.execute(update(Account).where(Account.person_id.in_(persons)).values(address_mark=None))
     open_links = _open_links(session, persons, now)
     accounts = session.scalars(select(Account).where(Account.person_id.in_(persons))).all()
-    own_session = current_user.session_id if has_request_context() and current_user.is_authenticated else None
+    own_session = _own_session(unless=also_invited)
     revoke_links_and_sessions(session, accounts, EndReason.ADDRESS_CHANGED, now=now, keeping=own_session)
     open_links |= {account: _OpenLink(Purpose.INVITATION, is_emailed=True) for account in also_invited}
     admissions = []
@@ -130,6 +136,13 @@ def resend_links_to_new_addresses(
         end_links(session, [admission.account_id for admission in unreached], purpose, now=now)
         admissions += [*reached, *unreached]
     return admissions
+
+
+def _own_session(*, unless: Collection[Account]) -> int | None:
+    """Return the session of the signed-in user, unless there is none or it belongs to one of these accounts."""
+    if not (has_request_context() and current_user.is_authenticated):
+        return None
+    return None if any(account.id == current_user.account_id for account in unless) else current_user.session_id
 
 
 class _OpenLink(NamedTuple):

@@ -221,6 +221,16 @@ def person_corrected(command: CorrectPerson, result: PersonCorrectionResult) -> 
     accounts_updated(command, result.accounts)
 
 
+def unreachable_message(names: Sequence[str]) -> str:
+    """Return the warning that a change of address ended these people's links or slips without a replacement."""
+    message = _(
+        "The earlier link or slip no longer works, and no new one was emailed to %(names)s. An administrator can"
+        " send a new link or print a slip.",
+        names=", ".join(names),
+    )
+    return str(message)
+
+
 def accounts_updated(_command: StaffingCommand[Any], result: AccountUpdates) -> None:
     """Flash the effects of new email addresses on links and sign-in names."""
     if result.resent_to:
@@ -232,12 +242,7 @@ def accounts_updated(_command: StaffingCommand[Any], result: AccountUpdates) -> 
         )
         flash(resent, "due")
     if result.unreachable:
-        revoked = _(
-            "The earlier link or slip no longer works, and no new one was emailed to %(names)s. An administrator can"
-            " send a new link or print a slip.",
-            names=", ".join(result.unreachable),
-        )
-        flash(revoked, "due")
+        flash(unreachable_message(result.unreachable), "due")
     if result.login:
         flash(_("From now on this person signs in as: %(name)s", name=result.login), "due")
 

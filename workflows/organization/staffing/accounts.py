@@ -5,13 +5,14 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
+from functools import cache
 from typing import TYPE_CHECKING, Final, Protocol, TypeAlias
 from weakref import WeakKeyDictionary
 
-from sqlalchemy import Engine, or_, select
+from sqlalchemy import Engine, event, or_, select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
 
 if TYPE_CHECKING:
     from saanphaen.engine import ProcessEngine, UnitOfWork
@@ -42,6 +43,9 @@ class Accounts(Protocol):
     def revoke_links(self, uow: UnitOfWork, people: Collection[str]) -> None:
         """Revoke the open invitations and sign-in slips of these people, and cancel their queued emails."""
 
+    def revoke_for_return(self, session: Session, person: str, now: dt.datetime) -> None:
+        """End the links and sessions that somebody had when they left, so that their return does not revive them."""
+
     def update(self, uow: UnitOfWork, renamed: Collection[str], readdressed: Collection[str]) -> AccountUpdates:
         """Notify the owners of new names and addresses, and revoke the links that went to earlier addresses."""
 
@@ -53,6 +57,25 @@ def connect_accounts(engine: ProcessEngine, accounts: Accounts) -> None:
     """Use these accounts in the commands of an engine."""
     with engine.reading() as read:
         _CONNECTED[read.session.connection().engine] = accounts
+    _listen()
+
+
+@cache
+def _listen() -> None:
+    event.listen(Session, "before_flush", _revoke_for_returns)
+
+
+def _revoke_for_returns(session: Session, *_flush: object) -> None:
+    """Tell the accounts of each past departure that is corrected, whichever command corrects it.
+
+    A departure takes effect by its date alone, so no command can end the leaver's links and sessions at that moment.
+    """
+    for row in session.new:
+        if not (isinstance(row, RegisterCorrection) and row.what == "left_at" and row.person_id and row.before):
+            continue
+        had_left = dt.datetime.fromisoformat(row.before) <= row.recorded_at
+        if had_left and (accounts := connected_accounts(session)):
+            accounts.revoke_for_return(session, row.person_id, row.recorded_at)
 
 
 def connected_accounts(session: Session) -> Accounts | None:

@@ -3,10 +3,15 @@
 from __future__ import annotations
 
 import json
+from contextlib import closing
 from pathlib import Path
 
 import pytest
+from sqlalchemy import select
 
+from saanphaen.web.organization.accounts.service import any_account, create_account
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.organization.models import Person
 from tests.support.command import Command
 from tests.support.imports import list_files
 from tests.support.organization.staff_list_pages import CLERK, DRIVER, GOOD, HEAD, UNCLEAR, workbook
@@ -31,6 +36,22 @@ def test_a_list_is_tried_taken_and_found_again(prepared: Command, staff: Path) -
     assert [line["state"] for line in said["lines"]] == ["new", "new"]
     assert said["offices"] == [{"name": "สำนักงานเกษตรจังหวัดน่าน", "kind": "agency"}]
     assert [line["state"] for line in json.loads(again.stdout)["lines"]] == ["known", "known"]
+
+
+def test_a_new_address_takes_the_account_from_whoever_read_an_unchecked_one(prepared: Command, staff: Path) -> None:
+    prepared("people", "import", str(staff))
+    with closing(open_engine(prepared.url)) as engine:
+        with engine.unit_of_work() as uow:
+            person = uow.session.scalars(select(Person).filter_by(email="kong@nan.example")).one()
+            person.email_supplied_by = "a head"
+            create_account(uow.session, person_id=person.id, login="kong", password_hash="a hash", now=uow.now)
+        staff.write_bytes(workbook((*GOOD[0][:4], "kong.s@nan.example", *GOOD[0][5:]), GOOD[1]))
+
+        answer = prepared("people", "import", str(staff))
+
+        assert "no new one was emailed to นายก้อง สมมติ" in answer.stderr
+        with engine.reading() as read:
+            assert any_account(read.session, login="kong").password_hash is None
 
 
 def test_what_is_not_taken_is_told_and_written(prepared: Command, tmp_path: Path) -> None:
