@@ -13,6 +13,8 @@ from saanphaen.web.cli.context import prepare_service
 from saanphaen.web.cli.doctor.providers import single_sign_on
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.organization.accounts import identities
+from saanphaen.web.organization.accounts.credentials.one_time_links import LinkStatus, Purpose, find_link, new_link
+from saanphaen.web.organization.accounts.credentials.sessions import SignInStage, open_session
 from saanphaen.web.organization.accounts.models import Account, Identity
 from saanphaen.web.organization.accounts.service import create_account
 from tests.support.command import Command
@@ -148,3 +150,27 @@ def test_a_new_installation_starts_without_an_exception(tmp_path):
     site.run("db", "upgrade")
 
     assert site.findings() == []
+
+
+@pytest.mark.both_databases
+def test_an_upgrade_finds_last_sign_ins_and_ends_the_links_of_closed_accounts(database_url, tmp_path):
+    site = Installation(database_url, tmp_path / "data")
+    site.set(secret_key=OLD_KEY, backup_dir=tmp_path / "backups")
+    tokens = []
+    with site.opened() as (uow, settings):
+        then, origin = uow.now, dict.fromkeys(("capacity", "authority", "address", "browser"), "")
+        for login, stage, disabled_at in (("closed", SignInStage.CODE, then), ("open", SignInStage.FULL, None)):
+            account = create_account(uow.session, person_id=login, login=login, password_hash=None, now=then)
+            account.disabled_at = disabled_at
+            open_session(uow.session, account.id, stage=stage, now=then, settings=settings, **origin)
+            tokens.append(new_link(uow.session, account_id=account.id, purpose=Purpose.NEW_PASSWORD, now=then))
+    site.run("db", "downgrade", OLD_REVISION, "--yes")
+
+    site.run("db", "upgrade")
+
+    with site.opened() as (uow, _settings):
+        closed, in_use = uow.session.scalars(select(Account).order_by(Account.login))
+        closed.disabled_at = None
+        assert (closed.last_sign_in_at, in_use.last_sign_in_at) == (None, then)
+        statuses = [find_link(uow.session, token, now=uow.now)[1] for token in tokens]
+        assert statuses == [LinkStatus.REPLACED, LinkStatus.OPEN]

@@ -183,3 +183,11 @@ def test_a_repaired_variable_accepts_typed_numbers_and_literals(text):
 @pytest.mark.parametrize("text", ["1/10/2570", "๑ ต.ค. ๗๐", "1 October 2027", "2027-10-01", 'date("2027-10-01")'])
 def test_a_decision_table_accepts_typed_dates_and_literals(text):
     assert cell_to_feel(f"≥ {text}", "date", is_test=True) == '>= date("2027-10-01")'
+
+
+def test_a_label_that_starts_with_a_question_word_is_quoted_in_the_request_to_fill_it_in():
+    field = {"type": "textfield", "key": "value", "label": "Which person", "validate": {"required": True}}
+
+    (bound,) = form(field).submit({}, typed(value="")).walk()
+
+    assert bound.error == "Fill in “Which person”."
