@@ -178,7 +178,7 @@ def test_a_closed_office_is_asked_no_more_and_has_nobody(staffed: Session) -> No
     appoint(staffed, who, f"agency@{code}", start=NOW, actor=CLERK, now=NOW)
 
 
-def test_an_earlier_name_stays_known_an_earlier_address_does_not(session: Session) -> None:
+def test_an_earlier_name_and_address_stay_known(session: Session) -> None:
     who = register_person(session, "นางสาวปราณี ใจดี", email="old@lampang.example").id
 
     correct_person(session, who, name="นางปราณี  สุขใจ", email="new@lampang.example", actor=CLERK, now=NOW)

@@ -350,3 +350,16 @@ def test_anonymisation_removes_names_and_addresses_from_requests_and_closes_them
         stored = str([(command_of(one), read_differences(one.differences)) for one in requests])
         assert [one.state for one in requests] == ["approved", *["outdated"] * 3]
     assert [part in stored for part in ("สมมติ", "@example.go.th", "other@nan.example")] == [False, False, True]
+
+
+def test_anonymisation_leaves_a_request_open_that_names_the_person_only_in_its_reason(engine):
+    request = submit(
+        engine,
+        NameSuccessor(PLANNERS, AppointmentCandidate(name=NEW), START, "นายเก่า ลาออก แนะนำ", after=IDS["follow"]),
+    )
+
+    with engine.unit_of_work(FIRST) as uow:
+        erase_all(uow, named_subject("นายเก่า ลาออก"), reason="x")
+    approve(engine, request)
+
+    assert holds(engine, has(Person, name=NEW))

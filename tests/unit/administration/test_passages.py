@@ -26,6 +26,7 @@ OTHERS = [("นายธีระ หมอคำ ณ น่าน", "a colleagu
         ("นายสุธีระ หมอคำ", "ธีระ หมอคำ", "doubtful"),
         ("นางธีระ หมอคำ", "นางธีระ หมอคำ", "doubtful"),
         ("ถาม ธีระ หมอคำ ณ น่าน", "ธีระ หมอคำ", "doubtful"),
+        ("ถาม ธีระ หมอคำ ณ ลำปาง", "ธีระ หมอคำ", "doubtful"),
         ("นายธีระ หมอคำดี", "นายธีระ หมอคำ", "another's"),
         ("su.teera@nan.example", "su.teera@nan.example", "another's"),
     ],
@@ -52,3 +53,11 @@ def test_a_name_is_found_across_two_cells_of_a_sheet() -> None:
     (found,) = texts_in(sheet, PassageFinder(DOCTOR, ()))
 
     assert [json.loads(sheet[start:end]) for start, end in found.spans] == ["ธีระ", "หมอคำ"]
+
+
+def test_namesakes_in_one_list_and_addresses_of_one_length_are_decided_separately() -> None:
+    addresses = ["aaa@nan.example", "bbb@nan.example"]
+    finder = PassageFinder(DOCTOR, [("นายธีระ หมอคำ", "a namesake")], possible_addresses=addresses)
+    sheet = json.dumps([["ธีระ หมอคำ", address, "เกษตร", "น่าน"] for address in addresses])
+
+    assert len({found.passages[0].key for found in texts_in(sheet, finder, "import_file/1")}) == 4

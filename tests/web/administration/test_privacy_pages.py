@@ -255,7 +255,7 @@ def test_the_administrator_decides_each_doubtful_passage_and_the_name_leaves_eve
     assert all(text in requests for text in ("หนังสือที่ 12", f"คำขอของ {reference}", name_of(drafting, ADMIN)))
     visits = {
         ADMIN: ["/privacy", f"/privacy/{leaver}", "/privacy-requests", "/approvals"],
-        AUDITOR: ["/audit/", "/audit/accounts", "/audit/authority"],
+        AUDITOR: ["/audit", "/audit/accounts", "/audit/authority"],
         PLANNER: [f"{DESK}/changes", f"{DESK}/{uid}"],
     }
     for person, urls in visits.items():

@@ -8,13 +8,14 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Final
 
+from sqlalchemy import and_
 from sqlalchemy.orm import Session
 
 from saanphaen.web.administration.privacy import person_rows
-from saanphaen.web.administration.privacy.mentions import Cell, Mentions, other_people, passage_scope
+from saanphaen.web.administration.privacy.mentions import REGISTER, Cell, Mentions, other_people, passage_scope
 from saanphaen.web.administration.privacy.other_people import OtherPeopleMask
 from saanphaen.web.administration.privacy.passages import Answers, PassageFinder
-from saanphaen.web.administration.privacy.person import DataSubject
+from saanphaen.web.administration.privacy.person import DataSubject, bare_name
 from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
 
 EXPORT_FORMAT: Final = "saanphaen-person/1"
@@ -32,8 +33,8 @@ _TEXTS_ABOUT_OTHERS: Final = {
     "service_account": ("responsible",),
 }
 """The text columns that list other people or hold their words, although the person recorded the row."""
-_REGISTER: Final = ("org_person", "org_correction")
-"""The tables whose name columns are the row's person's. Elsewhere, they name a speaker, guest or signer."""
+_GUEST_TABLES: Final = frozenset({"plan_opinion", "plan_attendance", "plan_invitation", "invitation_walk_in"})
+"""The tables whose rows are about the speaker or guest whom they name, and who has no ID."""
 Progress = Callable[[int, int], None]
 
 
@@ -76,6 +77,8 @@ def export(
     separator = ""
     for done, description in enumerate(INVENTORY, 1):
         rows = list(_own_parts(session, description, subject, mask, answers))
+        if description.table in _GUEST_TABLES:
+            rows += _parts_as_guest(session, cells[description.table], mask, answers)
         lines = list(_mentioning_lines(cells[description.table], mask, answers))
         if rows or lines:
             metadata = {"why": description.purpose, "basis": description.basis, "kept": description.retention}
@@ -117,11 +120,29 @@ def _own_parts(
         if people and row[people[0]] and people[0] not in part:
             yield {name: value for name, value in part.items() if name in (*people, *keys) or _is_moment(name)}
             continue
-        for name in description.columns_of_kind(ColumnKind.NAME) if description.table not in _REGISTER else ():
+        for name in description.columns_of_kind(ColumnKind.NAME) if description.table not in REGISTER else ():
             if not mask.names_person(str(part[name])):
                 del part[name]
         record = passage_scope(description.table, row)
         yield {name: mask.in_own(value, record, answers) if name in texts else value for name, value in part.items()}
+
+
+def _parts_as_guest(
+    session: Session, cells: Sequence[Cell], mask: OtherPeopleMask, answers: Answers
+) -> Iterator[Mapping[str, object]]:
+    """Yield the rows whose speaker or guest is the person, without the staff who recorded or answered them."""
+    for cell in cells:
+        description = cell.description
+        own_names = {bare_name(passage.text) for passage in cell.passages() if passage.is_the_person(answers)}
+        if description.columns[cell.column] is not ColumnKind.NAME or bare_name(cell.value) not in own_names:
+            continue
+        columns = person_rows.table_of(description).c
+        is_row = and_(*(columns[name] == value for name, value in cell.row_key.items()))
+        texts = description.columns_of_kind(*person_rows.FREE_TEXT_KINDS, ColumnKind.PLAIN)
+        staff = description.columns_of_kind(ColumnKind.PERSON)
+        record = passage_scope(description.table, cell.row_key)
+        for row in person_rows.iter_rows(session, description, is_row, hidden=staff):
+            yield {name: mask.in_own(value, record, answers) if name in texts else value for name, value in row.items()}
 
 
 def _is_moment(column: str) -> bool:

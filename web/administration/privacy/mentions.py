@@ -16,8 +16,8 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.administration.privacy import person_rows
 from saanphaen.web.administration.privacy.inventory import INVENTORY
-from saanphaen.web.administration.privacy.passages import Answers, Passage, PassageFinder
-from saanphaen.web.administration.privacy.person import ADDRESS, IDENTIFYING_COLUMNS, DataSubject
+from saanphaen.web.administration.privacy.passages import Answers, Passage, PassageFinder, checksum
+from saanphaen.web.administration.privacy.person import ADDRESS, IDENTIFYING_COLUMNS, DataSubject, contact_queries
 from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
 from saanphaen.web.administration.privacy.tables import table
 from saanphaen.workflows.core.errors import N_, DomainError
@@ -25,6 +25,8 @@ from saanphaen.workflows.organization.models import Person, RegisterCorrection
 from saanphaen.workflows.plans.content.storage.change_log import Log
 
 CHANGE_LOG: Final = "content_change"
+REGISTER: Final = ("org_person", "org_correction")
+"""The tables whose name columns are the row's person's. Elsewhere, they name a speaker, guest or signer."""
 _SEARCHED_KINDS: Final = (*person_rows.FREE_TEXT_KINDS, ColumnKind.PLAIN)
 _UNSEARCHED_TABLES: Final = frozenset({"org_person", "org_words", "search_entry", "bpm_subject"})
 """The register, whose rows are found by ID, and the search indexes, which follow the records that they index."""
@@ -149,7 +151,9 @@ def other_people(session: Session, subject: DataSubject) -> list[tuple[str, str]
         select(Person.email, Person.name).where(is_other),
         former.where(is_other, RegisterCorrection.what.in_(IDENTIFYING_COLUMNS)),
     )
-    return [(spelling, person) for query in queries for spelling, person in session.execute(query) if spelling]
+    known = [(spelling, person) for query in queries for spelling, person in session.execute(query) if spelling]
+    contacts = (row for query in contact_queries() for row in session.execute(query.where(is_other)))
+    return known + [(contact, person) for contact, person in contacts if contact and ADDRESS.fullmatch(contact)]
 
 
 def searched_columns(description: TableDescription) -> list[str]:
@@ -180,7 +184,10 @@ def texts_in(value: str, finder: PassageFinder, record: str = "", *, splits_name
         is_key = bool(match[2]) or (value[match.start() - 1] == "[" and '"$map"' in value)
         around = " · ".join(string[:60] for string in strings[max(0, first - _NEIGHBOURS) : last + 1 + _NEIGHBOURS])
         spans = tuple(part.span(1) for part in matches[first : last + 1])
-        found[first] = FoundText(text, passages, spans, is_key, around if passages[0].text == text else "")
+        is_whole_field = passages[0].text == text
+        if is_whole_field and passages[0].record:  # One list can have a row for each of two namesakes.
+            passages = [replace(passages[0], record=f"{record}/{checksum(around)}")]
+        found[first] = FoundText(text, passages, spans, is_key, around if is_whole_field else "")
 
     for index, string in enumerate(strings):
         if passages := finder.find(string, record):
@@ -241,8 +248,20 @@ def _search(
                 continue  # A former name belongs to the row's person, whoever else has had it.
             if plan_id is not None:
                 value = logs.setdefault(plan_id, Log(session, plan_id)).masked(row["id"], value)
-            if texts := texts_in(value, finder, record, splits_names=bool(record)):
+            texts = texts_in(value, finder, record, splits_names=bool(record))
+            if subject.id and description.columns[column] is ColumnKind.NAME and name not in REGISTER:
+                texts = [_as_doubtful(found, record) for found in texts]
+            if texts:
                 yield Cell(description, column, row_key, value, texts, bool(row["is_own_row"]), plan_id)
+
+
+def _as_doubtful(found: FoundText, record: str) -> FoundText:
+    """Have each record of a speaker or guest decided, because a citizen can have the name of a member of staff."""
+    passages = [
+        replace(passage, is_certain=False, record=record) if passage.is_certain else passage
+        for passage in found.passages
+    ]
+    return replace(found, passages=passages)
 
 
 def as_text(value: object) -> str:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import re
+import zlib
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Final, TypeAlias
@@ -24,6 +25,7 @@ _LETTER: Final = re.compile(r"[^\W\d_]|[\u0e31-\u0e3a\u0e47-\u0e4e]")  # with Th
 _FORM_OF_ADDRESS: Final = re.compile(rf"(?:{FORMS_OF_ADDRESS})$")
 _SARA_AM: Final = "(?:\u0e33|\u0e4d\u0e32)"  # ำ is typed as one character or as two
 _GAP: Final = r"[\s\u200b]+"
+_LONGER_FAMILY_NAME: Final = re.compile(r"\s+ณ\s|-[^\W\d_]")  # follows ใจดี in ใจดี ณ น่าน, and Lee in Lee-Smith
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,8 +55,8 @@ class Passage:
 
     @property
     def key(self) -> str:
-        """Identifies the passage in all its copies. It is logged, so the name is no part of it."""
-        parts = (self.record, self.before, self.title, str(len(self.name)), self.after)
+        """Identifies the passage in all its copies. It is logged, so only a checksum of the name is part of it."""
+        parts = (self.record, self.before, self.title, checksum(self.name), self.after)
         return hashlib.sha256("\0".join(parts).encode()).hexdigest()[:16]
 
     @property
@@ -126,11 +128,13 @@ class PassageFinder:
 
     def _names(self, text: str) -> Iterator[Passage]:
         previous_end = 0
-        for match in self._pattern.finditer(text):
+        matches = list(self._pattern.finditer(text))
+        candidates = self._similar if matches else ()
+        similar = [(other, person) for pattern, person in candidates for other in pattern.finditer(text)]
+        for match in matches:
             covering = [
                 (other, person)
-                for pattern, person in self._similar
-                for other in pattern.finditer(text)
+                for other, person in similar
                 if other.start() <= match.start() and match.end("name") <= other.end()
             ]
             is_shared = any(other.span() == match.span("name") for other, _person in covering)
@@ -142,7 +146,8 @@ class PassageFinder:
             follows_address = _FORM_OF_ADDRESS.search(text, max(0, start - _MAX_TITLE_LENGTH), start) is not None
             starts_clearly = is_own_title if has_title else follows_address or not _is_letter(text, start - 1)
             is_full_name = has_title or len(match["name"].split()) > 1
-            is_anothers_possible = bool(covering) or _is_letter(text, match.end())
+            may_go_on = _is_letter(text, match.end()) or _LONGER_FAMILY_NAME.match(text, match.end()) is not None
+            is_anothers_possible = bool(covering) or may_go_on
             is_certain = starts_clearly and is_full_name and not is_anothers_possible
             others = tuple(sorted({person for _other, person in covering}))
             passage = _passage(text, start, match, is_certain=is_certain)
@@ -158,6 +163,11 @@ class PassageFinder:
             if is_own or not _is_letter(text, start - 1):  # ประกาศ ends with the abbreviation of a title.
                 return start, is_own or not self._titles
         return match.start(), True
+
+
+def checksum(text: str) -> str:
+    """Return four digits that tell a few texts apart, and are too few to reveal one."""
+    return f"{zlib.crc32(text.encode(errors='replace')) & 0xFFFF:04x}"
 
 
 def name_pattern(name: str) -> str:

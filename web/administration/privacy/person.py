@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from saanphaen.web.administration.privacy.tables import table
@@ -65,11 +65,9 @@ def find_subject(session: Session, person_id: str, *, other_names: Sequence[str]
         raise PersonUnknown(
             f"Expected a person of the organisation, but {person_id!r} was not found.", person=person_id
         )
-    accounts, channels = table("web_account").c, table("note_address").c
     corrections = select(RegisterCorrection.before).filter_by(person_id=person_id)
     contacts = [
-        *session.scalars(select(accounts.login).where(accounts.person_id == person_id)),
-        *session.scalars(select(channels.address).where(channels.person_id == person_id)),
+        contact for query in contact_queries() for contact in session.scalars(query.where(Person.id == person_id))
     ]
     spellings = [
         person.name,
@@ -79,6 +77,17 @@ def find_subject(session: Session, person_id: str, *, other_names: Sequence[str]
         *(contact for contact in contacts if contact and ADDRESS.fullmatch(contact)),
     ]
     return _subject(person.id, person.name, spellings)
+
+
+def contact_queries() -> list[Select[tuple[str, str]]]:
+    """Return the queries for what people sign in with or are notified at, each with the person's present name."""
+    accounts, identities, channels = (table(name).c for name in ("web_account", "web_identity", "note_address"))
+    has_account = accounts.person_id == Person.id
+    return [
+        select(accounts.login, Person.name).where(has_account),
+        select(identities.shown, Person.name).where(has_account, identities.account_id == accounts.id),
+        select(channels.address, Person.name).where(channels.person_id == Person.id),
+    ]
 
 
 def named_subject(name: str, *, other_names: Sequence[str] = ()) -> DataSubject:

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.administration.privacy.person import DataSubject
-from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, TableDescription
+from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
 from saanphaen.web.administration.privacy.tables import table
 
 FREE_TEXT_KINDS: Final = (ColumnKind.NAME, ColumnKind.TEXT, ColumnKind.DATA)
@@ -46,6 +46,10 @@ def belongs_to(description: TableDescription, subject: DataSubject) -> ColumnEle
 def erasable_rows(read: UnitOfWork, description: TableDescription, subject: DataSubject) -> ColumnElement[bool] | None:
     """Return the condition for the person's own rows, except those that the inventory keeps."""
     condition = belongs_to(description, subject)
+    people = description.columns_of_kind(ColumnKind.PERSON)
+    if condition is not None and people and description.treatment is Treatment.DELETED:
+        # A row belongs to the person in its first such column. The others only asked for it.
+        condition &= table_of(description).c[people[0]] == subject.id
     if condition is not None and description.kept_rows is not None:
         return condition & ~description.kept_rows(read, subject.id)
     return condition

@@ -75,14 +75,18 @@ def mine() -> str:
 @describe_route(_l("Export your personal data"), expect.ANY_USER, heading="account")
 def my_file() -> Response:
     """Download all data that is stored about the current user."""
+    with reading() as read:
+        subject = find_subject(read.session, current_user.person_id)
+        content = "".join(export(read.session, subject, read.now))
+    transact(lambda uow: _log_export(uow, subject, "own"))
+    return _as_file(content)
+
+
+def _log_export(uow: Reading, subject: DataSubject, reason: str) -> None:
+    """Log an export. The file is made before this transaction, so that other writers do not wait for it."""
     from saanphaen.web.administration.privacy.anonymisation import record_privacy_action
 
-    def record_and_export(uow: Reading) -> str:
-        subject = find_subject(uow.session, current_user.person_id)
-        record_privacy_action(uow, "export", subject, reason="own", counts=counts(uow.session, subject))
-        return "".join(export(uow.session, subject, uow.now))
-
-    return _as_file(transact(record_and_export))
+    record_privacy_action(uow, "export", subject, reason=reason, counts=counts(uow.session, subject))
 
 
 @blueprint.get("/privacy")
@@ -152,23 +156,16 @@ def person(person_id: str) -> str:
 @describe_route(_l("Export a person's data"), expect.RECORD_ADMINS)
 def file(person_id: str) -> Response | tuple[str, int]:
     """Download all data that is stored about a person. A reason is required and logged."""
-    from saanphaen.web.administration.privacy.anonymisation import record_privacy_action
-
     form = ExportForm(instance="export")
-
-    def record_and_export(uow: Reading) -> str:
-        subject = find_subject(uow.session, person_id)
-        record_privacy_action(uow, "export", subject, reason=form.reason, counts=counts(uow.session, subject))
-        mentions = find_mentions(uow, subject)
-        return "".join(export(uow.session, subject, uow.now, mentions=mentions, answers=form.answers()))
-
     if form.validate():
         with reading() as read:
-            found = find_mentions(read, find_subject(read.session, person_id))
+            subject = find_subject(read.session, person_id)
+            found = find_mentions(read, subject)
             if found.undecided(form.answers(), for_erasure=False):
                 return _confirmation_page(form, found)
-    if saved := form.submit(record_and_export):
-        return _as_file(saved.result)
+            content = "".join(export(read.session, subject, read.now, mentions=found, answers=form.answers()))
+        if form.submit(lambda uow: _log_export(uow, subject, form.reason)):
+            return _as_file(content)
     return _person_page(person_id, export_form=form), form.status
 
 

@@ -6,7 +6,7 @@ A working copy is a plan's editable content, and a sealed edition is a read-only
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import TYPE_CHECKING, Final, Self
@@ -18,7 +18,7 @@ from saanphaen.workflows.core.richtext.walk import texts
 from saanphaen.workflows.core.search.models import SearchEntry
 from saanphaen.workflows.core.search.queries import ReadableEntries, SearchHit, find_entries
 from saanphaen.workflows.core.search.sources import Changes, IndexableEntry, IndexSource
-from saanphaen.workflows.core.search.terms import SearchTerms, bare_name, correct_typing
+from saanphaen.workflows.core.search.terms import SearchTerms, bare_name
 from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.organization.directory.search_scope import unit_keywords
 from saanphaen.workflows.plans.access.edition_access import Reader
@@ -38,7 +38,7 @@ from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
 from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
-from saanphaen.workflows.plans.content.storage.change_log import erased_names
+from saanphaen.workflows.plans.content.storage.change_log import Log
 from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
 from saanphaen.workflows.plans.models import Document, PlanFile
 from saanphaen.workflows.plans.search.scope import ReadableFiles, VisiblePlan, newest_files, readable_files
@@ -122,23 +122,15 @@ def _edition_entries(read: UnitOfWork, changes: Changes) -> Iterator[IndexableEn
     session = read.session
     for plan_id, files in newest_files(session, changes).items():
         document = session.get_one(Document, plan_id)
-        erased = erased_names(session, plan_id)
+        shown = Log(session, plan_id).without_erased_names
         for file_id, _readers in files:
             content = read_file(sealed_bytes(session, session.get_one(PlanFile, file_id).sha256))
             for content_object in content.items.values():
-                if entry := _entry(document, content_object.uid, content_object.body):
-                    title = _remove_names(item_label(content, content_object), erased)
-                    yield replace(entry, scope=file_id, title=title, text=_remove_names(entry.text, erased))
+                if entry := _entry(document, content_object.uid, content_object.body, shown):
+                    yield replace(entry, scope=file_id, title=shown(item_label(content, content_object)))
 
 
-def _remove_names(text: str, names: Collection[str]) -> str:
-    """Remove anonymised names. A sealed edition must keep them, but a search for them must not find it."""
-    for name in names:
-        text = correct_typing(text).replace(correct_typing(name), "…")
-    return text
-
-
-def _entry(document: Document, uid: str, body: Body) -> IndexableEntry | None:
+def _entry(document: Document, uid: str, body: Body, shown: Callable[[str], str] = str) -> IndexableEntry | None:
     if isinstance(body, AnnualBasis):
         return None
     return IndexableEntry(
@@ -148,7 +140,7 @@ def _entry(document: Document, uid: str, body: Body) -> IndexableEntry | None:
         scope=document.id,
         kind=body.kind,
         title=body.display_name,
-        text=" · ".join(filter(None, _searchable_texts(body))),
+        text=" · ".join(map(shown, filter(None, _searchable_texts(body)))),
         keywords=unit_keywords(document.unit),
     )
 

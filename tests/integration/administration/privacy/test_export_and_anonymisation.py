@@ -23,14 +23,16 @@ from saanphaen.web.administration.privacy.anonymisation import (
     record_privacy_action,
 )
 from saanphaen.web.administration.privacy.exports import export
+from saanphaen.web.administration.privacy.mentions import find_mentions
 from saanphaen.web.administration.privacy.models import PrivacyAction
 from saanphaen.web.administration.privacy.person import PersonUnknown, find_subject, named_subject
 from saanphaen.web.administration.privacy.table_descriptions import Treatment
 from saanphaen.web.organization.accounts.models import Account, WebSession
-from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.notifications.models import Delivery, Notification
 from saanphaen.workflows.organization.models import Person, PositionAppointment
 from saanphaen.workflows.participation.invitations.models import WalkIn
 from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.storage.change_log import Log
 from saanphaen.workflows.plans.models import Consultation, Decision, Document, FileRead, Opinion
 from tests.support.organization.privacy import erase_all, export_all
 from tests.support.plans.writing import add_content_object, chapter, content_of
@@ -389,3 +391,43 @@ def test_a_guest_who_checked_in_under_two_spellings_is_anonymised(product: Produ
         reference = anonymise(uow, guest, reason="คำขอ").reference
 
         assert set(uow.session.scalars(select(WalkIn.name))) == {reference, f"{reference} (2)"}
+
+
+def test_a_speaker_gets_their_own_opinion_without_who_answered_it(product: Product) -> None:
+    leave_traces(product, "นางบัวผัน เดินดี")
+
+    with product.engine.reading() as read:
+        (opinion,) = export_all(read, named_subject("นางบัวผัน เดินดี"))["tables"]["plan_opinion"]["rows"]
+
+    assert (opinion["speaker"], opinion["text"]) == ("นางบัวผัน เดินดี", "ตามที่ บัวผัน เดินดี เสนอ")
+    assert PLANNER not in opinion.values()
+
+
+def test_a_citizen_with_the_same_name_and_mail_to_a_colleague_stay(product: Product, name: str) -> None:
+    leave_traces(product, name)
+    let_go(product)
+    with product.engine.unit_of_work(ADMIN) as uow:
+        mail = {"notification_id": 1, "channel": "email", "kind": "due_soon", "state": "waiting", "digest": False}
+        mail |= {"created_at": uow.now, "attempts": 0, "trouble": "", "texts": ""}
+        uow.session.execute(insert(Delivery).values(person_id="colleague", asked_by=PLANNER, **mail))
+        subject = find_subject(uow.session, PLANNER)
+        questions = find_mentions(uow, subject).questions(for_erasure=True)
+        answers = {question.passage.key: question.cell.column != "speaker" for question in questions}
+
+        anonymise(uow, subject, reason="คำขอ", answers=answers)
+
+        assert uow.session.scalar(select(Opinion.speaker)) == name
+        assert uow.session.scalar(select(Delivery.person_id).filter_by(asked_by=PLANNER)) == "colleague"
+
+
+def test_the_search_of_an_edition_keeps_a_longer_name(product: Product) -> None:
+    lines = ["โดย นางบัวผัน เดินดี", "โดย นางบัวผัน เดินดีมาก"]
+    add_content_object(product, chapter("บทนำ", *lines))
+    with product.engine.unit_of_work(ADMIN) as uow:
+        subject = named_subject("นางบัวผัน เดินดี")
+        (question,) = find_mentions(uow, subject).questions(for_erasure=True)
+
+        anonymise(uow, subject, reason="คำขอ", answers={question.passage.key: False})
+
+        log = Log(uow.session, uow.session.scalar(select(ContentObject.document_id)))
+        assert list(map(log.without_erased_names, lines)) == ["โดย …", lines[1]]

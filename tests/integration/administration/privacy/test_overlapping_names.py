@@ -114,7 +114,7 @@ class Office:
                 row[column.name] = self.text(owner.id if people else "")
             elif not column.nullable or column.name == "valid_to":
                 row[column.name] = self._filler(column)
-        return row | ({"document_id": 1} if description.table == "content_change" else {})
+        return row | ({"document_id": 1} if description.table in ("content_change", "content_object") else {})
 
     def _filler(self, column) -> object:
         moment = dt.datetime(2020, 1, 1, tzinfo=dt.UTC)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import re
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import islice
 from typing import Any, Final, NamedTuple
@@ -108,7 +108,7 @@ class _Erasure:
         if not any(name in logged for name in self.names):
             return logged
 
-        def replace(match: re.Match[str]) -> str:
+        def masked(match: re.Match[str]) -> str:
             is_spared = any(
                 name == match[0] and logged.endswith(before, 0, match.start()) and logged.startswith(after, match.end())
                 for before, name, after in self.spared
@@ -116,7 +116,7 @@ class _Erasure:
             return match[0] if is_spared or match[0] not in self.names else self.replacement
 
         longest_first = sorted({*self.names, *(passage.name for passage in self.spared)}, key=len, reverse=True)
-        return re.sub("|".join(map(re.escape, longest_first)), replace, logged)
+        return re.sub("|".join(map(re.escape, longest_first)), masked, logged)
 
 
 class Log:
@@ -197,6 +197,12 @@ class Log:
             logged = erasure.apply(logged) if entry_id < erasure.entry_id else logged
         return logged
 
+    def without_erased_names(self, text: str) -> str:
+        """Return a text of a sealed edition for the search. The edition keeps a name, but no search may find it."""
+        for erasure in self._erasures:
+            text = orjson.loads(replace(erasure, replacement="…").apply(dumps(text)))
+        return text
+
     def _parse_value(self, entry_id: int, logged: str | None) -> Any:
         return None if logged is None else orjson.loads(self.masked(entry_id, logged))
 
@@ -211,12 +217,6 @@ class Log:
             erasure.names.add(str(old)[1:-1])
             erasure.spared.update(Spared(*passage) for passage in orjson.loads(spared or "[]"))
         return list(erasures.values())
-
-
-def erased_names(session: Session, document_id: int) -> list[str]:
-    """Return the names that were anonymised in a plan's content."""
-    erased = select(_Change.old).where(_Change.document_id == document_id, _Change.uid == "", _Change.act == _ERASED)
-    return [orjson.loads(name) for name in session.scalars(erased) if name]
 
 
 def note_erasure(
