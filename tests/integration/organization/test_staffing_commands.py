@@ -363,3 +363,15 @@ def test_anonymisation_leaves_a_request_open_that_names_the_person_only_in_its_r
     approve(engine, request)
 
     assert holds(engine, has(Person, name=NEW))
+
+
+def test_a_waiting_list_is_imported_without_the_row_of_an_anonymised_person(engine):
+    request = submit_list(engine, ("kong@example.go.th", None, None), ("other@nan.example", None, None))
+    with engine.unit_of_work(FIRST) as uow:
+        erase_all(uow, named_subject(LISTED[0]), reason="x")
+
+    approve(engine, submit(engine, command_of(request)))
+
+    assert holds(engine, has(Person, name=LISTED[1], email="other@nan.example"))
+    with engine.reading() as read:
+        assert read.session.scalars(select(Person.name).where(Person.name.contains("["))).all() == []

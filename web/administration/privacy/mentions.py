@@ -30,7 +30,6 @@ REGISTER: Final = ("org_person", "org_correction")
 _SEARCHED_KINDS: Final = (*person_rows.FREE_TEXT_KINDS, ColumnKind.PLAIN)
 _UNSEARCHED_TABLES: Final = frozenset({"org_person", "org_words", "search_entry", "bpm_subject"})
 """The register, whose rows are found by ID, and the search indexes, which follow the records that they index."""
-_LISTS_OF_PEOPLE: Final = ("second_person_request", "import_file")
 _JSON_STRING: Final = re.compile(r'("(?:[^"\\]|\\.)*")(\s*:)?', re.DOTALL)  # "name": or "สมชาย"
 _FIELD_NAME: Final = re.compile(r"[a-z_]\w*", re.ASCII)
 _NEIGHBOURS: Final = 3
@@ -296,23 +295,38 @@ def _may_contain(
 def _addresses_beside(session: Session, subject: DataSubject, finder: PassageFinder) -> set[str]:
     """Return the addresses in the person's rows of staff lists and requests, which the register may never have had."""
     fragments = finder.fragments() | ({subject.id.lower()} if subject.id else set())
-    addresses: set[str] = set()
+    if not fragments:
+        return set()
 
-    def collect(node: object) -> tuple[bool, set[str]]:
-        """Return whether a part of JSON has the person but no address yet, and the addresses in it."""
-        if isinstance(node, str):
-            is_name = any(passage.text == node and "@" not in node for passage in finder.find(node))
-            return is_name or (bool(node) and node == subject.id), {found.lower() for found in ADDRESS.findall(node)}
-        members = list(node.values()) if isinstance(node, dict) else node if isinstance(node, list) else []
-        parts = [collect(member) for member in members]
-        has_person = any(has_person for has_person, _inner in parts)
-        inner = {address for _has_person, found in parts for address in found}
-        if has_person and len(inner) <= _MAX_ADDRESSES_IN_ROW:
-            addresses.update(inner)
-        return has_person and not inner, inner
+    def is_person(text: str) -> bool:
+        is_name = "@" not in text and any(passage.text == text for passage in finder.find(text))
+        return is_name or (bool(text) and text == subject.id)
 
-    for description in (entry for entry in INVENTORY if entry.table in _LISTS_OF_PEOPLE and fragments):
-        for column in table(description.table).c[tuple(description.columns_of_kind(ColumnKind.DATA))]:
-            for value in session.scalars(select(column).where(_may_contain(session, [column], fragments))):
-                collect(json.loads(value) if is_json(value) else None)
-    return addresses
+    def documents(*columns: ColumnElement[Any]) -> Iterator[list[object]]:
+        for values in session.execute(select(*columns).where(_may_contain(session, columns, fragments))):
+            yield [json.loads(value) if value and is_json(value) else None for value in values]
+
+    def own_rows() -> Iterator[list[str]]:
+        imports, requests = table("import_file").c, table("second_person_request").c
+        for sheets in documents(imports.source, imports.content):
+            yield from (row for row in _flat_records(sheets) if any(map(is_person, row)))
+        for fields, differences in documents(requests.sent, requests.differences):
+            own_fields = [record for record in _flat_records(fields) if any(map(is_person, record))]
+            yield from own_fields
+            for difference in differences if isinstance(differences, list) else ():
+                row = [text for record in _flat_records(difference) for text in record]
+                # If a request's fields have the person, all of it is about them. An import has a row for each person.
+                if own_fields or any(map(is_person, row)):
+                    yield row
+
+    in_rows = ({address.lower() for address in ADDRESS.findall(" ".join(row))} for row in own_rows())
+    return {address for addresses in in_rows if len(addresses) <= _MAX_ADDRESSES_IN_ROW for address in addresses}
+
+
+def _flat_records(node: object) -> Iterator[list[str]]:
+    """Yield, for each object and list in parsed JSON, the strings that are its direct members."""
+    members = list(node.values()) if isinstance(node, dict) else node if isinstance(node, list) else []
+    yield [member for member in members if isinstance(member, str)]
+    for member in members:
+        if isinstance(member, dict | list):
+            yield from _flat_records(member)

@@ -79,7 +79,7 @@ def find_subject(session: Session, person_id: str, *, other_names: Sequence[str]
     return _subject(person.id, person.name, spellings)
 
 
-def contact_queries() -> list[Select[tuple[str, str]]]:
+def contact_queries() -> list[Select[str, str]]:
     """Return the queries for what people sign in with or are notified at, each with the person's present name."""
     accounts, identities, channels = (table(name).c for name in ("web_account", "web_identity", "note_address"))
     has_account = accounts.person_id == Person.id

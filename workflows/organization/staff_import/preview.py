@@ -16,6 +16,7 @@ from enum import StrEnum
 
 from saanphaen.workflows.imports.readers.findings import Code
 from saanphaen.workflows.organization.geography import province_of
+from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.organization.staff_import.country_matching import match_country
 from saanphaen.workflows.organization.staff_import.missing_staff import find_leaving, find_missing, settle_missing
@@ -261,13 +262,14 @@ def propose(
 
 
 def _unusable_lines(staff_list: StaffList) -> dict[int, LineIssue]:
-    """Return the lines that have an unreadable cell or no name."""
+    """Return the lines that have an unreadable cell or no name, including those that an anonymisation has changed."""
     numbers = {line.at: number for number, line in enumerate(staff_list.lines)}
-    rejections = {
-        number: LineIssue(StaffImportReason.NO_NAME, "name")
-        for number, line in enumerate(staff_list.lines)
-        if not line.name
-    }
+    rejections = {}
+    for number, line in enumerate(staff_list.lines):
+        if not line.name or ANONYMISED_NAME_PREFIX in line.name:
+            rejections[number] = LineIssue(StaffImportReason.NO_NAME, "name")
+        elif line.email and ANONYMISED_NAME_PREFIX in line.email:
+            rejections[number] = LineIssue(StaffImportReason.UNREADABLE, "email", line.email)
     for finding in staff_list.findings:
         if finding.code is Code.UNREADABLE and finding.at in numbers:
             rejections[numbers[finding.at]] = LineIssue(StaffImportReason.UNREADABLE, finding.field or "", finding.text)
