@@ -1,9 +1,8 @@
 """Random meetings against a secretary's own books: the minutes name those who voted, and no agenda item is lost.
 
-`MEETING_SEEDS=300` plays more histories. `make soak` plays the full number.
+`make soak` plays more histories.
 """
 
-import os
 import random
 from contextlib import closing
 from dataclasses import dataclass, field
@@ -28,7 +27,7 @@ from tests.support.participation.committees import TODAY, read_minutes
 from tests.support.plans.paper_records import LoneOffice
 from tests.support.speedups.sampling import rounds
 
-SEEDS = range(int(os.environ.get("MEETING_SEEDS", rounds(2, 100))))
+SEEDS = range(rounds(2, 100))
 SEATS = range(1, 7)
 LATE, AWAY, EARLY = "มาหลังเริ่มประชุม", "ไม่อยู่ในที่ประชุมบางวาระ", "ออกก่อนเลิกประชุม"
 

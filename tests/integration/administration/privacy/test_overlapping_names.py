@@ -1,6 +1,6 @@
 """People with overlapping and former names stand in every column of text, and a request touches only one of them.
 
-`PRIVACY_SEEDS=200` tries more registers.
+`make soak` tries more registers.
 """
 
 from __future__ import annotations
@@ -8,7 +8,6 @@ from __future__ import annotations
 import datetime as dt
 import itertools
 import json
-import os
 import random
 import re
 from contextlib import closing
@@ -30,6 +29,7 @@ from saanphaen.web.administration.privacy.tables import table
 from saanphaen.workflows.organization.positions.appointments import correct_person, register_person
 from saanphaen.workflows.plans.content.storage.change_log import Log
 from tests.support.product import Product
+from tests.support.speedups.sampling import rounds
 
 ADMIN = Actor("demo-th-system-admin", "system_admin@TH")
 TITLES = {"นาย": "นาย", "นางสาว": "น.ส.", "นายแพทย์ ": "นพ.", "ว่าที่ร้อยตรี ": "ว่าที่ ร.ต."}
@@ -144,7 +144,7 @@ def shown_cells(product: Product) -> dict[tuple[str, str, str], str]:
     return cells
 
 
-@pytest.mark.parametrize("seed", range(int(os.environ.get("PRIVACY_SEEDS", "2"))))
+@pytest.mark.parametrize("seed", range(rounds(2, 40)))
 def test_an_export_and_an_erasure_concern_one_person(sqlite_url, tmp_path, seed) -> None:
     with closing(Product(sqlite_url, tmp_path)) as product:
         cycle = product.open_cycle(["TH-52"])

@@ -1,6 +1,5 @@
 """No series of staff changes reaches a protected position or a shut account without an administrator."""
 
-import os
 import shutil
 from contextlib import closing
 from itertools import count
@@ -10,8 +9,9 @@ import pytest
 from tests.support.organization.random_staffing import RandomStaffing, history
 from tests.support.organization.staffed_province import Province
 from tests.support.random_actions import play_or_shrink
+from tests.support.speedups.sampling import rounds
 
-SEEDS = range(60 if os.environ.get("TESTS_IN_FULL") else 2)
+SEEDS = range(rounds(2, 60))
 
 
 @pytest.mark.parametrize("seed", SEEDS)
