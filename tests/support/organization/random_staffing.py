@@ -159,7 +159,7 @@ class RandomStaffing:
                 changes.approve(uow, number)
         except DomainError:
             with self.province.engine.unit_of_work() as uow:
-                changes.expire(uow, get_change(uow.session, number))
+                changes.expire(uow.session, get_change(uow.session, number), uow.now)
             raise
         self.done["approved"] += 1
         self._check(before, command, requester, self._id(by))

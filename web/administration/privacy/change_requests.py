@@ -22,7 +22,7 @@ def close_requests(uow: UnitOfWork, subject: DataSubject, reference: str) -> Non
     )
     for request in uow.session.scalars(query.execution_options(populate_existing=True)).all():
         if any(marker in text for text in _changed_values(request) for marker in markers):
-            expire(uow, request)
+            expire(uow.session, request, uow.now)
 
 
 def _changed_values(request: ChangeRequest) -> list[str]:

@@ -31,6 +31,7 @@ from saanphaen.web.core.permissions.route_guards import requires_admin_or_audito
 from saanphaen.web.core.task_forms import Hits, Option
 from saanphaen.web.core.text.formatting import long_date
 from saanphaen.workflows.organization.models import HAS_LEFT, Person
+from saanphaen.workflows.organization.positions.dates import last_day
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 if TYPE_CHECKING:
@@ -127,7 +128,7 @@ def _former_staff(read: Reading) -> Hits:
         .limit(MAX_RESULTS + 1)
     )
     people = read.session.scalars(query).all()
-    notes = [_("left %(when)s", when=long_date(leaver.left_at)) if leaver.left_at else "" for leaver in people]
+    notes = [_("left %(when)s", when=long_date(day)) if (day := last_day(leaver.left_at)) else "" for leaver in people]
     options = tuple(Option(leaver.name, leaver.id, explain=note) for leaver, note in zip(people, notes, strict=True))
     return Hits(options[:MAX_RESULTS], more=len(people) > MAX_RESULTS)
 

@@ -41,6 +41,7 @@ from saanphaen.workflows.organization.positions import capacities
 from saanphaen.workflows.organization.positions.acting_orders import ActingKind, displayed_acting_kind
 from saanphaen.workflows.organization.positions.capacities import Holder
 from saanphaen.workflows.organization.positions.corrections import NameHistory, name_histories
+from saanphaen.workflows.organization.positions.dates import last_day
 from saanphaen.workflows.organization.positions.titles import acting_title, position_title, position_titles, unit_name
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.organization.units import unit_names
@@ -164,8 +165,8 @@ def _describe_colleagues(session: Session, people: Sequence[SelectablePerson]) -
 
 
 def _title_parts(person: SelectablePerson, titles: Mapping[str, str]) -> Iterator[str]:
-    if person.left_at is not None:
-        yield str(_("left %(when)s", when=long_date(person.left_at)))
+    if day := last_day(person.left_at):
+        yield str(_("Last day in service: %(date)s", date=long_date(day)))
     for post in person.posts:
         if post.title and not titles[post.position].startswith(post.title):
             yield post.title

@@ -94,7 +94,7 @@ def account_settings(session: Session) -> Settings:
 def _remove_credentials(uow: UnitOfWork, account: Account) -> None:
     account.password_hash = None
     uow.session.execute(delete(Identity).where(Identity.account_id == account.id))
-    two_factor.remove(uow.session, account.id)
+    two_factor.remove(uow.session, account.id, now=uow.now)
 
 
 def _login_of(uow: UnitOfWork, persons: Collection[str]) -> str:

@@ -72,6 +72,7 @@ from saanphaen.workflows.notifications.states import DeliveryState
 from saanphaen.workflows.organization.errors import AdministratorNeeded
 from saanphaen.workflows.organization.people_search import Among, Others
 from saanphaen.workflows.organization.positions.capacities import capacities_of_any
+from saanphaen.workflows.organization.positions.dates import last_day
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 from saanphaen.workflows.organization.safeguards.last_administrator import is_appointed_administrator
 from saanphaen.workflows.organization.search_index import MAX_QUERY_LENGTH
@@ -331,6 +332,7 @@ def _render_account(account_id: int, closing_form: AccountClosingForm | None = N
             "accounts/user.html",
             account=account,
             now=read.now,
+            last_day=last_day,
             name=directory().names_of(read.session, [account.person_id]).get(account.person_id, account.login),
             capacities=capacities,
             people_without_position=() if capacities else (account.person_id,),
@@ -381,6 +383,7 @@ def _render_account_list(read: Reading) -> str:
     return render_template(
         "accounts/users.html",
         accounts=page,
+        last_day=last_day,
         now=read.now,
         names=directory().names_of(read.session, people),
         people_without_position=people

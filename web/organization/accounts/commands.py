@@ -20,6 +20,7 @@ from saanphaen.web.organization.accounts.address_changes import account_settings
 from saanphaen.web.organization.accounts.credentials import two_factor
 from saanphaen.web.organization.accounts.invites.invitations import IssuedLink, issue_links
 from saanphaen.web.organization.accounts.models import Account
+from saanphaen.web.organization.accounts.waiting_requests import RESET_SECOND_FACTOR, SET_ACCOUNT_CLOSED
 from saanphaen.workflows.core.errors import N_, DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.notifications.kinds import AccountChangeKind
@@ -78,7 +79,7 @@ class SetAccountClosed(AccountCommand[bool]):
     The result is false if the account was in that state already.
     """
 
-    kind: ClassVar[str] = "set_account_closed"
+    kind: ClassVar[str] = SET_ACCOUNT_CLOSED
     covers: ClassVar[tuple[str, ...]] = ("dismiss", "account_access")
 
     closed: bool
@@ -117,7 +118,7 @@ class SetAccountClosed(AccountCommand[bool]):
 class ResetSecondFactor(AccountCommand[None]):
     """Remove the second factor of an account, and end its sessions. The head of the owner's unit may request it too."""
 
-    kind: ClassVar[str] = "reset_second_factor"
+    kind: ClassVar[str] = RESET_SECOND_FACTOR
     restores_sign_in: ClassVar[bool] = True
 
     @override

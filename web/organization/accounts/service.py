@@ -12,6 +12,7 @@ from saanphaen.web.organization.accounts.credentials import two_factor
 from saanphaen.web.organization.accounts.credentials.revocation import revoke_links_and_sessions
 from saanphaen.web.organization.accounts.credentials.sessions import EndReason
 from saanphaen.web.organization.accounts.models import Account, PasswordRequest, are_open
+from saanphaen.web.organization.accounts.waiting_requests import SET_ACCOUNT_CLOSED, expire_requests
 from saanphaen.workflows.organization.models import Person, SearchableText
 from saanphaen.workflows.organization.people_search import index_contains_words
 from saanphaen.workflows.organization.positions.role_names import role_names
@@ -80,8 +81,9 @@ def request_password_links(session: Session, account_ids: Sequence[int | None], 
 
 
 def disable_account(session: Session, account: Account, *, now: dt.datetime) -> None:
-    """Close an account, and end its links and sessions."""
+    """Close an account, and end its links, its sessions and other requests to close or reopen it."""
     account.disabled_at = now
+    expire_requests(session, SET_ACCOUNT_CLOSED, account.id, now=now)
     record_loss_of_sign_in(session, account.person_id)
     revoke_links_and_sessions(session, [account], EndReason.DISABLED, now=now)
 
@@ -96,7 +98,7 @@ def reset_second_factor(session: Session, account: Account, *, now: dt.datetime,
 
     Return whether it had a second factor.
     """
-    if not two_factor.remove(session, account.id):
+    if not two_factor.remove(session, account.id, now=now):
         return False
     revoke_links_and_sessions(session, [account], EndReason.FACTOR_CHANGED, now=now, keeping=keeping)
     return True

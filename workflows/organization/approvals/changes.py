@@ -301,16 +301,16 @@ def close(uow: UnitOfWork, number: int, state: RequestState, *, note: str = "") 
     return _QUEUE.close(uow, number, state, note)
 
 
-def expire(uow: UnitOfWork, request: ChangeRequest) -> None:
+def expire(session: Session, request: ChangeRequest, now: dt.datetime) -> None:
     """Mark a request as outdated if it still waits. The caller checks the permission."""
     if request.is_waiting:
-        _QUEUE.settle(uow.session, request, RequestState.OUTDATED, uow.now)
+        _QUEUE.settle(session, request, RequestState.OUTDATED, now)
 
 
 def expire_with_notice(uow: UnitOfWork, request: ChangeRequest, reason: str) -> None:
     """Mark a waiting request as outdated, and tell the requester why. The caller checks the permission."""
     request.note = reason
-    expire(uow, request)
+    expire(uow.session, request, uow.now)
     _QUEUE.notify(uow, request, _QUEUE.requesters(request))
 
 

@@ -12,12 +12,14 @@ from lxml import html
 from sqlalchemy import select, update
 
 from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts.credentials.one_time_links import end_links
 from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
 from saanphaen.web.organization.accounts.models import Throttle
 from saanphaen.web.organization.accounts.service import any_account, create_account, disable_account
 from saanphaen.workflows.core.calendar import day_of, moment_of
 from saanphaen.workflows.notifications.models import Delivery
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.organization.staffing.people import RecordDeparture
 from tests.support.organization.staffed_installation import PLANNERS, StaffedInstallation, code_in, set_password
 from tests.support.organization.staffed_province import Province
 from tests.support.organization.staffing_forms import staffing_inputs
@@ -195,6 +197,26 @@ def test_the_list_shows_the_last_sign_in_and_finds_open_accounts_that_are_unused
     assert listed("90") == {"kanda": "24 พ.ย. 69", "never": "ไม่มีบันทึก"}
     assert set(listed("180")) == {"never"}
     assert set(listed("")) == {"admin", "kanda", "never", "closed"}
+
+
+def test_a_revoked_invitation_is_not_shown_as_valid(sqlite_url, tmp_path, mail_server):
+    lampang = Province(sqlite_url, tmp_path, mail_server)
+    with closing(lampang.engine):
+        person, head = lampang.add("head"), lampang.browser("head")
+        assert "คำเชิญใช้ได้ถึงวันที่" in head.get(f"/people/{person}").text
+
+        with lampang.engine.unit_of_work(SYSTEM) as uow:
+            end_links(uow.session, [any_account(uow.session, person_id=person).id], now=uow.now)
+
+        assert "บุคคลนี้ไม่มีคำเชิญที่ยังใช้ได้" in head.get(f"/people/{person}").text
+
+
+def test_the_account_list_names_a_leaver_s_last_day(sqlite_url, tmp_path, mail_server):
+    lampang = Province(sqlite_url, tmp_path, mail_server)
+    with closing(lampang.engine):
+        lampang.ask("head", RecordDeparture("planner", dt.date(2026, 11, 30), "x"))
+
+        assert "30 พ.ย. 69" in lampang.admin().get("/users").text
 
 
 def test_an_invitation_that_the_mail_server_turned_down_is_not_shown_as_on_its_way(sqlite_url, tmp_path, mail_server):

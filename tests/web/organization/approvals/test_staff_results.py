@@ -9,7 +9,8 @@ from sqlalchemy import select, update
 
 from saanphaen.engine import SYSTEM, NotAuthorized
 from saanphaen.web.administration.privacy.person import find_subject
-from saanphaen.web.organization.accounts.commands import AccountChangeRefused, ConfirmAddress
+from saanphaen.web.organization.accounts.commands import AccountChangeRefused, ConfirmAddress, SetAccountClosed
+from saanphaen.web.organization.accounts.credentials import two_factor
 from saanphaen.web.organization.staffing.absence_command import RecordAbsence
 from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.notifications.models import Notification
@@ -235,6 +236,32 @@ def test_the_page_names_the_operator_s_command_if_the_only_approver_is_locked_ou
     lampang.user("third", ADMIN)
     assert "reset-totp" not in admin.get(f"/approvals/{reset}").text
     assert lampang.waiting() == [other, reset]
+
+
+@pytest.mark.parametrize("has_new_phone", [False, True])
+def test_a_request_about_a_lost_phone_ends_with_that_authenticator(lampang, has_new_phone):
+    reset = lampang.lost_phone("planner")
+    lampang.ask("head", reset)
+    other = lampang.ask("admin", lampang.lost_phone(lampang.user("second", ADMIN)))
+
+    with lampang.engine.unit_of_work(SYSTEM) as uow:
+        if has_new_phone:
+            two_factor.enable(uow.session, reset.account, "y", step=0, now=uow.now)
+        else:
+            two_factor.remove(uow.session, reset.account, now=uow.now)
+
+    assert lampang.waiting() == [other]
+
+
+def test_closing_an_account_ends_a_colleague_s_request_to_close_it(lampang):
+    close = SetAccountClosed(lampang.account("planner").id, closed=True, reason="x")
+    lampang.user("second", ADMIN)
+    first, second = lampang.ask("admin", close), lampang.ask("second", close)
+    assert lampang.waiting() == [second, first]
+
+    lampang.approve("second", first)
+
+    assert lampang.waiting() == []
 
 
 def test_the_upgrade_marks_what_heads_supplied_and_takes_no_position_away(lampang):

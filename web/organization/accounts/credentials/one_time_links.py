@@ -145,6 +145,11 @@ def end_links(session: Session, accounts: Collection[int], purpose: Purpose | No
     session.execute(statement.values(replaced_at=now))
 
 
+def end_of(link: OneTimeLink) -> dt.datetime:
+    """Return when a link expires, or when it stopped working before that."""
+    return min(filter(None, (link.ends_at, link.used_at, link.replaced_at, link.suspended_at)))
+
+
 def _status_of(link: OneTimeLink | None, now: dt.datetime) -> LinkStatus:
     if link is None:
         return LinkStatus.UNKNOWN

@@ -22,6 +22,7 @@ from saanphaen.web.organization.accounts.credentials.readable_codes import (
     new_code,
 )
 from saanphaen.web.organization.accounts.models import RecoveryCode, SecondFactor
+from saanphaen.web.organization.accounts.waiting_requests import RESET_SECOND_FACTOR, expire_requests
 
 ISSUER: Final = "Saanphaen"
 STEP_SECONDS: Final = 30
@@ -54,13 +55,17 @@ def matching_step(secret: str, code: str, now: dt.datetime) -> int | None:
 
 def enable(session: Session, account_id: int, encrypted_secret: str, *, step: int, now: dt.datetime) -> None:
     """Store an authenticator's encrypted secret, replacing any earlier one. The verifying code is used up."""
-    remove(session, account_id)
+    remove(session, account_id, now=now)
     session.add(SecondFactor(account_id=account_id, sealed=encrypted_secret, last_step=step, enabled_at=now))
     session.flush()
 
 
-def remove(session: Session, account_id: int) -> bool:
-    """Delete an account's second factor and recovery codes, and return whether it had a second factor."""
+def remove(session: Session, account_id: int, *, now: dt.datetime) -> bool:
+    """Delete an account's second factor and recovery codes, and return whether it had a second factor.
+
+    Waiting requests to reset it end too.
+    """
+    expire_requests(session, RESET_SECOND_FACTOR, account_id, now=now)
     session.execute(delete(RecoveryCode).where(RecoveryCode.account_id == account_id))
     statement = delete(SecondFactor).where(SecondFactor.account_id == account_id).returning(SecondFactor.account_id)
     return session.execute(statement).first() is not None

@@ -37,4 +37,4 @@ def close_fulfilled_requests(uow: UnitOfWork, invited: Collection[str]) -> None:
     """Close the waiting requests whose people have all been invited in another way, or need no invitation any more."""
     for request, people in waiting_invitations(uow.session).items():
         if not set(people).isdisjoint(invited) and not uninvited_or_unused(uow, set(people).difference(invited)):
-            changes.expire(uow, request)
+            changes.expire(uow.session, request, uow.now)

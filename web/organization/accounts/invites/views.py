@@ -35,7 +35,12 @@ from saanphaen.web.core.permissions.installation_scope import served_area_choice
 from saanphaen.web.core.permissions.route_guards import background, requires_role
 from saanphaen.web.core.text.template_texts import language
 from saanphaen.web.organization.accounts.account_log import AccountActionKind, log_account_action
-from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose, code_entry_url, one_time_link_url
+from saanphaen.web.organization.accounts.credentials.one_time_links import (
+    Purpose,
+    code_entry_url,
+    end_of,
+    one_time_link_url,
+)
 from saanphaen.web.organization.accounts.invites.invitations import IssuedLink, invite
 from saanphaen.web.organization.accounts.invites.invitees import (
     MAX_INVITEES,
@@ -150,7 +155,7 @@ def invitations_of(session: Session, persons: Mapping[str, int]) -> dict[str, In
         email = email_by_person.get(person)
         is_for_link = link is not None and email is not None and email.created_at >= link.created_at
         statuses[person] = InvitationStatus(
-            ends_at=link.ends_at if link is not None else None,
+            ends_at=end_of(link) if link is not None else None,
             email_state=DeliveryState(email.state) if email is not None and is_for_link else None,
             error_description=email.trouble if email is not None and is_for_link else "",
         )
