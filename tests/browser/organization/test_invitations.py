@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
+from tests.support.organization.enrolment import ENROLMENT, skip_enrolment
 from tests.support.organization.staffed_installation import StaffedInstallation, code_in
 from tests.support.pages.browser import ConsoleErrors, overflow, served, violations
 from tests.support.servers.smtp_process import SmtpProcess
@@ -48,6 +49,9 @@ def test_people_are_invited_and_come(staffed: StaffedInstallation, phone: Page) 
         phone.get_by_label("อีเมลหรือชื่อบัญชี").fill("admin@example.go.th")
         phone.get_by_label("รหัสผ่าน").fill(PASSWORD)
         phone.get_by_role("button", name="เข้าสู่ระบบ", exact=True).click()
+        phone.wait_for_url(re.compile(ENROLMENT))
+        skip_enrolment(staffed.app, ENROLMENT)
+        phone.goto(f"{address}/users/invite?area=TH-52")
         phone.get_by_label(re.compile("ทุกคนในรายการนี้")).check()
         phone.get_by_role("button", name="เชิญทางอีเมล").click()
         expect(phone.get_by_text("กำลังส่งคำเชิญ 1 ฉบับ")).to_be_visible()
