@@ -65,6 +65,9 @@ def rank(planner):
     planner.page.press("#handle-road", "ArrowUp")
     expect(running).to_have_text(["7,000,000", "9,000,000.25"])
     expect(planner.page.locator("[data-ranking-list][aria-busy]")).to_have_count(0)
+    planner.press("[data-funders-to-confirm] a")
+    expect(planner.page.locator("[data-source] legend")).to_have_text("อปท.")
+    planner.press()
     planner.take("จัดลำดับโครงการ")
     planner.finish()
 
