@@ -64,15 +64,6 @@ def answered(route: Route, answer: TestResponse) -> ExpectedResponse | int:
     return ANSWERS.get(answer.status_code, answer.status_code)
 
 
-def kept_only_a_hash(permission_site: PermissionSite, answer: TestResponse) -> bool:
-    """Return whether a download stored nothing but its file's hash, which names no reader. This restores the site."""
-    if "Content-Disposition" not in answer.headers:
-        return False
-    after = permission_site.dump()
-    permission_site.restore()
-    return {table for table, rows in permission_site.dump().items() if rows != after[table]} == {"paper_printed_file"}
-
-
 def told(answer: TestResponse) -> tuple[str, tuple[tuple[str, str], ...]]:
     """Return body and headers without what was asked for and without what is new with every request."""
     headers = [(name, _REFERENCE.sub("*", value)) for name, value in answer.headers if name != "Content-Length"]
@@ -211,7 +202,7 @@ def test_the_answers_are_those_of_the_table(permission_site: PermissionSite, rou
             wrong.append(f"{line.target} as {who.name}: {got} ({answer.status_code}) instead of {expected}")
         if permission_site.has_changed():
             must_only_read = route.method == "GET" and route.trace is None
-            kept_a_hash = must_only_read and kept_only_a_hash(permission_site, answer)
+            kept_a_hash = must_only_read and permission_site.kept_only_a_hash(answer)
             permission_site.restore()
             if (must_only_read and not kept_a_hash) or got not in LET_IN:
                 takes_answers = route.endpoint in {"tasks.complete", "tasks.draft"}

@@ -5,9 +5,12 @@ from contextlib import closing
 import pytest
 
 from saanphaen.engine import SYSTEM
-from saanphaen.workflows.organization.positions.appointments import appoint
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.web.organization.accounts.service import create_account
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from saanphaen.workflows.organization.positions.successions import transfer_person
 from tests.support.organization.staffed_installation import PLANNERS, StaffedInstallation
+from tests.support.web import PASSWORD
 
 
 @pytest.mark.parametrize("later_change", ["second position", "transfer that needs a second factor"])
@@ -16,7 +19,7 @@ def test_a_transfer_does_not_excuse_a_later_change(sqlite_url, tmp_path, later_c
 
     def add(position):
         with site.engine.unit_of_work(SYSTEM) as uow:
-            return appoint(uow.session, "admin", position, start=uow.now, actor=SYSTEM, now=uow.now).id
+            return appoint(uow.session, "planner", position, start=uow.now, actor=SYSTEM, now=uow.now).id
 
     def transfer(held, position):
         site.clock.advance(seconds=5)
@@ -24,8 +27,13 @@ def test_a_transfer_does_not_excuse_a_later_change(sqlite_url, tmp_path, later_c
             return transfer_person(uow.session, held, position, at=uow.now, reason="ย้าย", actor=SYSTEM, now=uow.now).id
 
     with closing(site.engine):
+        with site.engine.unit_of_work(SYSTEM) as uow:
+            register_person(uow.session, "นางสาวมาลี ดอกไม้", person_id="planner")
+            hashed = hash_password(PASSWORD)
+            create_account(uow.session, person_id="planner", login="planner", password_hash=hashed, now=uow.now)
         held = add(PLANNERS)
-        browser = site.admin()
+        browser = site.visitor()
+        browser.sign_in("planner")
         held = transfer(held, "province_strategy@TH-51")
         assert browser.get("/tasks").status_code == 200
 

@@ -218,7 +218,7 @@ def test_no_other_method_and_no_header_makes_an_address_do_more(permission_site:
     tricked = permission_site.ask(who.name, "GET", in_address, headers=overridden)  # by whichever of them
     assert tricked.status_code == plain.status_code
     if route.trace is None:
-        assert not permission_site.has_changed()
+        assert not permission_site.has_changed() or permission_site.kept_only_a_hash(plain)
 
 
 def differences(permission_site: PermissionSite, before: dict[str, list[tuple[Any, ...]]]) -> Iterator[tuple[str, str]]:

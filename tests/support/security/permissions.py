@@ -121,6 +121,14 @@ class PermissionSite:
             self._live.execute(f"PRAGMA schema_version = {self._tables}")
         self._seen, self._tables = self._version(), self._schema()
 
+    def kept_only_a_hash(self, answer: TestResponse) -> bool:
+        """Return whether a download stored nothing but its file's hash, which names no reader. This restores."""
+        if "Content-Disposition" not in answer.headers:
+            return False
+        after = self.dump()
+        self.restore()
+        return {table for table, rows in self.dump().items() if rows != after[table]} == {"paper_printed_file"}
+
     def dump(self) -> dict[str, list[tuple[Any, ...]]]:
         """Return every row of every table."""
         if self.has_changed():
