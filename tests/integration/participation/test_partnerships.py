@@ -182,9 +182,10 @@ def test_a_late_commitment_is_escalated_no_further_than_the_governor(office):
     office.clock.advance(days=21)
     office.engine.run_due()
     (clock,) = office.rows(TaskDeadline, TaskDeadline.process_id == "partner-commitment")
-    last = office.rows(DeadlineEvent, DeadlineEvent.clock_id == clock.id, DeadlineEvent.rung.is_not(None))[-1]
-    assert (last.rung, clock.next_at) == (3, None)
-    assert "governor" in str(last.told)
+    levels = office.rows(DeadlineEvent, DeadlineEvent.clock_id == clock.id, DeadlineEvent.rung.is_not(None))
+    assert (levels[-1].rung, clock.next_at) == (3, None)
+    # The governor has heard as the planner's superior, and is not told again.
+    assert [level.rung for level in levels if "governor" in level.told] == [1]
 
 
 def test_the_planners_follow_up_for_an_office_whose_staff_have_no_account(office):

@@ -185,6 +185,9 @@ def test_a_backup_without_an_identity_is_recognised(installation, secrets, tmp_p
     succeed(installation, "backup", tmp_path / "old.backup")
     succeed(installation, "db", "upgrade")
     take_access_away(installation)
+    if replaced_is_old_too:
+        with working(installation) as uow:  # The old schema has no column for who supplied an address.
+            uow.session.get(Person, "malee").email_supplied_by = ""
     expected = access(installation)
     if replaced_is_old_too:
         downgrade()

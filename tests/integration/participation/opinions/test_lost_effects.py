@@ -117,8 +117,8 @@ def test_each_loss_needs_its_own_reason_and_a_restored_effect_needs_none(hearing
 
     # The public report does not read editions again that are too large to cache.
     with monkeypatch.context() as uncached:
-        uncached.setattr("saanphaen.workflows.plans.content.publication.editions._contents", Cache(0))
-        uncached.delattr("saanphaen.workflows.plans.content.publication.editions.content_from_file")
+        uncached.setattr("saanphaen.workflows.plans.content.storage.cache._sealed", Cache(0))
+        uncached.delattr("saanphaen.workflows.plans.content.storage.cache.content_from_file")
         assert WHY in public_page_text(hearing, REPORT)
 
     resolve(hearing, "return")
