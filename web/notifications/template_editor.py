@@ -356,7 +356,7 @@ def _sample_facts(read: Reading, kind: MessageKind) -> dict[str, object]:
         MessageKind.DATA_SUBSCRIPTION: {"name": _("Registered population")},
         MessageKind.BUDGET_EVENT: {"how": "allotment", "unit": _SAMPLE_PROVINCE, "fiscal_year": fiscal_year(day)},
         MessageKind.PLAN_CUT: {"name": project},
-        MessageKind.PLAN_UNDO: {"name": project, "by_name": role_display_name("province_strategy")},
+        MessageKind.PLAN_UNDO: {"name": project, "by": user_id},
         MessageKind.TASK_NOTE: {"how": "comment"},
         MessageKind.PLAN_COMMENT: {"name": project, "note": _("Please check the budget.")},
         MessageKind.PROCESS_NOTICE: {"name": project, "text": _("Please check the budget.")},

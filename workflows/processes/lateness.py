@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from saanphaen.engine import Element, EventKind, Process
 from saanphaen.workflows.core.calendar.late_choice import IF_LATE, LAPSE, LateChoice, read_late_choice
-from saanphaen.workflows.processes.requests.results import RequestResult, read_mark
+from saanphaen.workflows.processes.requests.marks import RequestResult, read_mark
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,7 +11,7 @@ from saanphaen.engine.validation import validate
 from saanphaen.workflows import install
 from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.organization.custom_cases import withdraw_case
-from saanphaen.workflows.processes.requests.results import RESULT_SETTING
+from saanphaen.workflows.processes.requests.marks import RESULT_SETTING
 from saanphaen.workflows.processes.tasks.timeouts import find_timeouts
 from tests.support.core.conversions import run_conversion
 from tests.support.engine.bpmn import process

@@ -24,7 +24,8 @@ from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
 from saanphaen.workflows.deadlines.overview import Cause
 from saanphaen.workflows.notifications.preference_commands import add_address
 from saanphaen.workflows.organization.custom_cases import withdraw_case
-from saanphaen.workflows.processes.requests.results import RequestResult, mark_end, request_states
+from saanphaen.workflows.processes.requests.marks import RequestResult, mark_end
+from saanphaen.workflows.processes.requests.results import request_states
 from saanphaen.workflows.simulation.replay.people import people
 from tests.support.engine.bpmn import process
 from tests.support.engine.unchecked import deploy_unchecked

@@ -4,7 +4,8 @@ import json
 
 from saanphaen.engine import DiagramSteps, TaskFilter
 from saanphaen.workflows.organization.custom_cases import NewCase, start_case
-from saanphaen.workflows.processes.requests.results import RequestResult, mark_end, request_states
+from saanphaen.workflows.processes.requests.marks import RequestResult, mark_end
+from saanphaen.workflows.processes.requests.results import request_states
 from tests.support.engine.unchecked import deploy_unchecked
 
 PLANNER = "province_strategy@TH-52"

@@ -24,7 +24,7 @@ from saanphaen.workflows.organization.positions.appointments import appoint, reg
 from saanphaen.workflows.organization.roles import position_for_unit
 from saanphaen.workflows.processes.definitions import bundle
 from saanphaen.workflows.processes.drafts.new_process import new_diagram
-from saanphaen.workflows.processes.requests.results import RequestResult, read_mark
+from saanphaen.workflows.processes.requests.marks import RequestResult, read_mark
 from saanphaen.workflows.processes.step_edits import (
     Condition,
     NewStep,

@@ -101,9 +101,10 @@ def test_the_check_page_masks_a_typed_reference_and_keeps_its_hashes(office, mon
     file_hash = "a0898765432".ljust(64, "b")
     checked = verification.find_editions_by_code
 
-    def with_hashes_like_phone_numbers(session, code):
+    def with_hashes_like_phone_numbers(session, code, *, now):
         return [
-            replace(found, sha256=content_hash, document_hashes={"PDF": file_hash}) for found in checked(session, code)
+            replace(found, sha256=content_hash, document_hashes={"PDF": file_hash})
+            for found in checked(session, code, now=now)
         ]
 
     monkeypatch.setattr(verification, "find_editions_by_code", with_hashes_like_phone_numbers)

@@ -15,7 +15,6 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.administration.privacy import person_rows
-from saanphaen.web.administration.privacy.inventory import INVENTORY
 from saanphaen.web.administration.privacy.passages import Answers, Passage, PassageFinder, checksum
 from saanphaen.web.administration.privacy.person import ADDRESS, IDENTIFYING_COLUMNS, DataSubject, contact_queries
 from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
@@ -133,6 +132,8 @@ class Mentions:
 
 def find_mentions(read: UnitOfWork, subject: DataSubject) -> Mentions:
     """Search all tables for a person's names and addresses, without a limit."""
+    from saanphaen.web.administration.privacy.inventory import INVENTORY
+
     others = other_people(read.session, subject)
     finder = PassageFinder(subject, others)
     if beside := _addresses_beside(read.session, subject, finder):

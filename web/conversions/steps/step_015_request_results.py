@@ -13,7 +13,8 @@ from saanphaen.web.conversions.conversion import Conversion, Installation
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.notifications.muting import WITHDRAWN
-from saanphaen.workflows.processes.requests.results import RequestResult, ending_facts
+from saanphaen.workflows.processes.requests.marks import RequestResult
+from saanphaen.workflows.processes.requests.results import ending_facts
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork

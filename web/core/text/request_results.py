@@ -10,7 +10,8 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.core.text.translated_names import translated
-from saanphaen.workflows.processes.requests.results import RequestResult, RequestState
+from saanphaen.workflows.processes.requests.marks import RequestResult
+from saanphaen.workflows.processes.requests.results import RequestState
 
 RESULT_LABELS: Final[Mapping[str, LazyString]] = {
     RequestResult.APPROVED: _l("Request approved"),

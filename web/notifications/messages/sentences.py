@@ -48,7 +48,7 @@ from saanphaen.workflows.notifications.channels import Channel
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import NotificationMessage
 from saanphaen.workflows.organization.approvals.notices import NOT_INDEPENDENT
-from saanphaen.workflows.processes.requests.results import RequestResult
+from saanphaen.workflows.processes.requests.marks import RequestResult
 
 OWNER = "owner"
 KINDS_WITH_REASON = frozenset(

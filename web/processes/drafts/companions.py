@@ -8,7 +8,7 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from saanphaen.engine import DeploymentRejected, DiagramSteps, UnitOfWork, form_ids, touched_parts
+from saanphaen.engine import DeploymentRejected, DiagramSteps, UnitOfWork, form_ids
 from saanphaen.web.processes.text.diagrams import diagrams_in, step_names_by_setting
 
 Files = Mapping[str, bytes]
@@ -65,6 +65,8 @@ def _sources(uow: UnitOfWork, file: str, diagram: bytes) -> Iterator[tuple[Files
 
 
 def _has_same_steps(diagram: bytes, other: bytes) -> bool:
+    from saanphaen.engine import touched_parts
+
     with suppress(DeploymentRejected):
         return all(part.only_moved for part in touched_parts(diagram, other, ""))
     return False

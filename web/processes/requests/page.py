@@ -29,7 +29,8 @@ from saanphaen.workflows.organization.requests.readers import (
     takes_part,
 )
 from saanphaen.workflows.processes.claiming import can_work_on
-from saanphaen.workflows.processes.requests.results import Ending, RequestResult, request_states
+from saanphaen.workflows.processes.requests.marks import RequestResult
+from saanphaen.workflows.processes.requests.results import Ending, request_states
 from saanphaen.workflows.processes.tasks.timeouts import find_timeouts
 
 

@@ -29,7 +29,7 @@ from saanphaen.workflows.organization.roles import IN_PROVINCES, READ_ONLY_ROLES
 from saanphaen.workflows.processes.calendar_steps import EVERY_STEP
 from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE
 from saanphaen.workflows.processes.definitions import legal_bases, messages
-from saanphaen.workflows.processes.requests.results import MARKS
+from saanphaen.workflows.processes.requests.marks import MARKS
 
 MAX_CHOICES: Final = 500
 SERVICE_TASK_LABELS: Final[dict[str, LazyString]] = {

@@ -60,7 +60,7 @@ from saanphaen.workflows.processes.conditional_steps import Guard, guards_of
 from saanphaen.workflows.processes.contracts import ACTION
 from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
 from saanphaen.workflows.processes.lateness import lapse_of, late_choice_of
-from saanphaen.workflows.processes.requests.results import RESULT_ATTRIBUTE
+from saanphaen.workflows.processes.requests.marks import RESULT_ATTRIBUTE
 
 if TYPE_CHECKING:
     from saanphaen.workflows.processes import step_edits

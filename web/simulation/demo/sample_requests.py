@@ -11,7 +11,7 @@ from saanphaen.web.simulation.demo.people import ADMINISTRATOR
 from saanphaen.workflows.organization.custom_cases import NewCase, start_case
 from saanphaen.workflows.organization.roles import ADMIN
 from saanphaen.workflows.organization.translations.custom import save_translations
-from saanphaen.workflows.processes.requests.results import RequestResult, mark_end
+from saanphaen.workflows.processes.requests.marks import RequestResult, mark_end
 from saanphaen.workflows.processes.step_edits import NewStep, insert_step
 from saanphaen.workflows.processes.step_edits.templates import APPROVE, OBJECTIONS
 

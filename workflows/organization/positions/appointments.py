@@ -11,6 +11,7 @@ import secrets
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from typing import Final
 
 from sqlalchemy import and_, or_, select
 from sqlalchemy.orm import Session
@@ -36,6 +37,9 @@ from saanphaen.workflows.organization.positions.endings import end_term
 from saanphaen.workflows.organization.positions.term_history import TermChangeKind
 from saanphaen.workflows.organization.roles import Role, role_of, split_group
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+
+REAPPOINTMENT_REASON: Final = "ได้รับแต่งตั้งใหม่"
+"""The reason of the correction by which an appointment clears a departure."""
 
 
 def register_person(session: Session, name: str, *, email: str | None = None, person_id: str | None = None) -> Person:
@@ -383,7 +387,7 @@ def clear_departures(
     for proposal in proposals:
         person = people.get(proposal.person_id)
         if person and person.left_at and (proposal.end is None or proposal.end > max(person.left_at, now)):
-            apply_corrections(session, person, {"left_at": None}, reason="", actor=actor, now=now)
+            apply_corrections(session, person, {"left_at": None}, reason=REAPPOINTMENT_REASON, actor=actor, now=now)
 
 
 def _roles_at_open_offices(session: Session, positions: Collection[str]) -> dict[str, Role]:

@@ -26,6 +26,7 @@ from saanphaen.workflows.organization.models import (
 )
 from saanphaen.workflows.organization.positions.acting_orders import ActingKind, acts_in_place_of
 from saanphaen.workflows.organization.positions.appointments import (
+    REAPPOINTMENT_REASON,
     ProposedAppointment,
     check_position_free,
     clear_departures,
@@ -220,7 +221,7 @@ def _departure_cleared_by(session: Session, cancelled: PositionAppointment, pers
     """Return the departure that a cancelled appointment cleared, unless another appointment lasts beyond it."""
     corrections = select(RegisterCorrection).filter_by(person_id=person.id, what="left_at")
     latest = session.scalar(corrections.order_by(RegisterCorrection.id.desc()).limit(1))
-    if person.left_at is not None or latest is None or not latest.before:
+    if person.left_at is not None or latest is None or latest.reason != REAPPOINTMENT_REASON:
         return None
     if (latest.recorded_by, latest.recorded_at) != (cancelled.recorded_by, cancelled.recorded_at):
         return None

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
 from saanphaen.engine import ElementKind, Problem, Rule
-from saanphaen.workflows.processes.requests.results import RESULT_ATTRIBUTE, read_mark
+from saanphaen.workflows.processes.requests.marks import RESULT_ATTRIBUTE, read_mark
 
 if TYPE_CHECKING:
     from saanphaen.engine import Definitions

@@ -1,7 +1,7 @@
 """Gives the result of a request from the end that it reached.
 
-An end event carries its result as a mark, for example `<bpmn:endEvent saanphaen:result="approved">`. The audit log says
-which ends were reached, so nothing is stored, and a request whose last step is withdrawn has no result again.
+An end event carries its result as a mark. The audit log says which ends were reached, so nothing is stored, and a
+request whose last step is withdrawn has no result again.
 """
 
 from __future__ import annotations
@@ -9,13 +9,11 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
-from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from sqlalchemy import Row, select
 
 from saanphaen.engine import (
-    DiagramSteps,
     Element,
     ElementKind,
     EngineTables,
@@ -38,32 +36,16 @@ from saanphaen.workflows.processes.requests.events import (
     Event,
     events_of_requests,
 )
+from saanphaen.workflows.processes.requests.marks import RequestResult, read_mark
 from saanphaen.workflows.processes.rounds import is_return, runs_side_by_side
 from saanphaen.workflows.processes.stances import Stance
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
 
-RESULT_ATTRIBUTE: Final = "saanphaen:result"
-RESULT_SETTING: Final = "end_result"
-"""The name of the mark among the `Step.settings` of an end event."""
 _OLD_REFUSAL_NAME: Final = "ไม่ได้รับความเห็นชอบ"
 _OLD_REFUSAL_CONDITION: Final = '.outcome = "reject"'
 _INSTANCES: Final = EngineTables.instances.c
-
-
-class RequestResult(StrEnum):
-    """How a request ended. `FINISHED` is the result of an end without a mark, and says nothing about approval."""
-
-    APPROVED = "approved"
-    REFUSED = "refused"
-    LAPSED = "lapsed"
-    CANCELLED = "cancelled"
-    FINISHED = "finished"
-
-
-MARKS: Final = tuple(result for result in RequestResult if result is not RequestResult.FINISHED)
-"""The results with which an end event can be marked."""
 _ADVERSE: Final = (RequestResult.REFUSED, RequestResult.LAPSED, RequestResult.CANCELLED)
 """The results that prevail over an approval on a parallel path, the strongest first."""
 
@@ -115,17 +97,6 @@ class _ReachedEnd(NamedTuple):
         has_interrupted = any(start.interrupting and start.scope == self.element.scope for start in starts)
         is_in_handler = any(place.element.triggered_by_event for place in self.event.places)
         return self.element.event_kind is EventKind.TERMINATE or (is_in_handler and has_interrupted)
-
-
-def read_mark(element: Element) -> RequestResult | None:
-    """Return the result with which an end event is marked, or None if it has no valid mark."""
-    mark = element.properties.get(RESULT_ATTRIBUTE, "").strip()
-    return RequestResult(mark) if element.kind is ElementKind.END_EVENT and mark in MARKS else None
-
-
-def mark_end(diagram: DiagramSteps, end_id: str, result: RequestResult) -> None:
-    """Mark an end event with a result. `FINISHED` removes the mark."""
-    diagram.assign(end_id, RESULT_SETTING, result.value if result in MARKS else "")
 
 
 def result_of_end(process: Process, end: Element) -> RequestResult:

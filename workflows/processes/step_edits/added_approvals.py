@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
 from saanphaen.engine import Bundle, DeploymentRejected, Element, EventKind, Process, SequenceFlow, form_ids
-from saanphaen.workflows.processes.requests.results import RequestResult, read_mark
+from saanphaen.workflows.processes.requests.marks import RequestResult, read_mark
 from saanphaen.workflows.processes.step_edits import templates
 from saanphaen.workflows.processes.step_edits.branch_returns import read_branch_return
 from saanphaen.workflows.processes.step_edits.outline import OutcomeBranching, SelectedStep, setting_text

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from saanphaen.engine import DiagramSteps, Element, ElementKind
 from saanphaen.workflows.processes.deploy_rules.paths import ProcessGraph
-from saanphaen.workflows.processes.requests.results import RequestResult, mark_end, read_mark
+from saanphaen.workflows.processes.requests.marks import RequestResult, mark_end, read_mark
 from saanphaen.workflows.processes.step_edits import templates
 from saanphaen.workflows.processes.step_edits.outline import SelectedStep, is_refusal
 

@@ -12,7 +12,7 @@ from saanphaen.engine import ChangeRefused
 from saanphaen.workflows.core.calendar.late_choice import FOLLOW_POLICY
 from saanphaen.workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames
 from saanphaen.workflows.processes.deploy_rules.lost_results import names_read
-from saanphaen.workflows.processes.requests.results import RequestResult
+from saanphaen.workflows.processes.requests.marks import RequestResult
 from saanphaen.workflows.processes.stages.marks import NEXT_STAGE_PREFIX
 from saanphaen.workflows.processes.step_edits import templates
 from saanphaen.workflows.processes.step_edits.assignees import (

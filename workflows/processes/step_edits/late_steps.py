@@ -12,7 +12,7 @@ from saanphaen.workflows.core.calendar.late_choice import (
 )
 from saanphaen.workflows.processes.deploy_rules.step_settings.late_steps import LateFault, find_late_fault
 from saanphaen.workflows.processes.lateness import drawn_due_timers_of, lapse_of
-from saanphaen.workflows.processes.requests.results import RequestResult
+from saanphaen.workflows.processes.requests.marks import RequestResult
 from saanphaen.workflows.processes.step_edits import templates
 from saanphaen.workflows.processes.step_edits.assignees import read_roles, require_readers
 from saanphaen.workflows.processes.step_edits.edit import (

@@ -15,7 +15,8 @@ from sqlalchemy import select
 
 from saanphaen.engine import Element, ElementKind, EngineTables, EventKind, JobKind, JobState, Process, TaskFilter
 from saanphaen.workflows.processes.lateness import waits_until_due
-from saanphaen.workflows.processes.requests.results import RequestResult, result_of_end
+from saanphaen.workflows.processes.requests.marks import RequestResult
+from saanphaen.workflows.processes.requests.results import result_of_end
 
 if TYPE_CHECKING:
     from saanphaen.engine import Instance, Task, UnitOfWork

@@ -50,10 +50,11 @@ def test_the_views_have_the_header_of_the_overview_and_empty_ones_are_under_more
     expected = texts_at(planner.get(f"/plans/{LAMPANG}"), header)
 
     opened = planner.get(url, follow_redirects=True)
-    text, checks = values(opened, "//*[@class='toolbar']/nav/a/@href")
+    text, checks, *changes = values(opened, "//*[@class='toolbar']/nav/a/@href")
+    assert changes == ([f"{DESK}/changes"] if url == DESK else [])
     (remarks,) = values(opened, "//*[@data-more-actions]//a[contains(@href, 'tab=observations')]/@href")
 
-    for view in (text, remarks, checks):
+    for view in (text, remarks, checks, *changes):
         page = planner.get(view)
         assert texts_at(page, header) == expected
         assert values(page, "//*[@class='toolbar']/nav/a[@aria-current]/@href") == [view]

@@ -10,7 +10,7 @@ from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.web.core.text.formatting import format_due_date
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.workflows.organization.requests.readers import request_of_task
-from saanphaen.workflows.processes.requests.results import RequestResult
+from saanphaen.workflows.processes.requests.marks import RequestResult
 from saanphaen.workflows.processes.tasks.timeouts import Timeout, find_timeouts
 
 
