@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from decimal import Decimal
 from enum import IntEnum, StrEnum
 
+from saanphaen.workflows.imports.readers.account.model import AccountColumn
 from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
 from saanphaen.workflows.imports.readers.sheets import CellRange
@@ -156,6 +157,8 @@ class Interpretation:
     continued_rows: Collection[RowLocation] = ()
     """The data rows in which no record begins."""
     owners: Sequence[RowOwner] = ()
+    account: Sequence[AccountColumn] = ()
+    """The columns of numbers. Only lists of money and statistics have an account."""
     checks: Sequence[Check] = ()
     questions: Sequence[InterpretationQuestion] = ()
     outcome: InterpretationOutcome = field(default_factory=lambda: InterpretationOutcome(0))
