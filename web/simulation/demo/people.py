@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask_babel import lazy_gettext as _l
+from flask_babel import gettext as _
 from sqlalchemy import select
 
 from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.text import template_texts
 from saanphaen.workflows.notifications.models import Preference
 from saanphaen.workflows.notifications.preference_commands import save_language
 from saanphaen.workflows.organization.models import Person
@@ -19,12 +20,16 @@ LATE_OFFICER: Final = "demo-th58-agency"
 CLUSTER_PLANNER: Final = "demo-nu1-office"
 MINISTRY: Final = "demo-th-nesdc"
 ADMINISTRATOR: Final = "demo-th-system-admin"
-TOUR_PEOPLE: Final = {
-    PLANNER: _l("Planner"),
-    GOVERNOR: _l("Governor"),
-    ADMINISTRATOR: _l("Admin 1"),
-    "demo-th-second-admin": _l("Admin 2"),
-}
+
+
+def toolbar_people() -> dict[str, str]:
+    """Return the toolbar's people with their labels. In Thai, the governor's full title does not fit on a phone."""
+    return {
+        PLANNER: _("Planner"),
+        GOVERNOR: _("Gov.") if template_texts.language() == "th" else _("Governor"),
+        ADMINISTRATOR: _("Admin 1"),
+        "demo-th-second-admin": _("Admin 2"),
+    }
 
 
 def _add_email_addresses(uow: UnitOfWork) -> None:

@@ -40,7 +40,7 @@ from saanphaen.web.core.users.current_user import Capacity
 from saanphaen.web.organization.accounts.authentication.sign_in import is_demo_visitor
 from saanphaen.web.simulation.demo.english_pages import translate_response
 from saanphaen.web.simulation.demo.fast_forward import FastForward
-from saanphaen.web.simulation.demo.people import LATE_OFFICER, TOUR_PEOPLE, set_language
+from saanphaen.web.simulation.demo.people import LATE_OFFICER, set_language, toolbar_people
 from saanphaen.web.simulation.demo.tour import statutory_process, tour, waiting_conversation_url
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.models import Notification
@@ -240,4 +240,4 @@ def _toolbar() -> dict[str, object] | None:
     """Return the toolbar's values without a database query, because error pages show it too."""
     if not is_demo_visitor():
         return None
-    return {"people": TOUR_PEOPLE, "now": composition().engine.clock.now(), "emails": len(_mailbox().files())}
+    return {"people": toolbar_people(), "now": composition().engine.clock.now(), "emails": len(_mailbox().files())}
