@@ -20,6 +20,7 @@ from saanphaen.workflows.data.errors import MeasureNotFound
 from saanphaen.workflows.data.models import Measure, Series, is_in_use
 from saanphaen.workflows.data.periods import PeriodKind
 from saanphaen.workflows.data.states import AreaLevel
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
 from saanphaen.workflows.organization.geography import NATION, cluster_of, clusters, provinces_overlapping
 
 MAX_CHOICES: Final = 1_000
@@ -27,7 +28,7 @@ LEVEL_ORDER: Final = {level.value: position for position, level in enumerate(Are
 _MAX_CANDIDATES: Final = 50  # series per measure that are ranked in Python
 _BELOW_PROVINCE: Final = (AreaLevel.DISTRICT, AreaLevel.TAMBON, AreaLevel.PLACE)
 _KIND_ORDER: Final = {kind.value: position for position, kind in enumerate(PeriodKind)}
-_TOTAL: Final = re.compile(r"(?:ยอด|ภาพ|ผล)?รวม.*|ทั้งหมด|ทั้งสิ้น|(?:grand )?total|all|", re.IGNORECASE)
+_TOTAL: Final = re.compile(f"{TOTAL.pattern}|ภาพรวม.*|all|", re.IGNORECASE)
 
 
 class AreaChoice(NamedTuple):

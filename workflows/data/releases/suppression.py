@@ -18,6 +18,7 @@ from typing import Final, NamedTuple, TypeAlias
 from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER, NUMBER_PLACEHOLDER, PUBLIC_OUTPUT
 from saanphaen.workflows.core.personal_data.patterns import NAME, NO_PERSON
 from saanphaen.workflows.data.periods import first_day, last_day, period_containing
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
 from saanphaen.workflows.imports.readers.values.name_titles import split_title
 
 MIN_PUBLIC_COUNT: Final = 5
@@ -41,7 +42,6 @@ _CHILD_TITLES: Final = frozenset({"เด็กชาย", "เด็กหญ�
 _FULL_NAME: Final = re.compile(r"[ก-๎]{2,20} +(?:ณ )?[ก-๎]{2,30}")
 _ROW_NUMBER: Final = re.compile(r"^\d+[.)]? *")
 _REMARK: Final = re.compile(r" *(?:[(\[,\d]|หมู่|บ้านเลขที่|โทร).*")
-_TOTAL_LABEL: Final = re.compile(r"(?:ยอด|ผล)?รวม|ทั้งหมด|total", re.IGNORECASE)
 _Numbers: TypeAlias = Sequence[Decimal | int]
 
 
@@ -75,7 +75,7 @@ def are_individuals(heading: str, labels: Collection[str]) -> bool:
         return False
     if _IDENTIFYING_HEADING.search(heading):
         return True
-    rows = [label for label in labels if not _TOTAL_LABEL.match(label)]
+    rows = [label for label in labels if not TOTAL.match(label)]
     return 2 * sum(map(_is_person, rows)) > len(rows)
 
 

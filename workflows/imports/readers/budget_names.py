@@ -27,6 +27,11 @@ _AROUND_NAME: Final = re.compile(
 _MIN_SIMILARITY: Final = 84
 
 
+def folded_pattern(pattern: re.Pattern[str]) -> re.Pattern[str]:
+    """Return a pattern that finds the same Thai words in text that `folded` has normalised."""
+    return re.compile(pattern.pattern.translate(_FOLDED), pattern.flags)
+
+
 def folded(text: str) -> str:
     """Return a text without the differences that extraction causes: spaces, tone marks and similar vowels."""
     return plain_heading(text).translate(_FOLDED)

@@ -1,4 +1,8 @@
-"""Recognises the rows of a table that hold no data: notes, signatures and totals."""
+"""Recognises the rows of a table that hold no data: notes, signatures and totals.
+
+This module has the only vocabulary of total rows. Words alone cannot tell the subtotal รวมงานน้ำ from the project
+รวมพลังชุมชน, so a reader uses the pattern that fits what else it knows about the row.
+"""
 
 from __future__ import annotations
 
@@ -15,8 +19,35 @@ _NOTE: Final = re.compile(
 )
 _SIGNATURE: Final = re.compile(r"\(?\s*(?:ลงชื่อ|ลงนาม|ผู้จัดทำ|ผู้รายงาน|ผู้รับรอง|ผู้ตรวจ|ผู้ให้ข้อมูล|ขอรับรอง)")
 _MAX_NOTE_CELLS: Final = 2  # The number of filled cells that a note or a signature row can have.
-# Matches the label of a total. The group `of` holds the words after the Thai word for "total".
-TOTAL: Final = re.compile(r"(?:ยอด|ผล)?รวม(?P<of>.*)|(?:grand|sub)?\s?total.*|(?:จำนวน)?ทั้ง(?:หมด|สิ้น).*", re.IGNORECASE)
+
+_ALL: Final = "ทั้ง(?:สิ้น|หมด)"
+_ENGLISH_TOTAL: Final = r"(?:(?:grand|sub)[\s-]?)?total"
+# What a total can cover, as in รวมทุกอำเภอ, รวมงบลงทุน and รวมประเด็นที่ 1.
+_SCOPE: Final = (
+    "ทั้ง|ทุก|ย่อย|สุทธิ|ยอด|จำนวน|งบ|เงิน|เป็นเงิน|วงเงิน|บาท|รายจ่าย|หมวด|ค่า(?!ย(?!า))|หน้า|รายการ"
+    "|โครงการ|กิจกรรม|ชุด|แผน|ผลผลิต|ประเด็น|ยุทธ|แนวทาง|(?:กลุ่ม)?จังหวัด|สำนัก"
+)
+
+SUM_WORD: Final = f"(?:(?<!ไม่)รวม|{_ALL}|total)"
+"""Part of a pattern: a word that makes a heading or a sentence speak of a sum, as in `งบประมาณทั้งสิ้น`."""
+TOTAL_WORD: Final = f"(?:(?:ยอด|ผล)?รวม(?:ยอด)?(?: ?{_ALL})?(?: total)?|(?:จำนวน)?{_ALL}|{_ENGLISH_TOTAL})"
+"""Part of a pattern: the words for "total" without a subject, such as `ยอดรวมทั้งสิ้น` and `Grand total`."""
+BARE_TOTAL: Final = re.compile(f"{TOTAL_WORD} ?:?", re.IGNORECASE)
+"""Matches the whole of a label that says "total" and nothing else."""
+CARRIED_FORWARD: Final = re.compile(r"(?:รวม|ยอด| )*ยก(?:ยอด)?(?:ไป|มา)(?:$|[ (]|จาก|หน้า)")
+"""Matches the start of a total that is carried from one printed page to the next, such as `ยอดยกมา`."""
+TOTAL_LABEL: Final = re.compile(
+    rf"{TOTAL_WORD}(?:$|[\s\d:(]|{_SCOPE})|(?:ยอด|ผล)รวม|{CARRIED_FORWARD.pattern}"
+    rf"|(?:งบประมาณ|วงเงิน|(?:จำนวน|เป็น|ยอด)เงิน) ?(?:รวม|{_ALL})|.* (?:total|ผลรวม)$",
+    re.IGNORECASE,
+)
+"""Matches the start of a label that can only be a total's: `รวมงบลงทุน`, `วงเงินรวม` or a pivot table's `งาว Total`."""
+TOTAL: Final = re.compile(f"(?:ยอด|ผล)?รวม(?P<of>.*)|{_ENGLISH_TOTAL}.*|(?:จำนวน)?{_ALL}.*", re.IGNORECASE)
+"""Matches whatever begins with a word for "total", even a name. The group `of` holds the words after `รวม`."""
+POSSIBLE_TOTAL: Final = re.compile(f"{TOTAL.pattern}|{TOTAL_LABEL.pattern}", re.IGNORECASE)
+"""Matches the start of every label that may be a total's."""
+WHOLE_TABLE_WORD: Final = re.compile("สิ้น|หมด|ทุก|grand", re.IGNORECASE)
+"""Finds the word that tells a grand total such as `รวมทั้งสิ้น` from a subtotal."""
 
 
 def is_note(texts: Sequence[str]) -> bool:

@@ -11,6 +11,7 @@ from saanphaen.engine import mended
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.cells.ditto import Dittos
 from saanphaen.workflows.imports.readers.formats.quoting import RecordSplitter, without_text_prefix
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL_WORD
 from saanphaen.workflows.imports.readers.sheets import format_cell_value
 
 _NUMBERING: Final = re.compile(r"^[(\[]?\d{1,3}(?:\.\d{1,2})*[.)\]]*\s*(?=\D)")
@@ -19,7 +20,7 @@ _SEPARATORS: Final = re.compile(r"[\s.,;:/()\[\]\-–—_\"'“”]+")
 _BEFORE_A_NUMBER: Final = re.compile(r"\D+")
 _MIN_PARTIAL_NAME_LENGTH: Final = 6  # A shorter name must match exactly.
 _TOTAL: Final = re.compile(
-    r"(?:รวม(?:ทั้งสิ้น|ทั้งหมด)?|ยอดรวม|total)[\s:/]*(?:จำนวน\s*)?"
+    rf"{TOTAL_WORD}[\s:/]*(?:จำนวน\s*)?"
     r"(?:\d[\d,.]*+\s*+(?:ข้อ|คน|รายการ|ราย|ท่าน|เรื่อง|ความเห็น|หน่วยงาน|แห่ง|โครงการ|บาท)?\s*+)++",
     re.IGNORECASE,
 )

@@ -22,6 +22,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import CellRef, 
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
 from saanphaen.workflows.imports.readers.masking import mask_cells
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL_WORD
 from saanphaen.workflows.imports.readers.owners.selection import OwnerSelection, with_members
 from saanphaen.workflows.imports.readers.pipeline.counts import check_running_numbers, stated_count
 from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
@@ -62,7 +63,7 @@ _GENERAL_NAME: Final = re.compile("(?:บัญชี)?(?:ราย)?(?:ชื�
 
 _BULLET: Final = re.compile(r"^(?:\(?\d{1,4}(?:\.\d+)*[.)]|\d+\.\d+ |[ก-จ][.)] |[-–•] |(?:กลุ่ม|ส่วน|หมวด)ที่ ?\d+ ?:?) ?")
 _COUNT_SUFFIX: Final = re.compile(r" ?\(?(?:จำนวน|รวม)? ?\d+ ?(?:แห่ง|หน่วย(?:งาน)?|องค์กร|คน|ราย)\)?$| ?\(ต่อ\)$")
-_TOTAL: Final = re.compile(r"(?:รวม(?:ทั้งสิ้น|ทั้งหมด|จำนวน)*|total)(?![ก-๏a-z])", re.IGNORECASE)
+_TOTAL: Final = re.compile(rf"{TOTAL_WORD}(?:จำนวน(?:{TOTAL_WORD})?)?(?![ก-๏a-z])", re.IGNORECASE)
 _EXTENSION: Final = re.compile(r"(?:-\d{1,2}\b)?(?: ?ต่อ ?\d+)?")
 # The type of a local government, such as a municipality, in full or abbreviated.
 _LOCAL_TYPE: Final = re.compile(r"(?:อบต|อบจ|ท[ตมน])\.?|เทศบาล(?:ตำบล|เมือง|นคร)|องค์การบริหารส่วน(?:ตำบล|จังหวัด)")

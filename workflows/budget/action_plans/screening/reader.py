@@ -42,7 +42,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import (
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
-from saanphaen.workflows.imports.readers.non_data_rows import is_note, is_signature
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, WHOLE_TABLE_WORD, is_note, is_signature
 from saanphaen.workflows.imports.readers.owners.selection import OwnerSelection, with_members
 from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
 from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
@@ -66,8 +66,6 @@ _PREFIX: Final = re.compile(
 
 _IMPLAUSIBLE_CUT: Final = 500  # An amount that is this many times below its request is in another unit.
 _TICKS: Final = frozenset("✓✔√☑/xXüP\uf0fc\uf050")  # including the ticks of the Wingdings fonts
-_TOTAL: Final = re.compile(r"(?:ยอด|ผล)?รวม|(?:grand|sub)? ?total", re.IGNORECASE)
-_GRAND_TOTAL: Final = re.compile(r"ทั้งสิ้น|ทั้งหมด|grand", re.IGNORECASE)
 # Matches a heading that groups projects by issue, strategy, programme, approach, part or province.
 _GROUP_HEADING: Final = re.compile(r"[\d. ]*(?:ประเด็น|ยุทธศาสตร์|แผนงาน|แนวทาง|ส่วนที่|(?:กลุ่ม)?จังหวัด)")
 OUTCOME_COLUMNS: Final = {"funded": Y1, "reserve": Y2, "unsupported": UNSUPPORTED}
@@ -510,7 +508,7 @@ class _ScreeningTableReader:
         grand_totals = [
             row
             for row in self._total_rows
-            if any(_GRAND_TOTAL.search(format_cell_value(value)) for value in row.values)
+            if any(WHOLE_TABLE_WORD.search(format_cell_value(value)) for value in row.values)
         ]
         if (
             len(rows := grand_totals or self._total_rows) == 1
@@ -579,7 +577,7 @@ class _ScreeningTableReader:
 
 def _classify_row(texts: Sequence[str]) -> RowRole:
     """Classify a row that names no submitted project."""
-    if _TOTAL.match(texts[0]):
+    if TOTAL.match(texts[0]):
         return RowRole.TOTAL
     if is_note(texts) or all(map(declared_scale, texts)) or is_signature(texts, in_signature_block=False):
         return RowRole.NOTE

@@ -15,7 +15,7 @@ from saanphaen.workflows.budget.readers.budget.outline import OutlineEntry, budg
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.money import SATANG_PER_BAHT
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.imports.readers.budget_names import folded, units_named
+from saanphaen.workflows.imports.readers.budget_names import folded, folded_pattern, units_named
 from saanphaen.workflows.imports.readers.context import titles_of
 from saanphaen.workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
@@ -23,6 +23,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, C
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, TOTAL_LABEL
 from saanphaen.workflows.imports.readers.owners.names import column_of_provinces
 from saanphaen.workflows.imports.readers.sheets import format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable
@@ -33,11 +34,7 @@ from saanphaen.workflows.plans.content.project_reader.suggested_choices import T
 from saanphaen.workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales, unit_clues
 
 BULLET: Final = re.compile(r"(\(?\d{1,3}(?:\.\d{1,3})*\)|\d{1,3}(?:\.\d{1,3})+\.?(?= )|\d{1,3}\.(?!\d)|[-•–]) ?(?=\S)")
-# Matches the Thai and English labels of total rows, in text that `folded` has normalised.
-_TOTAL: Final = re.compile(
-    r"(?:ยอด|ผล)?รวม(?:$|\d|ทัง|งบ|เงิน|เปน|วงเงิน|ยอด|ยอย|สุทธิ|จานวน|โครงการ|กิจกรรม|รายการ|รายจาย|แผน|ผลผลิต|หมวด|คา|หนา"
-    r"|ประเดน|(?:กลุม)?จังหวัด|สานัก|บาท)|(?:ยอด)?ยก(?:ไป|มา)$|(?:grand|sub)?total|ทัง(?:หมด|สิน)$|งบประมาณรวม"
-)
+_FOLDED_TOTAL: Final = folded_pattern(TOTAL_LABEL)
 # Matches one year's row in the payment schedule of a multi-year commitment.
 _SCHEDULE: Final = re.compile(r"ปิ(?:งบประมาณ)?(?:พศ)?\d{4,8}(?:ตัง|ผุกพัน)|(?:ตัง|ผุกพัน)งบ(?:ประมาณ)?ปิ")
 # Matches the label of the whole cost, which can precede such a schedule.
@@ -326,10 +323,7 @@ def _column_year(column: SheetColumn) -> int | None:
 
 def is_total(text: str) -> bool:
     """Return whether a text labels a total. Other texts can begin in the same way, as in รวมกลุ่มเกษตรกร."""
-    is_of_unit = text.startswith("รวม") and bool(units_named(text.removeprefix("รวม")))
-    return (
-        is_of_unit
-        or text.startswith("รวม ")
-        or text.endswith((" Total", " ผลรวม"))
-        or bool(_TOTAL.match(folded(text[:40])))
-    )
+    if TOTAL_LABEL.match(text) or _FOLDED_TOTAL.match(folded(text[:40])):
+        return True
+    total = TOTAL.match(text)
+    return bool(total and total["of"] and units_named(total["of"]))

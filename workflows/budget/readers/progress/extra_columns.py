@@ -12,6 +12,7 @@ from typing import Final, TypedDict
 from saanphaen.workflows.budget.readers.progress.headings import MARKS
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.context import titles_of
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
 from saanphaen.workflows.imports.readers.sheets import format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetTable, plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
@@ -61,11 +62,11 @@ def read_optional_columns(table: SheetTable) -> dict[int, Marks]:
         }
         code, rank, result, flagship = (texts.get(columns.get(name, -1), "") for name in MARKS)
         worded_cells = [text for text in texts.values() if any(map(str.isalpha, text))]
-        # A row with a single leading text is a heading, unless it begins with "รวม" (total).
+        # A row with a single leading text is a heading, unless it begins like a total.
         if (
             len(worded_cells) == 1
             and worded_cells[0] == next(iter(texts.values()))
-            and not worded_cells[0].startswith("รวม")
+            and not TOTAL.match(worded_cells[0])
         ):
             section_result = _screening_result(worded_cells[0]) or section_result
         result = result or next((text for text in worded_cells if text.upper() in _RESULTS), "")

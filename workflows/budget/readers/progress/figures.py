@@ -33,6 +33,7 @@ from saanphaen.workflows.imports.readers.context import Title, titles_of
 from saanphaen.workflows.imports.readers.figures import RowCells
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
+from saanphaen.workflows.imports.readers.non_data_rows import SUM_WORD
 from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number
 from saanphaen.workflows.imports.readers.tables import SheetColumn, plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import (
@@ -45,7 +46,6 @@ from saanphaen.workflows.plans.content.project_reader.suggested_choices import T
 from saanphaen.workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales, unit_clues
 
 COMPLETE: Final = 100
-_TOTAL: Final = "(?<!ไม่)รวม|ทั้งสิ้น|ทั้งหมด|total"
 _NET: Final = "สุทธิ|หลังโอน|หลังปรับ|net"
 # Matches the heading of a single period's amount, such as "brought forward" or "this month".
 _PERIOD: Final = re.compile(
@@ -57,9 +57,9 @@ _PART: Final = re.compile(
 )
 # If a field has several columns, these heading patterns narrow the choice in order.
 _PREFERRED: Final = {
-    ALLOTTED: (_NET, "จัดสรร|ได้รับ|allo|y1", "^(?!.*ขอ(?!ง))", _TOTAL),
-    ORDERS: ("คง|ค้าง|ยังไม่", _TOTAL),
-    PAID: ("สะสม|cumulative", _TOTAL),
+    ALLOTTED: (_NET, "จัดสรร|ได้รับ|allo|y1", "^(?!.*ขอ(?!ง))", SUM_WORD),
+    ORDERS: ("คง|ค้าง|ยังไม่", SUM_WORD),
+    PAID: ("สะสม|cumulative", SUM_WORD),
     PROGRESS: ("ร้อยละ",),
 }
 # The percentages that the texts "finished" and "not started" stand for.
@@ -86,7 +86,7 @@ class Figures:
             "เอง" in column.heading and column.field == PAID and column not in self.columns[PAID]
             for column in table.columns
         )
-        if has_own_part or any(re.search(_TOTAL, column.heading) for column in self.columns[PAID]):
+        if has_own_part or any(re.search(SUM_WORD, column.heading) for column in self.columns[PAID]):
             self.columns[ON_BEHALF] = []
         self._check_payments()
         money = [column for name in MONEY for column in self.columns[name]]
@@ -328,10 +328,10 @@ def _preferred_columns(name: str, columns: list[SheetColumn]) -> tuple[list[Shee
             return columns, True
         columns = cumulative_columns
     if _matching_columns(columns, "เพิ่ม"):  # Only a total includes an additional allotment.
-        if not (totals := _matching_columns(columns, f"{_NET}|{_TOTAL}")):
+        if not (totals := _matching_columns(columns, f"{_NET}|{SUM_WORD}")):
             return columns, True
         columns = totals
-    for pattern in _PREFERRED.get(name, (_TOTAL,)):
+    for pattern in _PREFERRED.get(name, (SUM_WORD,)):
         columns = _matching_columns(columns, pattern) or columns
     wholes = [column for column in columns if not _matching_columns([column], _PART)]
     return wholes or columns, not wholes

@@ -28,6 +28,7 @@ from saanphaen.workflows.imports.readers.errors import FileUnreadable, Unreadabl
 from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
 from saanphaen.workflows.imports.readers.pipeline.odd_numbers import odd_rows
 from saanphaen.workflows.imports.readers.sheets import (
     OpenedFile,
@@ -40,7 +41,6 @@ from saanphaen.workflows.imports.readers.values.amounts import has_unclear_point
 from saanphaen.workflows.imports.readers.values.scales import MONEY_UNITS, in_unit
 
 _MILLION: Final = 1_000_000
-_TOTAL: Final = re.compile(r"(?:ยอด|ผล)?รวม|(?:grand |sub)?total", re.IGNORECASE)
 _NO_UNIT: Final = re.compile("(?:ชื่อ|กลุ่ม|จังหวัด|[/ ])+|(?:(?:ค่า)?เฉลี่ย|คิดเป็น|ร้อยละ).*")  # a heading or a statistic
 _Amounts = Mapping[tuple[str, str], int]
 
@@ -139,7 +139,7 @@ def _read_table(table: SpendingTable, money_unit: str | None, day: dt.date | Non
         amounts = {key: _satang(table, row, column, scale) for key, column in table.amounts.items()}
         label = table.label(row)
         units = table.units(row)
-        if _TOTAL.match(label) or not (label or units):
+        if TOTAL.match(label) or not (label or units):
             totals[row.number] = amounts
             continue
         unit_rows[row.number] = amounts

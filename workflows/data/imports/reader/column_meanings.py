@@ -31,7 +31,6 @@ from saanphaen.workflows.data.imports.reader.headings import (
     CATEGORY_LABEL,
     DIMENSION,
     FIELDS,
-    GRAND_TOTAL,
     LOCAL_GOVERNMENT,
     MEASURE,
     MONTH,
@@ -68,7 +67,7 @@ from saanphaen.workflows.imports.readers.figures import (
     ROW_NUMBER,
     YEAR,
 )
-from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note
+from saanphaen.workflows.imports.readers.non_data_rows import BARE_TOTAL, TOTAL, is_note
 from saanphaen.workflows.imports.readers.sheets import Value, format_cell_value
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
@@ -345,7 +344,7 @@ class ColumnMeanings:
             map(_RAI_NGAN_WA.fullmatch, self.samples[position])
         ):
             return True  # They are reported as unreadable values, and must not become labels.
-        if self.samples[position] and all(map(GRAND_TOTAL.fullmatch, self.samples[position])):
+        if self.samples[position] and all(map(BARE_TOTAL.fullmatch, self.samples[position])):
             return False
         return not self._most_cells_match(position, lambda text: read_number(split_mark(text)[0]) is None)
 

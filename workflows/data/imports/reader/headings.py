@@ -78,7 +78,6 @@ CATEGORY_LABEL: Final = re.compile(
     re.IGNORECASE,
 )
 """Categories such as "male", "urban" or an age group, which mean nothing without their measure."""
-GRAND_TOTAL: Final = re.compile(r"(?:ยอด)?รวม(?:ยอด|ทั้งสิ้น|ทั้งหมด)?(?: total)?|(?:grand )?total", re.IGNORECASE)
 
 _NAME_SUFFIX: Final = r"(?:name)?(?:th|thai|t|en|eng|english|e)?(?:name)?"
 _field_for_heading_text: Final = field_finder(

@@ -16,6 +16,7 @@ from typing import Final, NamedTuple
 from saanphaen.workflows.core.province_table import NATION, province_rows, region_code
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.imports.readers.non_data_rows import WHOLE_TABLE_WORD
 from saanphaen.workflows.imports.readers.tables import plain_heading
 from saanphaen.workflows.imports.readers.values.areas import (
     AREA_PREFIX,
@@ -54,8 +55,8 @@ _LEVEL_OF_EVENT: Final = re.compile(r"(?:รางวัล|แข่งขั�
 """A name such as "awards at national level", which grades what the table's own area has won or held."""
 _NUMBERING: Final = re.compile(r"^(?:[-•]|\d[\d.]*\)?)[\s:-]*(?=[^\d.])|(?<=\D)\s*(?:\*+|\d/|\(\d\))$")
 _BILINGUAL: Final = re.compile(r"([^a-z]*[ก-๙][^a-z]*?)[\s(/:-]*([a-z][^ก-๙]*)", re.IGNORECASE)
-GRAND_TOTAL_WORDS: Final = re.compile("สิ้น|หมด|ทุก|ยอด|grand", re.IGNORECASE)
-"""Marks the total of a whole table."""
+GRAND_TOTAL_WORDS: Final = re.compile(f"{WHOLE_TABLE_WORD.pattern}|ยอด", re.IGNORECASE)
+"""Marks the total of a whole table. Statistical tables keep `ยอดรวม` for it."""
 _MAX_TEXT_LENGTH: Final = 120
 _MAX_NAME_WORDS: Final = 4
 _MIN_PROVINCES_FOR_NATION: Final = 70  # Older tables have fewer than 77 provinces.

@@ -23,7 +23,7 @@ from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, Ro
 from saanphaen.workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
-from saanphaen.workflows.imports.readers.non_data_rows import is_note, is_signature
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
 from saanphaen.workflows.imports.readers.pasted import is_running_number
 from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally
 from saanphaen.workflows.imports.readers.sheets import SheetRow, format_cell_value
@@ -36,7 +36,6 @@ from saanphaen.workflows.imports.readers.values.holiday_dates import (
 )
 
 _DATE_FIELDS: Final = ("date", "end", "announced_on")
-_TOTAL: Final = re.compile(r"(?:รวม|ทั้งสิ้น|ทั้งหมด|total)", re.IGNORECASE)
 # "And", a bracket or a part of a royal title: such a row continues the long name in the row above.
 _REST_OF_NAME: Final = re.compile(r"และ|\(|พระบาท|สมเด็จ|มหา|บรม|พระบรม|พระวชิร")
 
@@ -117,7 +116,7 @@ class HolidayReader:
                 or (texts == [self._cell(row, "number")] and is_running_number(texts[0]))
             ):
                 role = RowRole.NOTE
-            elif not is_dated and _TOTAL.match(texts[0]):
+            elif not is_dated and TOTAL.match(texts[0]):
                 role = RowRole.TOTAL
             else:
                 is_alone = len(texts) == 1 and not self._ends_sentence(texts[0])

@@ -13,6 +13,7 @@ from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
+from saanphaen.workflows.imports.readers.non_data_rows import SUM_WORD
 from saanphaen.workflows.imports.readers.sheets import format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetTable
 
@@ -25,7 +26,7 @@ def stated_count(text: str, nouns: str | Collection[str]) -> int | None:
     `nouns` is a pattern or a list of the counted words.
     """
     noun_pattern = nouns if isinstance(nouns, str) else "|".join(nouns)
-    pattern = rf"(?:รวม|จำนวน|ทั้งหมด|ทั้งสิ้น|total)\D{{0,30}}?(\d[\d,]{{0,6}}) ?(?:{noun_pattern})"
+    pattern = rf"(?:{SUM_WORD}|จำนวน)\D{{0,30}}?(\d[\d,]{{0,6}}) ?(?:{noun_pattern})"
     match = re.search(pattern, canonical(text), re.IGNORECASE)
     return int(match[1].replace(",", "")) if match else None
 

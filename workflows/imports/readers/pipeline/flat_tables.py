@@ -28,7 +28,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import (
     InterpretationChoice,
 )
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole
-from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.non_data_rows import POSSIBLE_TOTAL, TOTAL_LABEL
 from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, FieldOf, SheetTable, plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import read_number
@@ -38,13 +38,6 @@ PRINTED: Final = "printed"
 
 _LETTER: Final = re.compile(r"[^\W\d_]")
 _NESTED_NUMBER: Final = re.compile(r"\s*\(?\d+\.0*[^\D0]")
-# Unlike `TOTAL`, this does not match a name that merely begins with the same letters.
-TOTAL_LABEL: Final = re.compile(
-    r"(?:(?:ยอด|ผล|งบประมาณ|วงเงิน|จำนวนเงิน)?รวม|ทั้งสิ้น|ทั้งหมด|(?:grand |sub ?)?total)(?:$|[\s\d:(]|ทั้ง|งบ|เงิน|เป็นเงิน)"
-    r"|ยอดยก|.* (?:total|ผลรวม)$",
-    re.IGNORECASE,
-)
-POSSIBLE_TOTAL: Final = re.compile(f"{TOTAL.pattern}|{TOTAL_LABEL.pattern}", re.IGNORECASE)
 _ENOUGH_CELLS: Final = 3  # A row with this many texts describes an item, even if other rows have more.
 _ROWS_PER_FRAGMENT: Final = 100  # A long export can have a few incomplete records.
 _OUTDATED_SHARE: Final = 0.1  # A subtotal that was not updated differs from its parts by at most this share.

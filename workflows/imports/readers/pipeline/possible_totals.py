@@ -16,10 +16,9 @@ from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, Ro
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, TableLayout
+from saanphaen.workflows.imports.readers.non_data_rows import POSSIBLE_TOTAL, TOTAL_LABEL
 from saanphaen.workflows.imports.readers.pipeline.flat_tables import (
     FLAT,
-    POSSIBLE_TOTAL,
-    TOTAL_LABEL,
     is_near_sum,
     running_sums,
 )

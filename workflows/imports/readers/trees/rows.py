@@ -22,7 +22,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import (
 )
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
-from saanphaen.workflows.imports.readers.non_data_rows import is_note, is_signature
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL_WORD, is_note, is_signature
 from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally
 from saanphaen.workflows.imports.readers.sheets import FORMULA_ERRORS, SheetRow
 from saanphaen.workflows.imports.readers.tables import SheetTable
@@ -41,7 +41,7 @@ from saanphaen.workflows.imports.readers.trees.headings import (
     row_texts,
 )
 
-_TOTAL: Final = re.compile(r"(?:รวม(?:ทั้งหมด|ทั้งสิ้น)?|(?:grand )?total):?(?: ?\d.*)?", re.IGNORECASE)
+_TOTAL: Final = re.compile(rf"{TOTAL_WORD}:?(?: ?\d.*)?", re.IGNORECASE)
 _PUNCTUATED: Final = re.compile(r"\(?\d+[.)]")
 _YES: Final = frozenset({"", "true", "yes", "y", "1", "ใช่", "ได้", "เลือกได้", "จริง", "/", "✓", "✔"})
 _NO: Final = frozenset({"false", "no", "n", "0", "ไม่", "ไม่ใช่", "ไม่ได้", "เลือกไม่ได้", "เท็จ"})

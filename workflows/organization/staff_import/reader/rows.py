@@ -23,7 +23,7 @@ from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, Ro
 from saanphaen.workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
-from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, TOTAL_LABEL, is_note, is_signature
 from saanphaen.workflows.imports.readers.pasted import is_running_number
 from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number, mask_numbers, without_number
 from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally
@@ -66,7 +66,6 @@ _FILL_DOWN_SHARE: Final = 0.25
 
 RowValues = Mapping[str, Value]
 """The cells of a row by field."""
-_TOTAL_OF_ALL: Final = re.compile(r"(?:$|[\s\d:(]|ทั้ง|ทุก|จำนวน)")
 _COUNT: Final = re.compile(r"[\d,.\s()%-]*(?:คน|ราย|อัตรา|ตำแหน่ง)?")
 
 
@@ -524,7 +523,7 @@ def is_total(texts: Sequence[str]) -> bool:
     if match is None or any(_COUNT.fullmatch(canonical(text)) is None for text in texts[1:]):
         return False
     subject = match["of"]
-    return subject is None or _TOTAL_OF_ALL.match(subject) is not None or is_office(subject)
+    return subject is None or TOTAL_LABEL.match(match[0]) is not None or is_office(subject)
 
 
 def names_staff_category(text: str) -> bool:

@@ -24,7 +24,7 @@ from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, Ro
 from saanphaen.workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
 from saanphaen.workflows.imports.readers.merged_cells import filled_down, horizontal_merges
-from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
+from saanphaen.workflows.imports.readers.non_data_rows import BARE_TOTAL, TOTAL, is_note, is_signature
 from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number
 from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally
 from saanphaen.workflows.imports.readers.sheets import (
@@ -428,7 +428,7 @@ def _is_total(texts: Sequence[str]) -> bool:
             re.fullmatch(r"[\d,.%]+", text) or _COUNT_SUFFIX.fullmatch(text) or _COUNT_SUFFIX.fullmatch(f"1{text}")
             for text in rest
         )
-    return first in {"รวม", "รวมทั้งสิ้น", "รวมทั้งหมด"} or _COUNT_SUFFIX.search(first) is not None
+    return bool(BARE_TOTAL.fullmatch(first) or _COUNT_SUFFIX.search(first))
 
 
 def _parse_received_date(text: str, *, month_first: bool) -> PartialDate | None:

@@ -14,6 +14,7 @@ from saanphaen.workflows.core.thai import tidy, to_arabic_digits
 from saanphaen.workflows.data.imports.reader.measures import is_unit, split_unit
 from saanphaen.workflows.imports.readers.cells.ditto import is_ditto
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL_WORD
 from saanphaen.workflows.imports.readers.sheets import Sheet, Value, column_to_letters, format_cell_value
 from saanphaen.workflows.imports.readers.tables import plain_heading
 
@@ -22,8 +23,8 @@ TIME_COLUMN: Final = re.compile(
 )
 NUMBER_COLUMN: Final = re.compile(r"ลำดับ(?:ที่)?|ที่|เลขที่(?:แบบ.*)?|(?:ชุด|คน)ที่|no|id")
 SUMMARY: Final = re.compile(
-    r"(?:ผล|คะแนน)?รวม(?:ทั้งสิ้น|ทั้งหมด|คะแนน)?|(?:ค่า|คะแนน)?เฉลี่ย(?:รวม)?|(?:คิดเป็น)?ร้อยละ|(?:การ)?แปลผล"
-    r"|(?:ส่วน|ค่า)เบี่ยงเบนมาตรฐาน|total|sum|mean|average|sd"
+    rf"(?:คะแนน)?{TOTAL_WORD}(?:คะแนน)?|(?:ค่า|คะแนน)?เฉลี่ย(?:รวม)?|(?:คิดเป็น)?ร้อยละ|(?:การ)?แปลผล"
+    r"|(?:ส่วน|ค่า)เบี่ยงเบนมาตรฐาน|sum|mean|average|sd"
 )
 """The plain label of a row or column that is calculated from the replies."""
 _DISTRICT_ROW: Final = re.compile(r"(?:อำเภอ|อ\.) ?\S+")

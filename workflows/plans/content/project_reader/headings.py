@@ -20,6 +20,7 @@ from saanphaen.workflows.imports.readers.figures import (
     YEAR,
     field_finder,
 )
+from saanphaen.workflows.imports.readers.non_data_rows import SUM_WORD
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 
 NAME = "name"
@@ -139,7 +140,7 @@ field_for_heading: Final = field_finder(
         (VILLAGE, r"หมู่(?:ที่|บ้าน)?"),
         (
             TOTAL,
-            rf"{_MONEY}*(?:(?:ยอด)?รวม|ทั้งสิ้น|ทั้งหมด|ตลอดโครงการ|total)+(?:{_MONEY}|ทั้งสิ้น|\dปี)*(?:{_YEAR_RANGE})?{_CURRENCY_UNIT}",
+            rf"{_MONEY}*(?:(?:ยอด)?{SUM_WORD}|ตลอดโครงการ)+(?:{_MONEY}|ทั้งสิ้น|\dปี)*(?:{_YEAR_RANGE})?{_CURRENCY_UNIT}",
         ),
         (TOTAL, rf"{_MONEY}*(?:{_YEAR_RANGE}|\dปี){_CURRENCY_UNIT}"),
         (

@@ -14,6 +14,7 @@ from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.figures import OF_DISTRICT, YEAR
 from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
+from saanphaen.workflows.imports.readers.non_data_rows import CARRIED_FORWARD
 from saanphaen.workflows.imports.readers.tables import SheetTable
 from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, read_number
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup
@@ -28,7 +29,7 @@ from saanphaen.workflows.plans.content.project_reader.offices import (
     owner_within,
 )
 from saanphaen.workflows.plans.content.project_reader.record_starts import CONTINUED
-from saanphaen.workflows.plans.content.project_reader.row_kinds import CARRIED_FORWARD, ClassifiedRow
+from saanphaen.workflows.plans.content.project_reader.row_kinds import ClassifiedRow
 from saanphaen.workflows.plans.content.project_reader.scope import AREA, SHEET_OFFICE, SHEET_YEAR
 from saanphaen.workflows.plans.content.project_reader.stated_totals import parse_stated_figures
 from saanphaen.workflows.plans.content.project_reader.totals import Span, Total

@@ -16,12 +16,11 @@ from typing import Final
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.figures import ROW_NUMBER
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
-from saanphaen.workflows.imports.readers.non_data_rows import is_note, is_signature
+from saanphaen.workflows.imports.readers.non_data_rows import CARRIED_FORWARD, is_note, is_signature
 from saanphaen.workflows.plans.content.project_reader import headings as known_headings
 from saanphaen.workflows.plans.content.project_reader.record_starts import CONTINUED
 from saanphaen.workflows.plans.content.project_reader.row_kinds import (
     ACTIVITY_PREFIX,
-    CARRIED_FORWARD,
     ClassifiedRow,
     is_page_title,
     is_total_label,

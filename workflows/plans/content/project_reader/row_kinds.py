@@ -17,7 +17,13 @@ from saanphaen.workflows.core.typed_values.number_words import SPELLED_AMOUNT
 from saanphaen.workflows.imports.readers.figures import OF_DISTRICT, ROW_NUMBER, RowCells, RowReader, unused_row
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
-from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.non_data_rows import (
+    BARE_TOTAL,
+    CARRIED_FORWARD,
+    POSSIBLE_TOTAL,
+    SUM_WORD,
+    TOTAL_LABEL,
+)
 from saanphaen.workflows.imports.readers.values.amounts import declared_scale
 from saanphaen.workflows.plans.content.project_reader import headings
 from saanphaen.workflows.plans.content.project_reader.budgets import RowMoney
@@ -26,15 +32,13 @@ from saanphaen.workflows.plans.content.project_reader.layout import Layout
 from saanphaen.workflows.plans.content.project_reader.offices import office_in, office_prefix
 from saanphaen.workflows.plans.content.project_reader.stated_totals import parse_stated_figures
 
-CARRIED_FORWARD: Final = re.compile(r"(?:รวม|ยอด| )*ยก(?:ยอด)?(?:ไป|มา)(?:$|[ (]|จาก|หน้า)")
 ACTIVITY_PREFIX: Final = re.compile(
     r"(?:\d[\d.]*\)? ?)?กิจกรรม(?:(?:ที่)? ?[\d๐-๙:]|หลัก|ย่อย)|[-•] ?[^\d]|งบ(?:ลงทุน|ดำเนินงาน)$"
 )
 PROJECT_PREFIX: Final = re.compile(r"[\d๐-๙.) ]*โครงการ.")
-_TOTAL_SCOPE: Final = re.compile(r"$|[\s\d:(]|ทั้ง|ทุก|งบ|เงิน|เป็นเงิน|วงเงิน|ย่อย|หน้า|ชุด|ประเด็น|ยุทธ|แผนงาน|โครงการ|จำนวน|ยอด")
-_TOTAL_LABEL: Final = re.compile(
-    r"(?:งบประมาณ|วงเงิน|จำนวนเงิน|เป็นเงิน|ยอดเงิน) ?(?:รวม|ทั้งสิ้น|ทั้งหมด)|จำนวนโครงการ|จำนวน ?\d+ ?โครงการ|\(?ตัวอักษร"
-)
+# The number of projects, or the label of the sum in words, either of which can stand in place of "total".
+_SUMMARY: Final = re.compile(r"จำนวนโครงการ|จำนวน ?\d+ ?โครงการ|\(?ตัวอักษร")
+_ONLY_LABEL: Final = re.compile(f"(?:{SUM_WORD}|ยอด|งบประมาณ|จำนวน|โครงการ| )+")
 # Labels of calculated figures: a percentage, balance, average or ceiling.
 _DERIVED: Final = re.compile(r"(?:คิดเป็น)?ร้อยละ|(?:งบประมาณ|เงิน|ยอด)?คงเหลือ|(?:ค่า)?เฉลี่ย|กรอบวงเงิน")
 _TITLE: Final = re.compile(r"บัญชี|\(?แบบ ?[ก-ฮ]{1,2}\.|รายละเอียดโครงการ|แผน(?:พัฒนา|การดำเนิน|ปฏิบัติ)|\(ต่อ\)$")
@@ -108,7 +112,7 @@ def is_page_title(text: str) -> bool:
 
 def is_total_label(text: str) -> bool:
     """Return whether a text begins like the label of a total."""
-    return bool(TOTAL.match(text) or CARRIED_FORWARD.match(text) or _TOTAL_LABEL.match(text))
+    return bool(POSSIBLE_TOTAL.match(text) or _SUMMARY.match(text))
 
 
 class RowClassifier:
@@ -238,7 +242,7 @@ class RowClassifier:
             return RowRole.NOTE if is_page else RowRole.DATA
         column, text = next(iter(labels.items()))
         is_alone = len({*labels.values()}) == 1
-        if (entry.number is None or (is_alone and text in ("รวม", "รวมทั้งสิ้น"))) and self._is_total(entry, labels):
+        if (entry.number is None or (is_alone and BARE_TOTAL.fullmatch(text))) and self._is_total(entry, labels):
             return RowRole.TOTAL
         if entry.number is None and is_alone and entry.money.has_amount and _DERIVED.match(text):
             return self._report_unused(cells)
@@ -274,16 +278,14 @@ class RowClassifier:
         name_column = self._layout.name
         if CARRIED_FORWARD.match(text) or (len(labels) == 1 and SPELLED_AMOUNT.fullmatch(text.strip("()- "))):
             return True
-        total = TOTAL.fullmatch(text)
-        if not total and not _TOTAL_LABEL.match(text):
+        if not is_total_label(text):
             return False
         if not entry.money.has_amount and not entry.money.unreadable:
-            is_label = re.fullmatch(r"(?:ยอด|รวม|ทั้งสิ้น|ทั้งหมด|งบประมาณ|จำนวน|โครงการ| )+", text)
-            if is_label or column < name_column:
+            if BARE_TOTAL.fullmatch(text) or _ONLY_LABEL.fullmatch(text) or column < name_column:
                 return True
             statement = parse_stated_figures(" ".join(entry.cells.texts.values()))
             return statement is not None and (column == name_column or column not in self._layout.text_columns.values())
-        if total is None or total["of"] is None or _TOTAL_SCOPE.match(total["of"]):
+        if TOTAL_LABEL.match(text) or _SUMMARY.match(text):
             return True
         return len(labels) == 1 and (column != name_column or self._is_numbered or self._is_wide(entry.cells, column))
 

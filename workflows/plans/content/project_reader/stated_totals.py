@@ -9,17 +9,18 @@ from typing import Final
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.core.typed_values.number_words import SPELLED_AMOUNT
 from saanphaen.workflows.core.typed_values.numbers import CLOSING_MARK
+from saanphaen.workflows.imports.readers.non_data_rows import SUM_WORD
 from saanphaen.workflows.imports.readers.values.amounts import read_money
 
 _COUNT: Final = re.compile(
-    r"(?:^|\(|รวม|จำนวน|ทั้งสิ้น|ทั้งหมด|total)[ :]*(\d{1,2},\d{3}|\d{1,4}) ?(?:โครงการ(?![ก-๙])|projects)"
+    rf"(?:^|\(|จำนวน|{SUM_WORD})[ :]*(\d{{1,2}},\d{{3}}|\d{{1,4}}) ?(?:โครงการ(?![ก-๙])|projects)"
     r"|^(?:รวม|จำนวน|ทั้งสิ้น|ทั้งหมด| )+(\d{1,4}) ?รายการ|จำนวนโครงการ(?:ทั้งสิ้น|ทั้งหมด)?[ :]+(\d{1,4})(?![\d,.])",
     re.IGNORECASE,
 )
 _AMOUNT: Final = re.compile(
     rf"(?<![\d,.])(?!25\d\d )\d[\d,]*(?:\.(?P<decimals>\d+))?{CLOSING_MARK}? ?(?P<unit>(?:พัน|หมื่น|แสน|ล้าน)*บาท|ลบ\.)"
 )
-_SUMS_UP: Final = re.compile(r"(?<!ไม่)รวม(?!ภาษี|ถึง|ค่า|อยู่)|ทั้งสิ้น|ทั้งหมด|เป็นเงิน|ตัวอักษร|total", re.IGNORECASE)
+_SUMS_UP: Final = re.compile(f"(?!รวม(?:ภาษี|ถึง|ค่า|อยู่)){SUM_WORD}|เป็นเงิน|ตัวอักษร", re.IGNORECASE)
 # Words such as "more than", "each", "ceiling" and "remaining", which show that a figure is not the total.
 _ANOTHER_FIGURE: Final = re.compile(
     r"เกิน|กว่า|ขึ้นไป|(?<!แ)ละ ?\d|กรอบ|คงเหลือ|เบิกจ่าย|สมทบ|ไม่รวม|ยกเลิก|ที่แล้ว|ที่ผ่านมา|(?:ลำดับ|โครงการ|รายการ)ที่ ?\d"

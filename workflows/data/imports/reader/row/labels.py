@@ -8,7 +8,6 @@ from typing import Final
 
 from saanphaen.workflows.data.imports.reader.headings import (
     DIMENSION,
-    GRAND_TOTAL,
     MEASURE,
     SOURCE,
     STATUS,
@@ -18,7 +17,7 @@ from saanphaen.workflows.data.imports.reader.layout import Layout
 from saanphaen.workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
-from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.non_data_rows import BARE_TOTAL, TOTAL
 
 _CONJUNCTIONS: Final = ("และ", "หรือ", "and ", "or ")
 
@@ -68,7 +67,7 @@ class LabelTracker:
                 has_typed_label = has_typed_label or position in cells.texts
             has_typed_label = has_typed_label or (position + 1 in layout.sublabel_columns and position in cells.texts)
             is_only_total = position + 1 in layout.sublabel_columns and all(
-                map(GRAND_TOTAL.fullmatch, layout.column_meanings.samples[position])
+                map(BARE_TOTAL.fullmatch, layout.column_meanings.samples[position])
             )
             self._last[position] = "" if is_only_total else text or ""
             if text:

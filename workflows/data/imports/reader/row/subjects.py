@@ -12,7 +12,6 @@ from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.data.imports.reader.headings import (
     CATEGORY_LABEL,
     DIMENSION,
-    GRAND_TOTAL,
     LOCAL_GOVERNMENT,
     MEASURE,
     SOURCE,
@@ -40,7 +39,7 @@ from saanphaen.workflows.data.imports.reader.series import (
 )
 from saanphaen.workflows.data.imports.reader.sheet_context import SheetContext
 from saanphaen.workflows.data.imports.reader.table.areas import TableAreas
-from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.non_data_rows import BARE_TOTAL, TOTAL
 from saanphaen.workflows.imports.readers.values.areas import PROVINCE
 
 
@@ -105,7 +104,7 @@ class RowSubjects:
         if area.part:
             name_parts.append((AREA_PART_DIMENSION, area.part))
         is_total = area.is_total or any(
-            (TOTAL if dimension else GRAND_TOTAL).fullmatch(text) for dimension, text in name_parts
+            (TOTAL if dimension else BARE_TOTAL).fullmatch(text) for dimension, text in name_parts
         )
         source = next((labels[position] for position in layout.columns_of(SOURCE) if position in labels), None)
         span = "".join(split_span(labels.get(position, ""))[1] for position in layout.periods_by_column)
