@@ -18,6 +18,7 @@ from flask_babel import gettext as _
 
 from saanphaen.web.core import inputs
 from saanphaen.web.core.task_forms.bound_form import FormError
+from saanphaen.web.core.text.imports.doubts import doubt_lines
 from saanphaen.web.core.text.imports.interpretation import question_text, value_label
 from saanphaen.web.core.text.template_texts import language
 from saanphaen.web.imports.sheet_fields import ChoiceField, ChoiceFields, SubmittedChoices
@@ -240,6 +241,11 @@ class SheetPreview:
     def question_text(self) -> str:
         """The wording of the next question."""
         return question_text(self.interpretation.questions[0], self.kind)
+
+    @property
+    def doubt_lines(self) -> list[str]:
+        """The doubtful rows that the next question covers, with their figures."""
+        return doubt_lines(self.interpretation.questions[0].findings)
 
     @cached_property
     def answer_field(self) -> ChoiceField:

@@ -158,7 +158,8 @@ def _merge_choices(sheet: SheetPreview, changes: Mapping[str, str]) -> dict[str,
 
     If the user had accepted a wrong total on a sheet, correcting that sheet withdraws the acceptance.
     """
-    corrected = {name for aspect, _subject, name in map(split_key, changes) if aspect is not Aspect.MISMATCH}
+    acceptances = (Aspect.MISMATCH, Aspect.DOUBT)
+    corrected = {name for aspect, _subject, name in map(split_key, changes) if aspect not in acceptances}
     retained = {}
     for key, value in sheet.choices.items():
         aspect, _subject, name = split_key(key)

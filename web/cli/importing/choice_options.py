@@ -99,21 +99,28 @@ def question_lines(question: InterpretationQuestion, kind: str) -> list[str]:
     """Return a question, and a line for each answer with the option that gives it."""
     from flask_babel import gettext as _
 
+    from saanphaen.web.core.text.imports.doubts import MAX_DESCRIBED_ROWS, doubt_lines
     from saanphaen.web.core.text.imports.interpretation import question_text, value_label
     from saanphaen.web.imports.sheet_summary import describe_figures
+    from saanphaen.workflows.imports.readers.pipeline.doubts import correction_of
 
     choice = question.choice
     sheet_prefix = f"{choice.sheet}: " if choice.sheet else ""
     lines = [f"? {sheet_prefix}{question_text(question, kind)}"]
+    lines += [f"  - {line}" for line in doubt_lines(question.findings)]
     for value in filter(None, dict.fromkeys([choice.value, *choice.options])):
         label = value_label(choice.aspect, value, kind)
-        if value == choice.value:
+        if value == choice.value and choice.aspect != "doubt":
             label = _("%(value)s (proposed)", value=label)
         if outcome := question.differing_outcomes.get(value):
             label = f"{label}: {describe_figures(kind, outcome.count, outcome.baht)}"
         lines.append(f"    {answer_option(choice, value)}  {label}")
     if not choice.options or choice.aspect in ("area", "period", "context"):
         lines.append(f"    {answer_option(choice, _OPTIONS.get(choice.aspect, ['VALUE'])[0])}")
+    corrections = filter(None, map(correction_of, question.findings[:MAX_DESCRIBED_ROWS]))
+    for correction in dict.fromkeys(corrections):
+        label = value_label(correction.aspect, correction.value, kind) or _("Text of that cell")
+        lines.append(f"    {answer_option(correction, correction.value or 'TEXT')}  {label}")
     return lines
 
 

@@ -14,6 +14,7 @@ from flask_babel import gettext as _
 
 from saanphaen.web.cli.importing.choice_options import answer_option, question_lines
 from saanphaen.web.cli.output import print_line, print_table
+from saanphaen.web.core.text.imports.doubts import describe_doubt
 from saanphaen.web.core.text.imports.interpretation import choice_label, origin_label, question_text, value_label
 from saanphaen.web.core.text.imports.owners import owner_label
 from saanphaen.web.imports.sheet_summary import SheetSummary, describe_figures
@@ -161,6 +162,7 @@ def question_as_json(question: InterpretationQuestion, kind: str) -> Mapping[str
         "answers": {value: answer_option(choice, value) for value in (choice.value, *choice.options) if value},
         "source": _source_as_json(choice.source),
         "what": question_text(question, kind),
+        "doubts": [describe_doubt(finding) for finding in question.findings],
     }
 
 

@@ -81,13 +81,19 @@ def convert(indicators: IndicatorList, notes: SourceNotes, options: DataOptions)
 def with_repeat_question(interpretation: Interpretation, table: DataTable, choices: Choices) -> Interpretation:
     """Ask before importing a table in which most series are repeats, because a label was probably not read."""
     repeats = [finding.at for finding in table.findings if finding.code is Code.REPEATED_LABEL and finding.at]
-    if 2 * len(repeats) <= len(table.series) or Aspect.MISMATCH in choices:
+    if 2 * len(repeats) <= len(table.series):
         return interpretation
+    # This question replaces the one about each repeat.
+    doubts = [question for question in interpretation.questions if question.reason == f"doubt_{Code.DUPLICATE}"]
+    questions = [question for question in interpretation.questions if question not in doubts]
+    if Aspect.MISMATCH in choices:
+        return replace(interpretation, questions=questions)
     source = CellRef(repeats[0].sheet, repeats[0].row, 0)
     choice = InterpretationChoice(
         aspect=Aspect.MISMATCH, value="", origin=ChoiceOrigin.ASSUMED, source=source, options=("accept",)
     )
-    questions = [*interpretation.questions, InterpretationQuestion(choice=choice, reason="repeated_labels")]
+    rows = doubts[0].findings if doubts else ()
+    questions.append(InterpretationQuestion(choice=choice, reason="repeated_labels", findings=rows))
     return replace(interpretation, choices=[*interpretation.choices, choice], questions=questions)
 
 

@@ -24,6 +24,7 @@ from saanphaen.workflows.data.subscriptions.models import Subscription, TableSta
 from saanphaen.workflows.data.subscriptions.queries import TableStatus, table_statuses
 from saanphaen.workflows.data.subscriptions.saved_choices import Answers, answers_of, headings_of
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice
 from saanphaen.workflows.imports.store import ParsedFile
 
@@ -164,7 +165,10 @@ def _read_table(read: UnitOfWork, catalogue: str, dataset: Dataset, table: Fetch
 
 def _changes_to_review(read: UnitOfWork, catalogue: str, name: str, parsed: ParsedFile) -> tuple[list[str], int]:
     """Return a line for each change, regardless of the file's format, and the number of rejected cells."""
-    if parsed.refusal or parsed.interpretation.questions:
+    # A doubt does not change how the file is read. Its owner is asked only if the file brings a change.
+    if parsed.refusal or any(
+        question.choice.aspect is not Aspect.DOUBT for question in parsed.interpretation.questions
+    ):
         sheets = parsed.source.sheets if parsed.source else ()
         return ["unread", *(ascii(row.values) for sheet in sheets for row in sheet.rows)], 0
     comparison = compare(read.session, catalogue, name, parsed.content, now=read.now)

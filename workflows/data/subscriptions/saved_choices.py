@@ -25,6 +25,7 @@ _VERSION_SPECIFIC_CHOICES: Final = frozenset(
         Aspect.CELL,
         Aspect.OTHER_TABLE,
         Aspect.MISMATCH,
+        Aspect.DOUBT,
         Aspect.STORED_FIGURES,
         Aspect.PERIOD,
     }

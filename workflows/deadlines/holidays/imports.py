@@ -115,7 +115,7 @@ def read_holidays(
     opened = open_holidays(content, with_hidden=reads_hidden(choices)) if isinstance(content, bytes) else content
     if not any(sheet.rows for sheet in opened.sheets):
         raise FileUnreadable("Expected days off, but the file is empty.", reason=UnreadableReason.EMPTY)
-    reading = interpret(opened, choices, partial(_read_sheets, area_of=area_of, area=area))
+    reading = interpret(opened, choices, partial(_read_sheets, area_of=area_of, area=area), has_figures=False)
     return HolidayList(reading.lines, reading.findings, reading.interpretation)
 
 

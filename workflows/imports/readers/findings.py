@@ -2,9 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
+from decimal import Decimal
 from enum import StrEnum
 from typing import Final
+
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.thai import shortened, tidy
+from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+
+_MAX_QUOTED_NAME: Final = 60
 
 
 class Code(StrEnum):
@@ -88,7 +96,7 @@ AMOUNT_DOUBTS: Final = frozenset(
         Code.UNCOMPUTED,
     }
 )
-"""The findings that put an imported amount in doubt. A preview shows them before its import button."""
+"""The findings that put an imported amount in doubt. Each code is one question (see `pipeline/doubts.py`)."""
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -116,3 +124,12 @@ class ReaderFinding:
     stated: str = ""  # the total as written, if it is not an amount of money
     # The sum of the rows that `stated` should equal.
     summed: str = ""
+    # For a doubt: the cell to correct, if there is a single one, and the name and figures that its question shows.
+    cell: CellRef | None = None
+    quote: str = ""
+
+
+def quote_figures(name: str, figures: Iterable[Decimal | None]) -> str:
+    """Return the `quote` of a finding, such as "ถนนสายหลัก: 500,000 · 5,000,000"."""
+    numbers = " · ".join("–" if figure is None else format_trimmed(figure) for figure in figures)
+    return ": ".join(filter(None, (shortened(tidy(name), _MAX_QUOTED_NAME), numbers)))

@@ -113,7 +113,7 @@ def read_stakeholders(
             raise no_table("stakeholders", [])
         return Reading(lines, list(dict.fromkeys(findings)))
 
-    return interpret(content, choices, read)
+    return interpret(content, choices, read, has_figures=False)
 
 
 def mask_except_phones(opened: OpenedFile) -> OpenedFile:

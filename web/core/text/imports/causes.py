@@ -80,7 +80,7 @@ def describe_cause(cause: Sequence[ReaderFinding]) -> str:
         return message
     sentences = [
         message if message.endswith(".") else f"{message} ·",
-        describe_further_places(len(others), _places(others)),
+        describe_further_places(len(others), describe_places(others)),
     ]
     if first.text and first.text in message:
         quotes = [text for text in dict.fromkeys(other.text for other in others) if text not in ("", "…", first.text)]
@@ -100,7 +100,7 @@ def describe_further_places(count: int, places: str) -> str:
     return str(_("The same applies to %(count)s more: %(places)s.", count=f"{count:,}", places=places))
 
 
-def _places(findings: Sequence[ReaderFinding]) -> str:
+def describe_places(findings: Sequence[ReaderFinding]) -> str:
     """Return the rows by sheet, with consecutive rows as ranges."""
     rows: dict[str | None, set[int]] = {}
     for finding in findings:

@@ -51,6 +51,8 @@ def choice_label(choice: InterpretationChoice) -> str:
     subject = choice.subject
     if choice.aspect in (Aspect.COLUMN, Aspect.ROW, Aspect.CELL):
         return f"{label} {subject}".strip()
+    if choice.aspect is Aspect.DOUBT:
+        return label
     if choice.aspect in (Aspect.MEASURE_NAME, Aspect.MEASURE_UNIT):
         return f"{label} ({subject})"
     if choice.aspect is Aspect.VALUE_STATUS:

@@ -53,6 +53,7 @@ ASPECTS: Final[Labels] = {
     Aspect.HIDDEN_CONTENT: _l("Include hidden sheets and columns"),
     Aspect.HIDDEN_ROWS: _l("Hidden rows"),
     Aspect.MISMATCH: _l("Difference from the file's total"),
+    Aspect.DOUBT: _l("Doubtful figures"),
 }
 ORIGINS: Final[Labels] = {
     ChoiceOrigin.FILE: _l("from the file"),
@@ -78,6 +79,7 @@ VALUES: Final[Mapping[Aspect, Labels]] = {
         "rejected": _l("Not imported"),
     },
     Aspect.CELL: {"keep": _l("Continue without a correction")},
+    Aspect.DOUBT: {"accept": _l("Right as written"), "empty": _l("Import without these values")},
     Aspect.STRUCK_OUT: {"skip": _l("Leave out the struck-out text"), "read": _l("Read the struck-out text")},
     Aspect.SUBTOTALS: {"skip": _l("Subtotals: do not add them"), "read": _l("Separate items: add them")},
     Aspect.LAYOUT: {

@@ -114,6 +114,15 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "doubtful_cells": _l(
         "%(count)s cells, such as %(cell)s, are unclear. Correct the file, or continue and correct the projects later."
     ),
+    "doubt_duplicate": _l("Some rows seem to repeat others. Should they all be imported?"),
+    "doubt_jump": _l("Some figures are many times larger or smaller than the years beside them. Are they right?"),
+    "doubt_odd_number": _l("Some numbers have a point or comma unlike the rest of their column. Are they right?"),
+    "doubt_possible_total": _l("Some rows look like totals, but are counted as items. Are they items?"),
+    "doubt_small_amounts": _l("The file states no unit, and its amounts are very small. Are they really baht?"),
+    "doubt_sum_mismatch": _l("In some rows, the years do not add up to the total. Are the years right?"),
+    "doubt_tiny_amount": _l("Some projects would cost under 100 baht. Are their amounts right?"),
+    "doubt_total_mismatch": _l("Some totals are not the sum of their rows. Are the rows right?"),
+    "doubt_uncomputed": _l("Some formulas were saved without their values. Should the file be imported without them?"),
     "missing_numbers": _l(
         "Is every record being read? The numbering has a gap before %(cell)s "
         "and implies %(stated)s records; we read %(read)s."
@@ -129,9 +138,6 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "unknown_money_column": _l("No budget column was recognised. What does the column “%(text)s” contain?"),
     "summary_sheet": _l(
         "The sheet “%(text)s” has the same total as all others together, so it may be a summary. Should it be read?"
-    ),
-    "tiny_amount": _l(
-        "The project at %(cell)s would cost under 100 baht. What is the right amount, in the column's unit?"
     ),
     "unreadable_amount": _l(
         "The amount at %(cell)s cannot be read. Enter it in the column's unit, or leave it and correct it later."

@@ -21,7 +21,7 @@ from saanphaen.workflows.imports.readers.budget_names import units_in_title
 from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.errors import no_table
 from saanphaen.workflows.imports.readers.figures import unused_row
-from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.findings import AMOUNT_DOUBTS, Code, ReaderFinding, RowLocation, quote_figures
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     ChoiceOrigin,
@@ -31,7 +31,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import (
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole
 from saanphaen.workflows.imports.readers.owners.selection import with_members
-from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
+from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret, with_fewer_doubts
 from saanphaen.workflows.imports.readers.pipeline.layouts import sheet_tables
 from saanphaen.workflows.imports.readers.pipeline.repeated_sheets import (
     repeated_sheets,
@@ -119,7 +119,15 @@ def read_year_list(
     if not has_years:  # The user has already chosen the year.
         questions = [question for question in interpretation.questions if question.reason != "no_budget_year"]
         interpretation = replace(interpretation, questions=questions)
-        findings = [finding for finding in findings if finding.kind != "no_budget_year"]
+    unused = {finding.at for finding in findings if finding.code is Code.ROW_UNUSED}.difference(
+        line.at for line in lines
+    )
+    findings = [
+        finding
+        for finding in findings
+        if finding.code not in AMOUNT_DOUBTS or unused.isdisjoint((finding.at, finding.other))
+    ]
+    interpretation, findings = with_fewer_doubts(interpretation, findings, choices)
     return Reading(lines, [*findings, *_find_other_province(lines, province)], interpretation=interpretation)
 
 
@@ -212,5 +220,7 @@ def _find_anomalies(lines: Sequence[ProgressLine]) -> Iterator[ReaderFinding]:
                 if None not in (old, new) and new < old:
                     yield ReaderFinding(code=Code.WENT_BACK, at=line.at, field=name)
         elif previous and (line.paid or 0) >= 0:
-            yield ReaderFinding(code=Code.DUPLICATE, at=previous.at, other=line.at, kind="project")
+            amounts = (row.paid if row.allotted is None else row.allotted for row in (previous, line))
+            quote = quote_figures(line.title, map(to_baht, amounts))
+            yield ReaderFinding(code=Code.DUPLICATE, at=previous.at, other=line.at, kind="project", quote=quote)
         earlier[line.year, line.identity] = line

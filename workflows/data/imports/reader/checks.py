@@ -24,7 +24,7 @@ from saanphaen.workflows.core.province_table import NATION
 from saanphaen.workflows.data.imports.reader.locations import Location, LocationLevel
 from saanphaen.workflows.data.imports.reader.periods import Frequency
 from saanphaen.workflows.data.imports.reader.series import IndicatorLine, ValueCell
-from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation, quote_figures
 from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind
@@ -43,6 +43,7 @@ _ROUNDING_TOLERANCE: Final = Decimal("0.001")
 _FAR_FROM_ZERO: Final = 100
 _MIN_YEARS_FOR_PATTERN: Final = 4
 _LARGE_ERROR: Final = Decimal("0.1")
+_QUOTED_NEIGHBOURS: Final = 2  # on each side of a jump
 
 _TotalWithParts = tuple[IndicatorLine, ValueCell, Sequence[ValueCell]]
 """A stated total in its series, and the figures that should add up to it."""
@@ -67,7 +68,7 @@ def check_values(lines: Sequence[IndicatorLine], interpreter: Interpreter) -> li
         figures = line.figures_by_date()  # Months and quarters are seasonal, so only years are compared.
         for index in find_outliers({index: figure.value for index, figure in enumerate(figures)}):
             outliers.add(figures[index])
-            findings.append(_finding(Code.JUMP, figures[index], figures[index].value or Decimal(0)))
+            findings.append(_jump(line, figures, index))
         findings += _suspect_zeros(figures)
     areas = {line.area for line in lines} - {None}
     if any(line.is_total or _parent_area(line.location) in areas for line in lines):
@@ -80,6 +81,16 @@ def check_values(lines: Sequence[IndicatorLine], interpreter: Interpreter) -> li
         )
         findings += _check_totals(sums, outliers, interpreter)
     return findings
+
+
+def _jump(line: IndicatorLine, figures: Sequence[ValueCell], index: int) -> ReaderFinding:
+    figure = figures[index]
+    nearby = figures[max(0, index - _QUOTED_NEIGHBOURS) : index + _QUOTED_NEIGHBOURS + 1]
+    return replace(
+        _finding(Code.JUMP, figure, figure.value or Decimal(0)),
+        cell=CellRef(figure.at.sheet, figure.at.row, figure.column),
+        quote=quote_figures(line.place or line.label or "", (neighbour.value for neighbour in nearby)),
+    )
 
 
 def _suspect_zeros(figures: Sequence[ValueCell]) -> Iterator[ReaderFinding]:

@@ -14,7 +14,7 @@ from typing import Final, NamedTuple
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.data.imports.reader.locations import Location
 from saanphaen.workflows.data.imports.reader.periods import Frequency, ParsedPeriod
-from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation, quote_figures
 
 SECTION: Final = "section"
 """The dimension that a title, a heading row or the name of a sheet gives."""
@@ -148,7 +148,7 @@ def build_series(rows: Sequence[ValueRow], findings: list[ReaderFinding]) -> lis
             if matching and (first := matching[0].figures.get(period)):
                 if subject.is_total != matching[0].is_total and first.value == figure.value:
                     continue  # the total of a group with one member
-                findings.append(ReaderFinding(code=Code.DUPLICATE, at=first.at, other=figure.at, kind="indicator"))
+                findings.append(_repeat(first, figure))
                 index = repeats[key, period] = repeats[key, period] + 1
             if index == len(matching):
                 matching.append(_new_series(subject, figure))
@@ -157,11 +157,22 @@ def build_series(rows: Sequence[ValueRow], findings: list[ReaderFinding]) -> lis
     return lines
 
 
+def _repeat(first: ValueCell, repeat: ValueCell) -> ReaderFinding:
+    """Report a repeated period. It puts the figures in doubt if one source gives two numbers for it."""
+    values = first.value, repeat.value
+    is_conflict = None not in values and first.value != repeat.value and first.source == repeat.source
+    quote = quote_figures("", values) if is_conflict else ""
+    return ReaderFinding(code=Code.DUPLICATE, at=first.at, other=repeat.at, kind="indicator", quote=quote)
+
+
 def group_duplicates(findings: Iterable[ReaderFinding]) -> list[ReaderFinding]:
-    """Report many duplicates once for each cause: repeated columns, repeated rows or repeated sheets."""
+    """Report many duplicates once for each cause: repeated columns, repeated rows or repeated sheets.
+
+    Those with conflicting numbers stay separate, because their question covers each of them.
+    """
     groups: defaultdict[object, list[ReaderFinding]] = defaultdict(list)
     for finding in dict.fromkeys(findings):
-        if finding.code is Code.DUPLICATE and finding.at and finding.other:
+        if finding.code is Code.DUPLICATE and finding.at and finding.other and not finding.quote:
             groups[finding.at == finding.other, finding.at.sheet == finding.other.sheet].append(finding)
         else:
             groups[finding].append(finding)

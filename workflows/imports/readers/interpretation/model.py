@@ -8,7 +8,7 @@ from decimal import Decimal
 from enum import IntEnum, StrEnum
 
 from saanphaen.workflows.imports.readers.account.model import AccountColumn
-from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.findings import ReaderFinding, RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
 from saanphaen.workflows.imports.readers.sheets import CellRange
 
@@ -45,6 +45,8 @@ class Check:
     """The difference that the file's rounding can explain."""
     is_partial: bool = False
     """Whether the check covers only one group or one year rather than the whole table."""
+    is_explained: bool = False
+    """Whether a choice, such as leaving out some rows, accounts for the difference."""
 
     @property
     def agrees(self) -> bool:
@@ -72,6 +74,8 @@ class InterpretationQuestion:
     facts: Mapping[str, str] = field(default_factory=dict)
     outcomes: Mapping[str, InterpretationOutcome] = field(default_factory=dict)
     """The outcome of each option, if it was computed."""
+    findings: Sequence[ReaderFinding] = ()
+    """The doubtful rows for which the answer counts."""
 
     @property
     def differing_outcomes(self) -> Mapping[str, InterpretationOutcome]:

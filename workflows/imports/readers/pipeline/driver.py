@@ -42,6 +42,7 @@ from saanphaen.workflows.imports.readers.interpretation.model import (
 )
 from saanphaen.workflows.imports.readers.non_data_rows import is_note, is_signature
 from saanphaen.workflows.imports.readers.owners.report import OwnerReport
+from saanphaen.workflows.imports.readers.pipeline.doubts import with_doubt_questions
 from saanphaen.workflows.imports.readers.pipeline.equal_headings import combined_columns
 from saanphaen.workflows.imports.readers.pipeline.flat_tables import confirm_flat_tables
 from saanphaen.workflows.imports.readers.pipeline.found_tables import closest_table, quote_first_row
@@ -49,7 +50,12 @@ from saanphaen.workflows.imports.readers.pipeline.odd_numbers import odd_numbers
 from saanphaen.workflows.imports.readers.pipeline.possible_totals import possible_totals
 from saanphaen.workflows.imports.readers.pipeline.search import InterpretationSearch
 from saanphaen.workflows.imports.readers.pipeline.unused_columns import unused_columns
-from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, parse_range, validate_choices
+from saanphaen.workflows.imports.readers.pipeline.validation import (
+    ALLOWED_VALUES,
+    normalize,
+    parse_range,
+    validate_choices,
+)
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value, join_truncated
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
 
@@ -188,11 +194,15 @@ def interpret(
     *,
     keep_provisional_marks: bool = False,
     reads_series: bool = False,
+    has_figures: bool = True,
+    compare_records: Callable[[Sequence[RecordT]], Iterable[ReaderFinding]] = lambda _records: (),
 ) -> Reading[RecordT]:
     """Read a file. `read` makes one pass and must keep no state, because it is repeated with other choices.
 
     `keep_provisional_marks` keeps footnote marks after figures, such as the asterisk of 7.5*.
     `reads_series` says that a record collects independent rows, so only rows that the user joins are continued.
+    `has_figures` says that the records hold amounts or statistics, so that doubts about them become questions.
+    `compare_records` returns further findings, such as duplicates. It runs once, on the final records.
 
     Raises:
         FileUnreadable: The file cannot be opened, or `read` found no table in it.
@@ -240,8 +250,10 @@ def interpret(
     result = replace(
         result, continued_rows=continued, choices=[*_with_skipped_sheets(result, best.findings), *corrections]
     )
-    findings = [
-        *best.findings,
+    findings = [*best.findings, *compare_records(best.lines)]
+    if has_figures:
+        result = with_doubt_questions(result, findings, user_choices)
+    findings += [
         *(ReaderFinding(code=Code.JOINED, at=place, other=above, kind="record") for place, above in joined.items()),
         *_assumption_findings(result),
         *_unused_choice_findings(user_choices, result),
@@ -257,6 +269,15 @@ def _with_skipped_sheets(result: Interpretation, findings: Sequence[ReaderFindin
         replace(choice, value="skip") if choice.aspect is Aspect.SHEET and choice.sheet in repeated else choice
         for choice in result.choices
     ]
+
+
+def with_fewer_doubts(
+    result: Interpretation, findings: Sequence[ReaderFinding], choices: Choices
+) -> tuple[Interpretation, list[ReaderFinding]]:
+    """Ask about the doubts again, after a caller has left out some records together with their findings."""
+    result = with_doubt_questions(result, findings, dict(normalize(key, value) for key, value in choices.items()))
+    others = (finding for finding in findings if finding.code is not Code.QUESTION)
+    return result, [*others, *map(question_finding, result.questions)]
 
 
 def question_finding(question: InterpretationQuestion) -> ReaderFinding:
@@ -377,6 +398,8 @@ def _unused_choice_findings(user_choices: Choices, result: Interpretation) -> It
     applied.add(Aspect.HIDDEN_CONTENT)  # It took effect when the file was opened.
     for key, value in user_choices.items():
         aspect, subject, sheet = split_key(key)
+        if aspect is Aspect.DOUBT:
+            continue  # Once its rows have changed, the question is gone or is asked again.
         if aspect is Aspect.ROW:
             places = [RowLocation(name, int(subject)) for name in ([sheet] if sheet else sheets)]
             is_used = any(

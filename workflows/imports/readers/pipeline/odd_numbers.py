@@ -54,14 +54,16 @@ def odd_numbers(
         columns = [column for column, choice in table.columns.items() if choice.value not in _FIELDS_WITHOUT_FIGURES]
         for column in columns:
             for row in odd_rows(rows, column, columns):
-                if CellRef(table.sheet, row.number, column) in corrected:
+                if (cell := CellRef(table.sheet, row.number, column)) in corrected:
                     continue
                 place = RowLocation(table.sheet, row.number)
                 value = row.cell(column)
                 text = f"{value:.3f}" if isinstance(value, ThreeDecimals) else format_cell_value(value).strip()
                 if result.roles.get(place) is RowRole.DATA and (place, text) not in reported:
                     letters = column_to_letters(column)
-                    yield ReaderFinding(code=Code.ODD_NUMBER, at=place, sheet=table.sheet, column=letters, text=text)
+                    yield ReaderFinding(
+                        code=Code.ODD_NUMBER, at=place, sheet=table.sheet, column=letters, text=text, cell=cell
+                    )
 
 
 def _body(table: TableLayout, rows: Sequence[SheetRow]) -> Sequence[SheetRow]:

@@ -12,7 +12,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import cache
 from typing import Final
 
-from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.columns import IGNORE
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation, quote_figures
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, TableLayout
@@ -23,6 +24,7 @@ from saanphaen.workflows.imports.readers.pipeline.flat_tables import (
     running_sums,
 )
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.values.amounts import read_number
 
 _NAME_FIELDS: Final = ("number", "name", "activity", "project", "text")
 
@@ -40,15 +42,21 @@ def possible_totals(
         rows = records.get(table.sheet, [])
         first = bisect_left(rows, table.range.first_row, key=lambda row: row.number)
         end = bisect_left(rows, table.range.last_row + 1, key=lambda row: row.number)
-        for number, column in _labels(table, rows[first:end], is_flat=table.sheet in flat):
-            place = RowLocation(table.sheet, number)
+        for row, column in _labels(table, rows[first:end], is_flat=table.sheet in flat):
+            place = RowLocation(table.sheet, row.number)
             if not interpreter.chosen_role(place):
-                yield ReaderFinding(
-                    code=Code.POSSIBLE_TOTAL, at=place, text=CellRef(table.sheet, number, column).address
-                )
+                address = CellRef(table.sheet, row.number, column).address
+                yield ReaderFinding(code=Code.POSSIBLE_TOTAL, at=place, text=address, quote=_quote(table, row, column))
 
 
-def _labels(table: TableLayout, rows: Sequence[SheetRow], *, is_flat: bool) -> Iterator[tuple[int, int]]:
+def _quote(table: TableLayout, row: SheetRow, label_column: int) -> str:
+    """Return the label of a row, and the numbers that were read after it."""
+    read = (column for column, choice in table.columns.items() if column > label_column and choice.value != IGNORE)
+    numbers = (number for column in read if (number := read_number(row.cell(column))))
+    return quote_figures(format_cell_value(row.cell(label_column)), numbers)
+
+
+def _labels(table: TableLayout, rows: Sequence[SheetRow], *, is_flat: bool) -> Iterator[tuple[SheetRow, int]]:
     names = {table.range.first_column}
     names.update(column for column, choice in table.columns.items() if choice.value in _NAME_FIELDS)
     numbers = [column for column, choice in table.columns.items() if choice.value == "number"]
@@ -61,4 +69,4 @@ def _labels(table: TableLayout, rows: Sequence[SheetRow], *, is_flat: bool) -> I
         is_near = any(is_near_sum(sums_of(column), index) for column in table.columns if column not in numbers)
         has_label = any(TOTAL_LABEL.match(str(row.cell(column)).strip()) for column in labels)
         if (is_flat and has_label) or (not is_numbered and (is_flat or is_near)):
-            yield row.number, min(labels)
+            yield row, min(labels)

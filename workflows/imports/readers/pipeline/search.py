@@ -99,7 +99,11 @@ class InterpretationSearch:
                 choices.append(replace(question.choice, origin=ChoiceOrigin.USER))
             elif question.choice.sheet not in sheets_with_questions:
                 questions.append(question)
-        return replace(self._best, choices=choices, questions=questions)
+        checks = [
+            replace(check, is_explained=True) if _check_id(check) in self._explained_checks else check
+            for check in self._best.checks
+        ]
+        return replace(self._best, choices=choices, checks=checks, questions=questions)
 
     def _try_options(self, choice: InterpretationChoice) -> Trials:
         """Read the file with every option, or with none if the remaining passes do not suffice."""

@@ -55,6 +55,7 @@ ALLOWED_VALUES: Final[Mapping[Aspect, Sequence[str]]] = {
     Aspect.HIDDEN_ROWS: ("read", "skip"),
     Aspect.HIDDEN_CONTENT: ("skip", "read"),
     Aspect.MISMATCH: ("accept",),
+    Aspect.DOUBT: ("accept", "empty"),
 }
 EXAMPLES: Final[Mapping[Aspect, Sequence[str]]] = {
     Aspect.RANGE: ("A3:K120",),
@@ -135,6 +136,8 @@ def normalize(key: str, value: str) -> tuple[str, str]:
         subject = owner_key(subject)
     if not re.fullmatch(_SUBJECTS.get(aspect, ".*"), subject) or (aspect is Aspect.ROW and not parse_rows(subject)):
         raise InvalidChoice(key, subject, ("column:C", "row:12", "row:12-40"))
+    if aspect is Aspect.DOUBT and "/" not in subject:  # No answer covers rows that nobody has seen.
+        raise InvalidChoice(key, key, ("the key that the question prints, such as doubt:jump/3fa2c1d0",))
     if aspect is Aspect.CELL and not subject and value != "keep":
         raise InvalidChoice(key, value[:_MAX_LENGTH], ("cell=keep", "cell:D7=125000"))
     normalized = _normalize_value(aspect, value) if len(value) <= _MAX_LENGTH else None

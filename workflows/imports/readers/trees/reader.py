@@ -30,7 +30,7 @@ _NO_PARENT: Final = ("", "0", "null", "none", "n/a", "na", "nan", "root", "à¹„à¸
 
 def read_tree(content: bytes | OpenedFile, choices: Choices | None = None) -> Reading[GoalEntry]:
     """Return the goals of a file, parents before their children, or raise `FileUnreadable`."""
-    return interpret(content, choices, _read)
+    return interpret(content, choices, _read, has_figures=False)
 
 
 def _read(opened: OpenedFile, interpreter: Interpreter) -> Reading[GoalEntry]:

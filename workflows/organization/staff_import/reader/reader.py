@@ -116,7 +116,7 @@ def read_staff(
     Raises:
         FileUnreadable: The file is not a staff list. The error's `reason` says why.
     """
-    reading = interpret(content, choices, partial(_read, province=province, name=name))
+    reading = interpret(content, choices, partial(_read, province=province, name=name), has_figures=False)
     return StaffList(reading.lines, reading.findings, reading.interpretation)
 
 

@@ -85,7 +85,7 @@ def read_opinions(content: bytes | OpenedFile, *, choices: Choices | None = None
     Raises:
         FileUnreadable: The file is not a list of opinions. The error's `reason` says why.
     """
-    reading = interpret(content, choices, _read_sheets)
+    reading = interpret(content, choices, _read_sheets, has_figures=False)
     return OpinionList(reading.lines, reading.findings, reading.interpretation)
 
 

@@ -21,6 +21,7 @@ from saanphaen.workflows.imports.readers.errors import FileUnreadable, Unreadabl
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.pipeline.driver import with_fewer_doubts
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, format_cell_value, join_truncated
 from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, would_lose_digits
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup, thai_area_name
@@ -190,13 +191,17 @@ def _read_project_list(
         incomplete = _incomplete_cells(line, cells, dict(continuation_cells[line.at]), is_total_read=is_total_read)
         lines.append(ListRow(kind=ListKind.PROJECTS, at=line.at, cells=cells, area=line.area, incomplete=incomplete))
     imported_rows = {line.at for line in lines}
-    findings = [finding for finding in project_list.findings if not _is_reported_at_cell(finding, imported_rows)]
-    findings = [finding for finding in findings if finding.code is not Code.NO_YEAR or finding.at not in dated_rows]
+    interpretation = project_list.interpretation
+    findings = [
+        finding for finding in project_list.findings if finding.code is not Code.NO_YEAR or finding.at not in dated_rows
+    ]
     if skipped_rows:
         findings = _with_other_years(
             findings, skipped_rows, name_sheets=len({line.at.sheet for line in project_list.lines}) > 1
         )
-    return ParsedList(lines, findings, interpretation=project_list.interpretation)
+        interpretation, findings = with_fewer_doubts(interpretation, findings, choices)
+    findings = [finding for finding in findings if not _is_reported_at_cell(finding, imported_rows)]
+    return ParsedList(lines, findings, interpretation=interpretation)
 
 
 def _incomplete_cells(

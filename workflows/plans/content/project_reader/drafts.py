@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from saanphaen.workflows.core.money import format_whole_baht
+from saanphaen.workflows.core.money import format_whole_baht, to_baht
 from saanphaen.workflows.imports.readers.figures import PLACE
-from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation, quote_figures
 from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.model import Check
@@ -102,7 +102,7 @@ class ProjectDraft:
         if headings.NAME not in texts:
             findings.append(ReaderFinding(code=Code.MISSING, at=position, field=headings.NAME))
         if not self.money.unreadable:
-            findings += _money_findings(position, self.money)
+            findings += _money_findings(position, texts.get(headings.NAME, ""), self.money)
         place = _place_text(texts)
         area_match = areas.in_text(place or texts.get(headings.NAME, ""), may_be_bare=place is not None)
         if self.district and (area_match.area is None or area_match.doubt):
@@ -204,7 +204,7 @@ def _join_texts(lines: Sequence[ClassifiedRow], parts: Sequence[ClassifiedRow]) 
     }
 
 
-def _money_findings(at: RowLocation, money: RowMoney) -> Iterator[ReaderFinding]:
+def _money_findings(at: RowLocation, name: str, money: RowMoney) -> Iterator[ReaderFinding]:
     if not money.sum_of_years:
         if money.total:
             yield ReaderFinding(code=Code.NO_YEAR, at=at, text=format_whole_baht(money.total))
@@ -212,12 +212,24 @@ def _money_findings(at: RowLocation, money: RowMoney) -> Iterator[ReaderFinding]
             yield ReaderFinding(code=Code.NO_MONEY, at=at)
     elif money.amount != money.sum_of_years:
         yield ReaderFinding(
-            code=Code.SUM_MISMATCH, at=at, difference=money.amount - money.sum_of_years, computed=money.sum_of_years
+            code=Code.SUM_MISMATCH,
+            at=at,
+            difference=money.amount - money.sum_of_years,
+            computed=money.sum_of_years,
+            quote=_quote(name, money),
         )
     for year in find_outliers(dict(sorted(money.years.items()))):
         yield ReaderFinding(
-            code=Code.JUMP, at=at, field=f"money.{year}", text=format_whole_baht(money.years[year] or 0)
+            code=Code.JUMP,
+            at=at,
+            field=f"money.{year}",
+            text=format_whole_baht(money.years[year] or 0),
+            quote=_quote(name, money),
         )
+
+
+def _quote(name: str, money: RowMoney) -> str:
+    return quote_figures(name, (to_baht(amount) for _year, amount in sorted(money.years.items())))
 
 
 def _source_text(texts: Mapping[str, str]) -> str | None:

@@ -9,8 +9,9 @@ from itertools import chain
 from os.path import commonprefix
 from typing import Final, NamedTuple
 
+from saanphaen.workflows.core.money import to_baht
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, quote_figures
 from saanphaen.workflows.imports.readers.tables import plain_heading
 from saanphaen.workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup
 from saanphaen.workflows.plans.content.project_reader.records import ProjectLine
@@ -57,7 +58,10 @@ def duplicate_findings(lines: Sequence[ProjectLine], areas: AreaLookup) -> Itera
     """Yield a finding for each project that repeats an earlier one. The same works in another village do not count."""
     identities = [project_identity(line.name, line.place or "", line.area, areas, line.unit or "") for line in lines]
     for first, repeat in find_duplicates(identities, lambda index: lines[index].money):
-        yield ReaderFinding(code=Code.DUPLICATE, at=lines[first].at, other=lines[repeat].at, kind="project")
+        quote = quote_figures(lines[first].name, (to_baht(lines[index].satang) for index in (first, repeat)))
+        yield ReaderFinding(
+            code=Code.DUPLICATE, at=lines[first].at, other=lines[repeat].at, kind="project", quote=quote
+        )
 
 
 def project_identity(

@@ -168,13 +168,12 @@ def read_projects(
         if not choices and not column_fields and is_budget_extract(opened):
             raise no_table("projects", (), looks_like="budget")
         reading = interpret(
-            opened, with_heading_meanings(opened, TABLE_KIND, column_fields, choices), partial(_read, areas=areas)
+            opened,
+            with_heading_meanings(opened, TABLE_KIND, column_fields, choices),
+            partial(_read, areas=areas),
+            compare_records=partial(duplicate_findings, areas=areas),
         )
-        findings = [
-            *_other_province(reading.lines, areas),
-            *reading.findings,
-            *duplicate_findings(reading.lines, areas),
-        ]
+        findings = [*_other_province(reading.lines, areas), *reading.findings]
         return ProjectList(reading.lines, findings, reading.interpretation)
 
 

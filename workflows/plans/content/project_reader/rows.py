@@ -14,7 +14,7 @@ from dataclasses import replace
 from itertools import groupby, pairwise, zip_longest
 from typing import Final
 
-from saanphaen.workflows.core.money import SATANG_PER_BAHT, format_whole_baht
+from saanphaen.workflows.core.money import SATANG_PER_BAHT, format_whole_baht, to_baht
 from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.figures import (
@@ -26,7 +26,7 @@ from saanphaen.workflows.imports.readers.figures import (
     RowReader,
     unused_row,
 )
-from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation, quote_figures
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
@@ -238,8 +238,10 @@ class ProjectSheetReader:
                 entry.money = layout.read_money(entry.cells, scales)
                 entry.scale = max(scales.values(), default=1)
             is_stated = declared or any(named_scale(column.heading) for column in layout.money_columns)
-            if 0 < max(entry.money.amount for entry in body) < MIN_PROJECT_SATANG and not is_stated:
-                self._findings.append(ReaderFinding(code=Code.SMALL_AMOUNTS, sheet=self._sheet.name))
+            largest = max(body, key=lambda entry: entry.money.amount)
+            if 0 < largest.money.amount < MIN_PROJECT_SATANG and not is_stated:
+                quote = quote_figures(largest.name, [to_baht(largest.money.amount)])
+                self._findings.append(ReaderFinding(code=Code.SMALL_AMOUNTS, sheet=self._sheet.name, quote=quote))
 
     def _build_drafts(self, entries: Sequence[ClassifiedRow], layout: Layout) -> list[ProjectDraft]:
         ask_for_money_column(layout)
@@ -574,10 +576,6 @@ def flag_doubtful_cells(drafts: Sequence[ProjectDraft], layout: Layout) -> list[
     tiny = [draft for draft in drafts if 0 < draft.money.amount < MIN_PROJECT_SATANG // 10]
     if 2 * len(tiny) > sum(bool(draft.money.amount) for draft in drafts):
         tiny = []
-    for entry in (entry for draft in tiny for entry in draft.entries if entry.money.amount):
-        for column, year in layout.year_by_money_column.items():
-            if column in entry.cells.texts and (entry.money.years[year] if year else entry.money.total):
-                guesses.flag_cell("tiny_amount", entry.cells, column)
     for draft in drafts:
         if headings.NAME not in draft.texts and draft.entries[0].number and draft.money.amount:
             guesses.offer_correction(draft.entries[0].cells, layout.name)
@@ -587,4 +585,15 @@ def flag_doubtful_cells(drafts: Sequence[ProjectDraft], layout: Layout) -> list[
                 is_amount = _MEANT_AS_AMOUNT.search(text) or guesses.correction(entry.cells.at.row, column)
                 if is_amount and text in entry.money.unreadable.values():
                     guesses.offer_correction(entry.cells, column)
-    return [ReaderFinding(code=Code.TINY_AMOUNT, at=draft.at) for draft in tiny]
+    return [_tiny_amount(draft, layout) for draft in tiny]
+
+
+def _tiny_amount(draft: ProjectDraft, layout: Layout) -> ReaderFinding:
+    cells = (
+        CellRef(entry.cells.at.sheet, entry.cells.at.row, column)
+        for entry in draft.entries
+        for column, year in layout.year_by_money_column.items()
+        if column in entry.cells.texts and (entry.money.years.get(year) if year else entry.money.total)
+    )
+    quote = quote_figures(draft.texts.get(headings.NAME, ""), [to_baht(draft.money.amount)])
+    return ReaderFinding(code=Code.TINY_AMOUNT, at=draft.at, cell=next(cells, None), quote=quote)
