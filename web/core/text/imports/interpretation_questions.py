@@ -135,6 +135,13 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "summary_rows": _l(
         "The rows from row %(subject)s have the same total as all others, so they may be a summary. Read them?"
     ),
+    "unexplained_column": _l(
+        "Column %(column)s, “%(text)s”, is not imported. Its numbers add up to %(sum)s. What does it contain?"
+    ),
+    "other_budget": _l(
+        "Is column %(column)s, “%(text)s”, the budget? "
+        "It is not imported, but the balance in column %(balance)s equals %(formula)s in every row."
+    ),
     "unknown_money_column": _l("No budget column was recognised. What does the column “%(text)s” contain?"),
     "summary_sheet": _l(
         "The sheet “%(text)s” has the same total as all others together, so it may be a summary. Should it be read?"

@@ -10,10 +10,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from saanphaen.workflows.core.money import to_baht
 from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.account.rules import AccountRules
 from saanphaen.workflows.imports.readers.budget_names import category_of, unit_name, units_in_title, units_named
 from saanphaen.workflows.imports.readers.context import titles_of
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason, no_table
@@ -39,11 +40,20 @@ from saanphaen.workflows.imports.readers.pipeline.repeated_sheets import (
     without_sheets,
 )
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, join_truncated
-from saanphaen.workflows.imports.readers.vocabulary.budget_headings import CODE, OFFICE, TABLE_KIND
+from saanphaen.workflows.imports.readers.vocabulary.budget_headings import (
+    CATEGORY_MONEY,
+    CODE,
+    MONEY,
+    OFFICE,
+    TABLE_KIND,
+    is_other_money,
+)
 
 if TYPE_CHECKING:
     from saanphaen.workflows.budget.readers.budget.outline import OutlineEntry
     from saanphaen.workflows.budget.readers.budget.rows import TableRows
+
+_ACCOUNT: Final = AccountRules(amounts=(MONEY, CATEGORY_MONEY), knows_heading=is_other_money)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -71,7 +81,10 @@ def read_budget(
         FileUnreadable: The file is not a budget, has no data for the unit, or names the unit ambiguously.
     """
     return interpret(
-        content, choices, lambda opened, interpreter: _BudgetReader(interpreter, province, fiscal_year).read(opened)
+        content,
+        choices,
+        lambda opened, interpreter: _BudgetReader(interpreter, province, fiscal_year).read(opened),
+        account=_ACCOUNT,
     )
 
 

@@ -11,6 +11,7 @@ from collections.abc import Collection
 from dataclasses import replace
 from typing import Final
 
+from saanphaen.workflows.imports.readers.account.rules import AccountRules
 from saanphaen.workflows.imports.readers.figures import (
     OF_DISTRICT,
     OF_PROVINCE,
@@ -166,4 +167,10 @@ TABLE_KIND: Final = TableKind(
     single_fields=("code", "name", "activity", "unit", "issue", "category", "expected_end"),
     ignored_field=REMARK,
     text_fields=("unit",),
+)
+ACCOUNT: Final = AccountRules(
+    amounts=(ALLOTTED,),
+    spending=(COMMITTED, ORDERS, PAID, ON_BEHALF),
+    other_figures=(STANDBY, PROGRESS),
+    knows_heading=field_of,
 )

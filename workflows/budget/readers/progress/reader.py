@@ -13,10 +13,11 @@ from typing import Final
 
 from saanphaen.workflows.budget.readers.progress.extra_columns import Marks, mark_columns, read_optional_columns
 from saanphaen.workflows.budget.readers.progress.figures import COMPLETE
-from saanphaen.workflows.budget.readers.progress.headings import MARKS, TABLE_KIND, field_of
+from saanphaen.workflows.budget.readers.progress.headings import ACCOUNT, MARKS, TABLE_KIND, field_of
 from saanphaen.workflows.budget.readers.progress.records import ProgressLine, latest_lines
 from saanphaen.workflows.budget.readers.progress.rows import TableRows, is_summary
 from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.imports.readers.account.model import Fate
 from saanphaen.workflows.imports.readers.budget_names import units_in_title
 from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.errors import no_table
@@ -78,7 +79,7 @@ def read_progress(
         baht = to_baht(sum(line.allotted or 0 for line in latest))
         return Reading(lines, findings, baht, unreadable_amounts=sum(line.has_unreadable_budget for line in latest))
 
-    reading = interpret(content, choices, read)
+    reading = interpret(content, choices, read, account=ACCOUNT)
     return replace(reading, findings=[*reading.findings, *_find_other_province(reading.lines, province)])
 
 
@@ -89,10 +90,13 @@ def read_year_list(
     choices = {key: value for key, value in choices.items() if value not in MARKS}  # `_read_marks` finds these columns.
     reading = read_projects(opened, province=province, members=members, choices=choices)
     marks, used_columns, interpretation = _read_marks(opened, reading.interpretation)
+    asked = {question.choice.key for question in interpretation.questions}
     findings = [
         finding
         for finding in reading.findings
-        if (finding.sheet, finding.column) not in used_columns and finding.code is not Code.NO_YEAR
+        if (finding.sheet, finding.column) not in used_columns
+        and finding.code is not Code.NO_YEAR
+        and (finding.code is not Code.QUESTION or finding.field in asked)
     ]
     lines = []
     has_years = any(any(project.money.values()) for project in reading.lines)
@@ -188,7 +192,18 @@ def _read_marks(
                 columns[column_index] = mark_choices[old.key] = replace(old, value=name, origin=ChoiceOrigin.FILE)
         layouts[index] = replace(layout, columns=columns)
     choices = [mark_choices.get(choice.key, choice) for choice in interpretation.choices]
-    return marks, used_columns, replace(interpretation, tables=layouts, choices=choices)
+    account = [
+        replace(column, choice=mark, fate=Fate.CODE, formula="")
+        if (mark := mark_choices.get(column.choice.key))
+        else column
+        for column in interpretation.account
+    ]
+    questions = [question for question in interpretation.questions if question.choice.key not in mark_choices]
+    return (
+        marks,
+        used_columns,
+        replace(interpretation, tables=layouts, choices=choices, account=account, questions=questions),
+    )
 
 
 def _summary_lines(lines: Sequence[ProgressLine]) -> list[ProgressLine]:

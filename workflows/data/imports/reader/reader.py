@@ -29,6 +29,8 @@ from saanphaen.workflows.data.imports.reader.headings import (
     ISSUE,
     LABEL_FIELDS,
     MEASURE,
+    OTHER,
+    VALUE,
     field_of,
     identifies_indicator_table,
     mistranslated_years,
@@ -48,6 +50,7 @@ from saanphaen.workflows.data.imports.reader.series import (
 )
 from saanphaen.workflows.data.imports.reader.subjects import subject_of, words_not_in
 from saanphaen.workflows.data.imports.reader.table.default_area import with_default_area
+from saanphaen.workflows.imports.readers.account.rules import AccountRules
 from saanphaen.workflows.imports.readers.columns import ColumnFields
 from saanphaen.workflows.imports.readers.figures import TABLE_TITLE, figures_table_kind, read_figures, unused_row
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
@@ -80,6 +83,9 @@ _PERIODS_PER_YEAR: Final = {Frequency.QUARTER: 4, Frequency.MONTH: 12, Frequency
 _MEAN_DIGITS: Final = 4
 
 _TABLES_BY_HEADINGS: Final = figures_table_kind(field_of, identifies_indicator_table, LABEL_FIELDS, FIELDS, MEASURE)
+_ACCOUNT: Final = AccountRules(
+    amounts=(VALUE,), knows_heading=lambda heading: field_of(heading) in (OTHER, *LABEL_FIELDS)
+)
 _MAX_UNREADABLE: Final = 20  # A table with at most this many unreadable cells or rows is accepted.
 _TABLE_NUMBER: Final = re.compile(r"(?:ตาราง(?:ที่)?|table) ?\d[\d.-]*", re.IGNORECASE)
 _MAX_TITLE_ROWS: Final = 5
@@ -263,6 +269,7 @@ def read_indicators(
         read,
         keep_provisional_marks=True,
         reads_series=True,
+        account=_ACCOUNT,
     )
     tables = next(tables for lines, tables in passes if lines is reading.lines)
     return IndicatorList(reading.lines, reading.findings, reading.interpretation, tables)

@@ -11,6 +11,8 @@ from saanphaen.workflows.imports.readers.interpretation.choices import Interpret
 
 UNEXPLAINED_COLUMN: Final = "unexplained_column"
 """The reason of the question about a column whose fate is unexplained."""
+OTHER_BUDGET: Final = "other_budget"
+"""The reason instead if a balance starts from that column. The question proposes to read it as the budget."""
 
 
 class Fate(StrEnum):

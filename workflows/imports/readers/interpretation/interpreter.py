@@ -30,6 +30,7 @@ from saanphaen.workflows.imports.readers.interpretation.model import (
     RowRole,
     TableLayout,
 )
+from saanphaen.workflows.imports.readers.tables import SheetTable
 
 
 class Interpreter:
@@ -38,6 +39,10 @@ class Interpreter:
     def __init__(self, choices: Choices | None = None) -> None:
         self.user_choices: Choices = choices or {}
         self.tables: list[TableLayout] = []
+        self.table_cells: list[SheetTable] = []
+        """The headings and rows of each of the `tables`."""
+        self.dismissed_columns: set[str] = set()
+        """The keys of the columns that the reader understands and leaves out, such as an earlier month's payments."""
         self.roles: dict[RowLocation, RowRole] = {}
         self.checks: list[Check] = []
         self.owner_groups: dict[tuple[str | None, str], OwnerGroup] = {}  # by sheet and key

@@ -15,6 +15,9 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import Final, Generic, Protocol, TypeVar
 
+from saanphaen.workflows.imports.readers.account.fates import TableAccount
+from saanphaen.workflows.imports.readers.account.numbers import number_tables
+from saanphaen.workflows.imports.readers.account.rules import AccountRules
 from saanphaen.workflows.imports.readers.cells.corrections import remaining_corrections, with_corrections
 from saanphaen.workflows.imports.readers.cells.joined_rows import with_joined_rows
 from saanphaen.workflows.imports.readers.cells.preparation import prepare_cells
@@ -187,6 +190,14 @@ class Reading(Generic[RecordT]):
     unreadable_lines: Sequence[RecordT] = ()
 
 
+@dataclass(frozen=True)
+class _Pass(Generic[RecordT]):
+    """A reading, with the record of how it was made."""
+
+    reading: Reading[RecordT]
+    interpreter: Interpreter
+
+
 def interpret(
     content: bytes | OpenedFile,
     choices: Choices | None,
@@ -196,6 +207,7 @@ def interpret(
     reads_series: bool = False,
     has_figures: bool = True,
     compare_records: Callable[[Sequence[RecordT]], Iterable[ReaderFinding]] = lambda _records: (),
+    account: AccountRules | None = None,
 ) -> Reading[RecordT]:
     """Read a file. `read` makes one pass and must keep no state, because it is repeated with other choices.
 
@@ -203,6 +215,7 @@ def interpret(
     `reads_series` says that a record collects independent rows, so only rows that the user joins are continued.
     `has_figures` says that the records hold amounts or statistics, so that doubts about them become questions.
     `compare_records` returns further findings, such as duplicates. It runs once, on the final records.
+    With `account`, the interpretation lists the columns of numbers, and asks about those that nothing explains.
 
     Raises:
         FileUnreadable: The file cannot be opened, or `read` found no table in it.
@@ -213,14 +226,13 @@ def interpret(
     user_choices = validate_choices(choices or {}, opened)
 
     @lru_cache(maxsize=2)
-    def read_with(*changes: tuple[str, str]) -> Reading[RecordT]:
-        return _read_once(
-            opened, Interpreter(user_choices | dict(changes)), read, keep_provisional_marks=keep_provisional_marks
-        )
+    def read_with(*changes: tuple[str, str]) -> _Pass[RecordT]:
+        interpreter = Interpreter(user_choices | dict(changes))
+        return _Pass(_read_once(opened, interpreter, read, keep_provisional_marks=keep_provisional_marks), interpreter)
 
     def attempt(changes: Choices) -> Interpretation:
         try:
-            return read_with(*changes.items()).interpretation
+            return read_with(*changes.items()).reading.interpretation
         except FileUnreadable:
             return Interpretation()
 
@@ -229,17 +241,22 @@ def interpret(
     if corrections:
         opened = with_corrections(opened, corrections)
         read_with.cache_clear()
-    first_reading = read_with()
+    first_pass = read_with()
     joined: dict[RowLocation, RowLocation] = {}
     if CONTINUED_ROW in user_choices.values():
-        opened, joined = with_joined_rows(opened, user_choices, first_reading.interpretation, first_reading.findings)
+        opened, joined = with_joined_rows(
+            opened, user_choices, first_pass.reading.interpretation, first_pass.reading.findings
+        )
     if joined:
         read_with.cache_clear()
-        first_reading = read_with()
-    passes = min(_MAX_TRIALS, _MAX_TRIAL_ROWS // max(1, len(first_reading.interpretation.roles)))
-    search = InterpretationSearch(first_reading.interpretation, user_choices, attempt, passes)
+        first_pass = read_with()
+    passes = min(_MAX_TRIALS, _MAX_TRIAL_ROWS // max(1, len(first_pass.reading.interpretation.roles)))
+    search = InterpretationSearch(first_pass.reading.interpretation, user_choices, attempt, passes)
     result = search.run()
-    best = read_with(*search.settled.items()) if search.settled else first_reading
+    best_pass = read_with(*search.settled.items()) if search.settled else first_pass
+    best = best_pass.reading
+    if account:
+        result = _with_account(result, best_pass.interpreter, account)
     if joined:
         inherited = {place: result.roles.get(above, RowRole.REJECTED) for place, above in joined.items()}
         result = replace(result, roles={**result.roles, **inherited})
@@ -260,6 +277,19 @@ def interpret(
         *map(question_finding, result.questions),
     ]
     return replace(best, findings=findings, interpretation=result)
+
+
+def _with_account(result: Interpretation, interpreter: Interpreter, rules: AccountRules) -> Interpretation:
+    """Add the columns of numbers. A column about which the reader already asks gets no second question."""
+    tables = number_tables(interpreter.table_cells, result)
+    accounts = [TableAccount(table, rules, interpreter.dismissed_columns) for table in tables]
+    asked = {question.choice.key for question in result.questions}
+    questions = [question for account in accounts for question in account.questions()]
+    return replace(
+        result,
+        account=[column for account in accounts for column in account.columns()],
+        questions=[*result.questions, *(question for question in questions if question.choice.key not in asked)],
+    )
 
 
 def _with_skipped_sheets(result: Interpretation, findings: Sequence[ReaderFinding]) -> list[InterpretationChoice]:

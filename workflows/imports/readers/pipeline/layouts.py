@@ -340,6 +340,7 @@ def _record_layouts(tables: Sequence[SheetTable], interpreter: Interpreter, kind
         }
         area = CellRange(min(numbers), positions[0], max(numbers), positions[-1])
         layouts.append(TableLayout(sheet=name, range=area, header_rows=table.header_rows, columns=columns))
+        interpreter.table_cells.append(table)
         interpreter.roles |= {
             RowLocation(name, row): RowRole.HEADING for row in (*table.header_rows, *table.repeated_rows)
         }

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Final
 from saanphaen.workflows.core.money import to_baht
 from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.data.imports.garbage_collection import collector_paused
+from saanphaen.workflows.imports.readers.account.rules import AccountRules
 from saanphaen.workflows.imports.readers.columns import ColumnFields
 from saanphaen.workflows.imports.readers.errors import no_table
 from saanphaen.workflows.imports.readers.figures import ROW_NUMBER, YEAR, figures_table_kind, read_figures
@@ -67,6 +68,7 @@ _FIELDS: Final = (*headings.LABELS, ROW_NUMBER, YEAR, headings.MONEY, headings.T
 _BASE_TABLE_KIND: Final = figures_table_kind(
     headings.field_for_heading, headings.is_project_header, headings.LABELS, _FIELDS, headings.NAME
 )
+_ACCOUNT: Final = AccountRules(amounts=(headings.MONEY, headings.TOTAL), knows_heading=headings.field_for_heading)
 
 
 def sheets_to_skip(lines: Sequence[ProjectLine], interpreter: Interpreter) -> set[str]:
@@ -172,6 +174,7 @@ def read_projects(
             with_heading_meanings(opened, TABLE_KIND, column_fields, choices),
             partial(_read, areas=areas),
             compare_records=partial(duplicate_findings, areas=areas),
+            account=_ACCOUNT,
         )
         findings = [*_other_province(reading.lines, areas), *reading.findings]
         return ProjectList(reading.lines, findings, reading.interpretation)

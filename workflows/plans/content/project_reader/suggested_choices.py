@@ -12,6 +12,7 @@ from itertools import islice
 from typing import Final
 
 from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.context import NO_CONTEXT
 from saanphaen.workflows.imports.readers.figures import RowCells
 from saanphaen.workflows.imports.readers.findings import RowLocation
@@ -154,6 +155,11 @@ class TableGuesses:
     def refine(self, meanings: Mapping[int, str]) -> None:
         """Record the meanings that the columns have after their cells were considered."""
         refine_columns(self._interpreter, self.table, meanings)
+        self._interpreter.dismissed_columns.update(
+            choice_key(Aspect.COLUMN, self.table.subject(position), self._sheet)
+            for position, meaning in meanings.items()
+            if meaning == IGNORE
+        )
 
     def decide(
         self,

@@ -1,0 +1,31 @@
+"""What the account needs to know about one kind of list."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AccountRules:
+    """The meanings that a reader gives to columns of figures. A column of one year always holds figures."""
+
+    amounts: Sequence[str]
+    """The meanings of a record's own money or value, such as `allotted`."""
+    spending: Sequence[str] = ()
+    """The meanings of the money that a balance subtracts from the first of the `amounts`."""
+    other_figures: Sequence[str] = ()
+    """The meanings of the remaining figures, such as the per cent of the work that is done."""
+    knows_heading: Callable[[str], object]
+    """Returns a true value for a plain heading whose column the reader leaves out on purpose, such as a target."""
+
+    @property
+    def figures(self) -> tuple[str, ...]:
+        """The meanings that a user can give a column of numbers, besides a year."""
+        return (*self.amounts, *self.spending, *self.other_figures)
+
+    def is_amount(self, meaning: str) -> bool:
+        """Return whether a column holds a record's own money or value."""
+        return meaning in self.amounts or meaning.startswith(YEAR_FIELD_PREFIX)
