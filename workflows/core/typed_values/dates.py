@@ -11,12 +11,27 @@ from typing import Final
 from typing_extensions import override
 
 from saanphaen.workflows.core.fiscal_years import to_common_year
-from saanphaen.workflows.core.thai import MONTHS, canonical
+from saanphaen.workflows.core.thai import MONTHS, SHORT_MONTHS, canonical
 from saanphaen.workflows.core.typed_values.time_zones import thai_day
 from saanphaen.workflows.core.typed_values.weekdays import WEEKDAY
 
-_THAI_ABBREVIATIONS: Final = ("มค", "กพ", "มีค", "เมย", "พค", "มิย", "กค", "สค", "กย", "ตค", "พย", "ธค")
+_THAI_ABBREVIATIONS: Final = tuple(name.replace(".", "") for name in SHORT_MONTHS)
 _ENGLISH: Final = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
+_FULL_NAME: Final = "|".join(MONTHS).replace("ฎ", "[ฎฏ]")
+_SPOKEN_NAME: Final = re.sub("คม|ยน|พันธ์", "", _FULL_NAME)  # มกรา, กุมภา, เมษา
+_DOTTED_NAME: Final = "|".join(re.escape(name.removesuffix(".")) for name in SHORT_MONTHS)
+_LOOSELY_DOTTED_NAME: Final = _DOTTED_NAME.replace(r"\.", r"\.? ?")  # มค, ม. ค
+# Thai has no spaces between words, so a short name must stand alone, have its point or precede a number.
+MONTH_NAME: Final = (
+    rf"(?:{_FULL_NAME}|(?:{_SPOKEN_NAME})(?=[ _-]*(?:\d|พ\.ศ)|[-–]|ถึง)"
+    rf"|(?:(?<![ก-๙])|(?<=เดือน)|(?<=ถึง)|(?<=สิ้น))(?<![ก-๙]\.)(?:{_SPOKEN_NAME}|{_LOOSELY_DOTTED_NAME})(?![ก-๙])\.?"
+    rf"|(?<![ก-๙]\.)(?:{_DOTTED_NAME})(?![ก-๙])\.?"
+    r"|(?i:(?<![a-z])(?:jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?"
+    r"|sep(?:t|tember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?)(?![a-z])\.?))"
+)
+"""Part of a pattern: a month within a text, such as `มีนาคม`, `มีนา`, `มี.ค.`, `มีค` or `Mar`. See `month_number`."""
+PLAIN_MONTH_NAME: Final = f"(?:{_FULL_NAME}|{'|'.join(_THAI_ABBREVIATIONS)})"
+"""Part of a pattern: a Thai month in a heading whose points and spaces were removed."""
 _TIME: Final = r"(?P<time>(?:T|,? (?:at |@ |เวลา ?)?)\d{1,2}[:.]\d{2}.*)?"
 _ISO: Final = re.compile(rf"(\d{{4}})(?:([-/.])(\d{{1,2}})\2(\d{{1,2}})|(\d{{2}})(\d{{2}})){_TIME}")
 _NUMBERS: Final = re.compile(

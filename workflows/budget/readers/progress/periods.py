@@ -20,7 +20,7 @@ from saanphaen.workflows.core.fiscal_years import (
     to_buddhist_year,
 )
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.core.typed_values.dates import PartialDate, month_number
+from saanphaen.workflows.core.typed_values.dates import MONTH_NAME, PartialDate, month_number
 from saanphaen.workflows.imports.readers.context import Title, titles_of
 from saanphaen.workflows.imports.readers.figures import YEAR
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
@@ -48,14 +48,10 @@ _YEAR: Final = re.compile(
 _DATE: Final = re.compile(
     r"(?:ณ ?วันที่|(?<![ก-๙])ณ|ถึง(?:วันที่)?|เดือน|[Aa]s of) ?(\d{4}-\d\d-\d\d|.{3,28}?\d{2,4}(?![\d/.-]))"
 )
-_MONTH: Final = (
-    r"(?:มกรา|กุมภา|มีนา|เมษา|พฤษภา|มิถุนา|กรก[ฎฏ]า|สิงหา|กันยา|ตุลา|พฤศจิกา|ธันวา)(?:คม|ยน|พันธ์)?"
-    r"|(?:ม\.ค|ก\.พ|มี\.ค|เม\.ย|พ\.ค|มิ\.ย|ก\.ค|ส\.ค|ก\.ย|ต\.ค|พ\.ย|ธ\.ค)(?![ก-๙])\.?"
-    r"|(?<![ก-๙])(?:มค|กพ|มีค|เมย|พค|มิย|กค|สค|กย|ตค|พย|ธค)(?![ก-๙])\.?"
-    r"|(?i:\b(?:jan|feb|mar|apr|may|jun|jul|aug|sept?|oct|nov|dec)(?:uary|ruary|ch|il|e|y|ust|ember|ober)?(?![a-z]))"
+_MONTH_WORD: Final = re.compile(MONTH_NAME)
+_MONTH_AND_YEAR: Final = re.compile(
+    rf"(?:(?<![\d.])([0-3]?\d) ?)?({MONTH_NAME})[ _-]*(?:พ\.ศ\. ?)?(\d{{4}}|\d\d)(?!\d)"
 )
-_MONTH_WORD: Final = re.compile(_MONTH)
-_MONTH_AND_YEAR: Final = re.compile(rf"(?:(?<![\d.])([0-3]?\d) ?)?({_MONTH})[ _-]*(?:พ\.ศ\. ?)?(\d{{4}}|\d\d)(?!\d)")
 _NUMERIC_DAY: Final = re.compile(r"\d[./ -]\d\d?[./ -]\d")
 # A date without separators, such as 310369.
 _COMPACT_DAY: Final = re.compile(r"(?<!\d)(0[1-9]|[12]\d|3[01])(0[1-9]|1[0-2])((?:25)?[67]\d)(?!\d)")

@@ -13,21 +13,15 @@ from typing import Final, NamedTuple
 
 from saanphaen.workflows.core.fiscal_years import FIRST_FISCAL_MONTH, calendar_year_of_month, fiscal_year_of_month
 from saanphaen.workflows.core.thai import MONTHS, canonical
-from saanphaen.workflows.core.typed_values.dates import month_number, read_date
+from saanphaen.workflows.core.typed_values.dates import MONTH_NAME, month_number, read_date
 from saanphaen.workflows.imports.readers.values.years import YEAR_PREFIX, read_year_cell, split_years
 
 FISCAL: Final = re.compile(r"ปีงบ|fiscal|budget.?year|\bfy", re.IGNORECASE)
 QUARTERS: Final = re.compile(r"ไตรมาส|quarter|qtr", re.IGNORECASE)
 """Matches a heading that refers to quarters."""
 
-_MONTH_NAME: Final = (
-    rf"{'|'.join(MONTHS)}|กรกฏาคม"
-    r"|(?<![ก-๙.])(?:(?:มี?|[พกสตธ])\.? ?ค|ก\.? ?พ|(?:เม|มิ|ก|พ)\.? ?ย)(?:\.|(?![ก-๙]))"
-    r"|(?<![a-z])(?:jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?"
-    r"|sep(?:t|tember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?)(?![a-z])\.?"
-)
 _SHORT_YEAR: Final = r"(?:[ /'-]*(?P<year>\d\d)(?!\d))?"
-_MONTH: Final = re.compile(rf"(?:(?:ประจำ)?เดือน ?)?(?P<name>{_MONTH_NAME}){_SHORT_YEAR}", re.IGNORECASE)
+_MONTH: Final = re.compile(rf"(?:(?:ประจำ)?เดือน ?)?(?P<name>{MONTH_NAME}){_SHORT_YEAR}", re.IGNORECASE)
 _QUARTER: Final = re.compile(
     rf"(?:ไตรมาส(?:ที่)?|quarter|(?<![a-z])q) ?(?P<number>[1-4])(?!\d| ?[-–] ?[1-4]\b){_SHORT_YEAR}(?: ?\(.{{6,}}\))?",
     re.IGNORECASE,
@@ -43,8 +37,8 @@ _FILLER: Final = re.compile(rf"(?:{YEAR_PREFIX}|[\s/_()-])*", re.IGNORECASE)
 _SHORT_BUDDHIST_FROM: Final = 40
 # A part of a year: a range of months or quarters, "first 6 months" or a half-year.
 _SPAN: Final = re.compile(
-    rf"(?P<open>\( ?)?(?:(?:(?:ประจำ)?เดือน ?|(?<!\d)1 )?(?P<first>{_MONTH_NAME}) ?(?:\d{{2,4}} ?)?(?:[-–]|ถึง) ?"
-    rf"(?:\d\d? |เดือน)?(?P<last>{_MONTH_NAME})(?: ?(?P<year>\d{{4}}|\d\d))?"
+    rf"(?P<open>\( ?)?(?:(?:(?:ประจำ)?เดือน ?|(?<!\d)1 )?(?P<first>{MONTH_NAME}) ?(?:\d{{2,4}} ?)?(?:[-–]|ถึง) ?"
+    rf"(?:\d\d? |เดือน)?(?P<last>{MONTH_NAME})(?: ?(?P<year>\d{{4}}|\d\d))?"
     # Away from a year, a number of months can be an age.
     r"|(?:(?<=^\()|(?<=\d{4}[ (])|(?<=\d{4} \())(?:รอบ ?)?(?:[1-9]|1[01]) ?(?:เดือน(?:แรก)?|months)(?![ก-๙])"
     r"|^\d\d? ?เดือนแรก|\d\d? ?เดือนแรก(?=ของปี)|ครึ่งปี(?:แรก|หลัง)"
@@ -124,7 +118,7 @@ def split_period(text: str, *, month_first: bool = False) -> tuple[ParsedPeriod,
         for period_match in _QUARTER.finditer(text)
     }
     parts = quarters or {
-        ParsedPeriod(_parse_year(period_match["year"]), month=month_number(period_match["name"].replace("ฏ", "ฎ")) or 0)
+        ParsedPeriod(_parse_year(period_match["year"]), month=month_number(period_match["name"]) or 0)
         for period_match in _MONTH.finditer(text)
     }
     part = NO_PERIOD

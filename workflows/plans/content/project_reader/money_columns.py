@@ -15,6 +15,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
+from saanphaen.workflows.core.typed_values.dates import PLAIN_MONTH_NAME
 from saanphaen.workflows.imports.readers.cells.ticks import are_marks
 from saanphaen.workflows.imports.readers.figures import REMARK
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
@@ -38,9 +39,7 @@ _NO_BUDGET: Final = re.compile(
 )
 _ENACTED: Final = re.compile(r"บัญญัติ|พรบ|ได้รับ|จัดสรร|อนุมัติ|หลังโอน|approved|enacted")
 _REQUESTED: Final = re.compile(r"ขอ(?!ง)|ตามแผน")
-_SCHEDULE: Final = re.compile(
-    r"(?:ตค|พย|ธค|มค|กพ|มีค|เมย|พค|มิย|กค|สค|กย|[ก-๙]{3,6}(?:าคม|ายน)|กุมภาพันธ์|\d){1,8}|(?:ไตรมาส|งวด|q[1-4]).*"
-)
+_SCHEDULE: Final = re.compile(rf"(?:(?:เดือน)?{PLAIN_MONTH_NAME}|\d){{1,8}}|(?:ไตรมาส|งวด|q[1-4]).*")
 _CATEGORY: Final = re.compile(r"ดำเนินงาน|ลงทุน|บุคลากร|อุดหนุน|รายจ่ายอื่น|รายจ่ายประจำ|งบประจำ")
 _FUNDER: Final = re.compile(r"จังหวัด|กระทรวง|กรม|อปท|อบ[จต]|ท้องถิ่น|เอกชน|สมทบ|อื่น|นอกงบ|รายได้")
 
