@@ -21,6 +21,17 @@ PERCENT: Final = "%"
 PERCENT_WORD: Final = re.compile(r"%|ร้อยละ|เปอร์เซ็นต์|per ?cent", re.IGNORECASE)
 MULTIPLIERS: Final = {"ร้อย": 100, "พัน": 1_000, "หมื่น": 10_000, "แสน": 100_000, "ล้าน": 1_000_000}
 MULTIPLIER_WORD: Final = f"(?:{'|'.join(MULTIPLIERS)})"
+_ENGLISH_MULTIPLIERS: Final = {"thousand": "พัน", "million": "ล้าน", "billion": "พันล้าน"}
+_ENGLISH_MULTIPLIER: Final = rf"(?:{'|'.join(_ENGLISH_MULTIPLIERS)})s?(?: of)?"
+SCALE_WORD: Final = rf"(?:{MULTIPLIER_WORD}(?!ละ|ธ|เอ็ด|นา)|{_ENGLISH_MULTIPLIER})"
+"""Part of a pattern: a multiplier in Thai or English, but not the start of ร้อยละ, พันธุ์, ร้อยเอ็ด or ล้านนา."""
+BAHT_WORD: Final = "(?:บาท|baht|thb)"
+MILLION_BAHT_SIGN: Final = r"ลบ\.(?! ?[ก-ฮ]{1,2}\.|ม(?![ก-๙])|เมตร)"
+"""Part of a pattern: the abbreviation of million baht, but not that of a cubic measure such as `ลบ.ม.`."""
+MONEY_UNIT: Final = f"(?:{MULTIPLIER_WORD}*บาท|{MILLION_BAHT_SIGN})"
+"""Part of a pattern: the unit after a Thai amount, such as `บาท`, `ล้านบาท` or `ลบ.`."""
+PLAIN_UNIT_WORD: Final = f"(?:{SCALE_WORD}|{BAHT_WORD}|ลบ)"
+"""Part of a pattern: one word of a unit of money, in a heading whose points and spaces were removed."""
 CLOSING_MARK: Final = r"(?:[.,] ?[-–—]{1,2}\.?|[-–—]\.|/-|\.=|(?:(?<=,\d{3})|(?<=\.\d\d))[-–—.](?= ?(?:บาท|$)))"
 """The mark that ends a typed amount, as in `1,500.-` and `1,500-.`."""
 
@@ -36,12 +47,11 @@ _LEADING_MULTIPLIER: Final = re.compile(rf"(?:{MULTIPLIER_WORD}(?!ละ|ธ) ?)
 _UNCLEAR_SCALE: Final = re.compile(rf"{MULTIPLIER_WORD}|000|illion|thousand|%")
 _IMPLIED_PERCENT: Final = re.compile(r"\W*|(?:อัตรา|สัดส่วน|เปอร์เซ)(?!.*ต่อ).*|.*\b(?:rate|ratio|share)", re.IGNORECASE)
 _UNIT_LIKE_A_NUMBER: Final = re.compile(r"[-−+\d., ]+")
+_ENGLISH_SCALE: Final = re.compile(_ENGLISH_MULTIPLIER, re.IGNORECASE)
+_ENGLISH_MONEY_UNIT: Final = re.compile(f"({_ENGLISH_MULTIPLIER}) (?:baht|thb)", re.IGNORECASE)
+_MILLION_BAHT_SIGN: Final = re.compile(f"(?<![ก-๙]){MILLION_BAHT_SIGN}")
+_ENGLISH_AFTER_NUMBER: Final = re.compile(rf"(?<=\d) ?({_ENGLISH_MULTIPLIER})$")
 _BAHT_SPELLINGS: Final = (
-    (re.compile(r"(?<![ก-๙])ลบ\.$|millions?(?: of)? (?:baht|thb)"), "ล้านบาท"),
-    (re.compile(r"thousands?(?: of)? (?:baht|thb)"), "พันบาท"),
-    (re.compile(r"(?<=\d) ?thousand$"), "พัน"),
-    (re.compile(r"(?<=\d) ?million$"), "ล้าน"),
-    (re.compile(r"(?<=\d) ?billion\b"), "พันล้าน"),
     (re.compile(r"^([-−]?)(?:฿|thb) ?(.+?)(?: ?บาท)?$"), r"\1\2บาท"),
     (re.compile(r"(?:บาท|บ\.|฿|baht|thb)(?: ?ถ้วน| ?\.[-–]?)?$|(?<=[\dน]) ?ถ้วน$"), BAHT),
 )
@@ -135,6 +145,17 @@ def multiplier_of(text: str) -> int:
     return prod(MULTIPLIERS[word] for word in re.findall(MULTIPLIER_WORD, text))
 
 
+def with_thai_multipliers(text: str) -> str:
+    """Return a text with its English multipliers in Thai, as `multiplier_of` needs them: `ล้าน` for "millions of"."""
+    return _ENGLISH_SCALE.sub(lambda word: _ENGLISH_MULTIPLIERS[word[0].lower().split()[0].removesuffix("s")], text)
+
+
+def with_thai_money_units(text: str) -> str:
+    """Return a text with its multiples of baht in full Thai words: `ล้านบาท` for `ลบ.` and for "million baht"."""
+    text = _MILLION_BAHT_SIGN.sub("ล้านบาท", text)
+    return _ENGLISH_MONEY_UNIT.sub(lambda unit: with_thai_multipliers(unit[1]) + BAHT, text)
+
+
 def _split_unit(unit: str) -> tuple[int, str]:
     if unit in {"", BAHT, PERCENT}:
         return 1, unit
@@ -144,6 +165,7 @@ def _split_unit(unit: str) -> tuple[int, str]:
 
 
 def _normalize_baht(text: str) -> str:
+    text = _ENGLISH_AFTER_NUMBER.sub(lambda word: with_thai_multipliers(word[1]), with_thai_money_units(text))
     for pattern, replacement in _BAHT_SPELLINGS:
         text = pattern.sub(replacement, text)
     return text

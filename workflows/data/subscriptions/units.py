@@ -10,15 +10,17 @@ import re
 from collections.abc import Mapping
 from typing import Final, NamedTuple
 
+from saanphaen.workflows.core.typed_values.numbers import MULTIPLIER_WORD, MULTIPLIERS
+
 FIELDS: Final = ("unit_of_measure", "unit_of_multiplier", "unit_of_multiplier_other")
 # The Thai values of the multiplier field: "ones", "other", "unknown", "none" and the powers of ten.
 _ONES: Final = "หน่วย"
 _OTHER: Final = "อื่นๆ"
 _UNSTATED: Final = frozenset({"-", "ไม่ทราบ"})
 _NONE: Final = "ไม่มี"
-_POWERS: Final = (_ONES, "สิบ", "ร้อย", "พัน", "หมื่น", "แสน", "ล้าน")
+_POWERS: Final = (_ONES, "สิบ", *MULTIPLIERS)
 _WORDS_BY_NUMBER: Final = {str(10**exponent): word for exponent, word in enumerate(_POWERS)}
-_MULTIPLIER: Final = re.compile(r"(สิบ|ร้อย|พัน(?!ธ)|หมื่น|แสน|ล้าน)+")
+_MULTIPLIER: Final = re.compile(f"(สิบ|{MULTIPLIER_WORD}(?!ธ))+")
 
 
 class PublishedUnit(NamedTuple):

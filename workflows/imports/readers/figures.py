@@ -15,6 +15,7 @@ from typing import Final
 
 from saanphaen.workflows.core.fiscal_years import to_common_year
 from saanphaen.workflows.core.thai import canonical, tidy
+from saanphaen.workflows.core.typed_values.numbers import PLAIN_UNIT_WORD
 from saanphaen.workflows.imports.readers.cells.ditto import Dittos, has_dittos, is_ditto
 from saanphaen.workflows.imports.readers.errors import no_table
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
@@ -86,7 +87,7 @@ _MAX_EXCERPT_LENGTH: Final = 80  # characters of a skipped row that a finding qu
 _HEADING_EXTRAS: Final = re.compile(r"^\d\d?(?=[ก-๙])|(?<=[ก-๙])(?:\d\d?|(?:โปรด)?ระบุ.*|ถ้ามี|[a-z]+)$")
 """Text that forms add to a heading, such as its number, a hint or its English translation."""
 _YEAR_HEADING_WORDS: Final = re.compile(
-    r"(?:งบประมาณ|งบ|วงเงิน|จำนวนเงิน|แผน|ค่า|เป้าหมาย|ฐาน|ผล|ข้อมูล|ล้าน|พัน|บาท|ลบ|เบื้องต้น|ประมาณการ|budget|baht|[pe]|\d{4})*"
+    rf"(?:งบประมาณ|งบ|วงเงิน|จำนวนเงิน|แผน|ค่า|เป้าหมาย|ฐาน|ผล|ข้อมูล|{PLAIN_UNIT_WORD}|เบื้องต้น|ประมาณการ|budget|[pe]|\d{{4}})*"
 )
 
 

@@ -29,6 +29,7 @@ from saanphaen.workflows.budget.action_plans.screening.submission import Request
 from saanphaen.workflows.core.money import SATANG_PER_BAHT, format_fixed_baht, to_baht
 from saanphaen.workflows.core.spreadsheets import unescape
 from saanphaen.workflows.core.thai import canonical, tidy
+from saanphaen.workflows.core.typed_values.numbers import PLAIN_UNIT_WORD
 from saanphaen.workflows.imports.readers.budget_names import units_named_exactly
 from saanphaen.workflows.imports.readers.errors import no_table
 from saanphaen.workflows.imports.readers.findings import RowLocation
@@ -83,7 +84,7 @@ _HEADING_PATTERNS: Final = {
     "requested": r"^(?:วงเงิน|งบ|จำนวนเงิน|คำขอ|เสนอขอ|ขอรับ)(?:(?<=ขอ)|(?<=ขอรับ)|.*(?:ขอ(?!ง)|เสนอ))|^(?:amount)?request",
     "supported": r"^(?:วงเงิน|งบ|จำนวนเงิน|เห็นควร|ได้รับ).*(?:สนับสนุน|อนุมัติ|เห็นชอบ|ได้รับ|จัดสรร|ผ่าน)"
     r"|^(?:amount)?(?:supp|approv)",
-    "money": r"^(?:วงเงิน|งบประมาณ|จำนวนเงิน|amount|budget)(?:ปี|พศ|\d|รวม|หน่วย|ล้าน|พัน|บาท|baht|thb|million)*$",
+    "money": rf"^(?:วงเงิน|งบประมาณ|จำนวนเงิน|amount|budget)(?:ปี|พศ|\d|รวม|หน่วย|{PLAIN_UNIT_WORD})*$",
     "name": r"^(?:ชื่อ|รายชื่อ|แผนงาน)*(?:โครงการ|รายการ)(?:และ)?(?:กิจกรรม(?:หลัก)?)?$|^project(?:name|activity)?$",
     "activity": r"^(?:ชื่อ)?กิจกรรม(?:หลัก|ย่อย|สำคัญ)?$|^activity(?:name)?$",
     "number": r"^(?:ลำดับ(?:ที่|ความสำคัญ)?|ที่|no|rank)$",

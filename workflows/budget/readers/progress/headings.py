@@ -11,6 +11,7 @@ from collections.abc import Collection
 from dataclasses import replace
 from typing import Final
 
+from saanphaen.workflows.core.typed_values.numbers import PLAIN_UNIT_WORD
 from saanphaen.workflows.imports.readers.account.rules import AccountRules
 from saanphaen.workflows.imports.readers.figures import (
     OF_DISTRICT,
@@ -85,10 +86,10 @@ _match_progress_heading: Final = field_finder(
         (PAID, f"{_SUM_OF}(?:เบิก|จ่ายแล้ว|จ่ายจริง|ใช้จ่าย|ใช้ไป|paid|spent|disburse).{{0,45}}"),
         (COMMITTED, f"{_SUM_OF}(?:ก่อหนี้|ผูกพัน|commit|contracted).{{0,35}}|(?:วงเงิน|มูลค่า|ราคา).{{0,8}}สัญญา.{{0,15}}"),
         (PROGRESS, f"(?:ร้อยละ|ของ)*(?:{_WORK})(?!.*(?:เบิก|จ่าย|แผน)).{{0,30}}|(?:physical|work)?progress"),
-        (STANDBY, f"{_SUM_OF}(?:สำรอง)?y2(?:ล้าน|บาท)*"),
+        (STANDBY, f"{_SUM_OF}(?:สำรอง)?y2{PLAIN_UNIT_WORD}*"),
         (
             ALLOTTED,
-            f"{_SUM_OF}(?:(?:ได้รับ|จัดสรร|สุทธิ|หลังโอน|หลังปรับ|พรบ|allot|allocat|netbudget).{{0,30}}|y1(?:ล้าน|บาท)*)",
+            f"{_SUM_OF}(?:(?:ได้รับ|จัดสรร|สุทธิ|หลังโอน|หลังปรับ|พรบ|allot|allocat|netbudget).{{0,30}}|y1{PLAIN_UNIT_WORD}*)",
         ),
     )
 )

@@ -21,6 +21,7 @@ from saanphaen.workflows.core.fiscal_years import common_fiscal_year, fiscal_mon
 from saanphaen.workflows.core.numbers import format_trimmed
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.core.typed_values.dates import month_number, read_date
+from saanphaen.workflows.core.typed_values.numbers import PLAIN_UNIT_WORD
 from saanphaen.workflows.imports.readers.budget_names import units_named
 from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
@@ -31,7 +32,7 @@ AMOUNTS: Final = ("budget", "committed", "paid")
 # The number of rows at the top and bottom of a sheet that are searched for titles, headings and footnotes.
 _EDGE_ROWS: Final = 30
 _EXPENSES: Final = {"capital": "ลงทุน", "current": "(?:ประจำ(?!ปี)|งบดำเนินงาน)", "all": "รวม"}
-_ONLY_EXPENSE: Final = re.compile("(?:รายจ่าย|งบ|ภาพ)?(?:ประจำ|ดำเนินงาน|ลงทุน|รวม)(?:ทั้งสิ้น|ล้าน|บาท)*")
+_ONLY_EXPENSE: Final = re.compile(f"(?:รายจ่าย|งบ|ภาพ)?(?:ประจำ|ดำเนินงาน|ลงทุน|รวม)(?:ทั้งสิ้น|{PLAIN_UNIT_WORD})*")
 _ANY_BUDGET: Final = "any_budget"  # Used only if no column has the budget after transfers.
 # The first match decides. The empty key catches columns to ignore, such as percentages and targets.
 _HEADINGS: Final = {
@@ -40,7 +41,7 @@ _HEADINGS: Final = {
     "committed": "po|สำรองเงิน|ใบสั่งซื้อ",
     "paid": "เบิกจ่าย",
     "budget": "หลังโอน|สุทธิ",
-    _ANY_BUDGET: "^(?:วงเงิน|งบประมาณ|งบ|ที่|ได้รับ|จัดสรร)+(?:ล้าน|บาท)*$",
+    _ANY_BUDGET: f"^(?:วงเงิน|งบประมาณ|งบ|ที่|ได้รับ|จัดสรร)+{PLAIN_UNIT_WORD}*$",
     "name": "^(?:ชื่อ)?(?:จังหวัด|กลุ่มจังหวัด|หน่วยงาน)",
 }
 _CENTRAL: Final = re.compile("ส่วนกลางจัดสรร|ถือจ่าย")

@@ -14,6 +14,12 @@ from functools import lru_cache
 from typing import Final, NamedTuple
 
 from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.numbers import (
+    MULTIPLIER_WORD,
+    SCALE_WORD,
+    multiplier_of,
+    with_thai_multipliers,
+)
 from saanphaen.workflows.data.imports.reader.divisions import split_division
 from saanphaen.workflows.data.imports.reader.locations import locate
 from saanphaen.workflows.data.imports.reader.periods import (
@@ -35,16 +41,16 @@ from saanphaen.workflows.data.imports.reader.title_periods import (
 )
 from saanphaen.workflows.imports.readers.non_data_rows import is_note
 from saanphaen.workflows.imports.readers.sheets import normalize_full_width
-from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, scale_of
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 from saanphaen.workflows.imports.readers.values.areas import PROVINCE, is_province
 from saanphaen.workflows.imports.readers.values.office_headings import is_office
 
 _UNITS: Final = (
-    r"(?:(?:ร้อย|พัน|หมื่น|แสน|ล้าน)*(?:บาท|คน|ราย|ครัวเรือน|ครอบครัว|แห่ง|ไร่|ตัน|กิโล[ก-๙]+|กก\.?|กม\.?|เมตร|ลิตร"
+    rf"(?:{MULTIPLIER_WORD}*(?:บาท|คน|ราย|ครัวเรือน|ครอบครัว|แห่ง|ไร่|ตัน|กิโล[ก-๙]+|กก\.?|กม\.?|เมตร|ลิตร"
     r"|ตาราง[ก-๙]+|ตร\.[ก-๙.]+"
     r"|ลูกบาศก์เมตร|ลบ\.[ก-๙.]*|จุด|ครั้ง|วัน|คืน|ปี|ตัว|คัน|คดี|เรื่อง|หมู่บ้าน|ชุมชน|กลุ่ม|แปลง|ห้อง|หลัง|เตียง|คะแนน|เท่า|ระดับ|หน่วย|ชิ้น|เครื่อง"
     r"|เลขหมาย|เที่ยว|โครงการ|ผลิตภัณฑ์|มิลลิ[ก-๙]+|มม\.|ไมโคร[ก-๙]+|องศา[ก-๙]*|เมกะวัตต์|ดอลลาร์[ก-๙]*)"
-    r"|ร้อยละ|เปอร์เซ็นต์|%|percent|(?:(?:million|thousand)s? (?:of )?|1,?000 )?(?:baht|persons?|คน|บาท|ไร่|ตัน)"
+    rf"|ร้อยละ|เปอร์เซ็นต์|%|percent|(?:{SCALE_WORD} |1,?000 )?(?:baht|persons?|คน|บาท|ไร่|ตัน)"
     r"|kg|tons?|rai)(?:(?: ?/|-| ?ต่อ).{1,30})?|(?:อัตรา)?ต่อ.{1,30}"
 )
 # Matches any unit after the word "unit" (group `called`), or a known unit in brackets (group `known`).
@@ -89,7 +95,7 @@ _BASE_YEAR: Final = re.compile(
 )
 _AREA_MENTION: Final = re.compile(r"(?:^| |ของ|ใน)(?:(?:อำเภอ|อ\.)[ก-๙]+|(?:จังหวัด|จ\.) ?(?P<province>[ก-๙]+))")
 _PLACEHOLDER_NAME: Final = re.compile(r"(?:sheet|แผ่น(?:งาน)?|ชีต|data|ข้อมูล|ตัวชี้วัด)? ?[\d.]*", re.IGNORECASE)
-_MULTIPLIER: Final = re.compile(r"(?:พัน|หมื่น|แสน|ล้าน)+|million|thousand", re.IGNORECASE)
+_MULTIPLIER: Final = re.compile(f"{SCALE_WORD}+", re.IGNORECASE)
 _PERCENT: Final = re.compile(r"ร้อยละ(?! ?\d)|(?<!\d)(?<!\d )%|เปอร์เซ็นต์|percent", re.IGNORECASE)
 _RATIO: Final = re.compile(r"อัตรา|สัดส่วน|ดัชนี|ต่อหัว|growth|share|per capita", re.IGNORECASE)
 RANK: Final = re.compile(r"(?:อันดับ|ลำดับ)(?:ที่)?|rank(?:ing)?", re.IGNORECASE)
@@ -146,7 +152,7 @@ def shared_unit(values: Iterable[str]) -> str | None:
 def unit_multiplier(unit: str | None) -> int:
     """Return the factor that a unit includes, such as 1,000 for `พันคน`."""
     match = _MULTIPLIER.match(unit or "")
-    return scale_of(f"({match[0]} baht)") if match else 1
+    return multiplier_of(with_thai_multipliers(match[0])) if match else 1
 
 
 @lru_cache(maxsize=1_024)

@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Final
 
 from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.numbers import SCALE_WORD
 from saanphaen.workflows.data.imports.reader.headings import CATEGORY_LABEL, ValueHeading
 from saanphaen.workflows.data.imports.reader.measures import is_percentage, is_unit, split_unit, unit_multiplier
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
@@ -19,7 +20,7 @@ from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable
 
 MAX_NAME_LENGTH_IN_KEY: Final = 60
 _MAX_UNITS_IN_LINE: Final = 4
-_SCALE: Final = re.compile(r"^(?:ร้อย|พัน|หมื่น|แสน|ล้าน|(?:million|thousand)s?(?: of)?|[\d, ])+", re.IGNORECASE)
+_SCALE: Final = re.compile(rf"^(?:{SCALE_WORD}|[\d, ])+", re.IGNORECASE)
 
 
 def units_in(text: str, source: CellRef) -> Iterator[Clue]:

@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Final
 
+from saanphaen.workflows.core.typed_values.numbers import MONEY_UNIT, MULTIPLIER_WORD
 from saanphaen.workflows.imports.readers.formats.formatting import STATUS_MARK
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
@@ -49,7 +50,7 @@ _NOTATION_PATTERN: Final = re.compile(
 )
 _NUMBER: Final = re.compile(
     r"\s*+[-−+(฿]? ?(?P<digits>\d++(?>(?:[.,\s]\d++(?!/))*))(?P<dash>[.,]-)?"
-    rf"\s*+(?:[%)]|{STATUS_MARK}|ลบ\.|(?:พัน|หมื่น|แสน|ล้าน)*(?:บาท)?)\s*"
+    rf"\s*+(?:[%)]|{STATUS_MARK}|{MONEY_UNIT}|{MULTIPLIER_WORD}*)\s*"
 )
 _POSSIBLE_COMMA: Final = re.compile(r",(?<=\d,)(?:(?<=\D[0๐],)|(?!\d{3}(?!\d)))\d|\.\d{3}[.,]\d")
 _YEARS: Final = re.compile(r"2[05]\d\d(?:,(?:2[05]\d\d))*")

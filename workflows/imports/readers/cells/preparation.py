@@ -14,6 +14,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import replace
 from typing import Final
 
+from saanphaen.workflows.core.typed_values.numbers import MONEY_UNIT
 from saanphaen.workflows.imports.readers.cells.decimal_marks import with_decimal_points
 from saanphaen.workflows.imports.readers.cells.editing import Cell, values_at, with_values, without_rows
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
@@ -50,7 +51,7 @@ POSSIBLE_MARK: Final = re.compile(r"[⁰¹²³⁴-⁹ᵃᵇᶜᵈᵉᵖʳ/*†�
 """A quick test that finds every mark, but not the slashes of dates."""
 _SUPERSCRIPT_MARK: Final = re.compile("⁽?(⁻?[⁰¹²³⁴-⁹ᵃᵇᶜᵈᵉᵖʳ]++)(?>(?:,[⁰¹²³⁴-⁹]++)*)(?:⁾|[/)ᐟ](?=\\s|$))?")
 _MARK_AFTER_NUMBER: Final = re.compile(
-    r"((?:\s*+[-−(]?\d[\d,./-]*+[%)]?(?: ?(?:ล้าน)?บาท)?)|.{1,40}\b2[05]\d\d)"
+    rf"((?:\s*+[-−(]?\d[\d,./-]*+[%)]?(?: ?{MONEY_UNIT})?)|.{{1,40}}\b2[05]\d\d)"
     r"(?>(?: *+(?:\*++|[†‡]|\[\d\d?\])| ++(?:\d\d?/,?|[pe]))+)\s*"
 )
 _STATUS: Final = re.compile(rf"\d *+{STATUS_MARK}\s*$")

@@ -7,9 +7,16 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import lru_cache
-from math import prod
 from typing import Final
 
+from saanphaen.workflows.core.typed_values.numbers import (
+    MILLION_BAHT_SIGN,
+    MULTIPLIER_WORD,
+    SCALE_WORD,
+    multiplier_of,
+    with_thai_money_units,
+    with_thai_multipliers,
+)
 from saanphaen.workflows.imports.readers.formats.number_formats import DisplayKind
 
 # Built into Excel by number (ECMA-376, 18.8.30); 27 to 36 and 50 to 58 are East Asian dates, 59 to 81 Thai formats.
@@ -22,19 +29,11 @@ _MAX_LENGTH: Final = 255  # Excel's limit
 # The index of the fourth section of a code, which formats text.
 _TEXT_SECTION: Final = 3
 MAX_FACTOR: Final = 10**12
-_MULTIPLIERS: Final = {
-    "พัน": 10**3,
-    "หมื่น": 10**4,
-    "แสน": 10**5,
-    "ล้าน": 10**6,
-    "ลบ.": 10**6,
-    "thousand": 10**3,
-    "million": 10**6,
-    "billion": 10**9,
-}
-_MULTIPLIER: Final = re.compile(r"พัน(?!ธ)|หมื่น|แสน|ล้าน|ลบ\.(?! ?[ก-ฮ])|thousand|million|billion")
+_MULTIPLIER: Final = re.compile(f"{SCALE_WORD}|{MILLION_BAHT_SIGN}")
 _ABBREVIATION: Final = re.compile(r"\b(?:k|m|mb|mn|b|bn)\b", re.IGNORECASE)
-_TOKEN: Final = re.compile(r'"[^"]*"|[\\_*].|\[[^\]]*\]|general|am/pm|a/p|e[+-]|บาท|ล้าน|พัน|.', re.IGNORECASE)
+_TOKEN: Final = re.compile(
+    rf'"[^"]*"|[\\_*].|\[[^\]]*\]|general|am/pm|a/p|e[+-]|บาท|{MULTIPLIER_WORD}|.', re.IGNORECASE
+)
 _ELAPSED: Final = re.compile(r"\[(h+|m+|s+|ช+|น+|ท+)\]", re.IGNORECASE)
 _CONDITION: Final = re.compile(r"\[(<=|>=|<>|<|>|=) *(-?\d+(?:\.\d+)?)\]")
 _COMPARE: Final = {
@@ -122,7 +121,8 @@ def parse_condition(text: str) -> Condition | None:
 
 def printed_unit(text: str, divisor: int) -> int:
     """Return the multiplier that the text of a format names. `M` or `K` names one only if the format divides."""
-    unit = min(prod(_MULTIPLIERS[word] for word in _MULTIPLIER.findall(text.lower())), MAX_FACTOR)
+    words = " ".join(_MULTIPLIER.findall(text.lower()))
+    unit = min(multiplier_of(with_thai_multipliers(with_thai_money_units(words))), MAX_FACTOR)
     return divisor if unit == 1 and _ABBREVIATION.search(text) else unit
 
 

@@ -16,11 +16,12 @@ from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.core.typed_values.number_words import SPELLED_AMOUNT, spelled_baht
 from saanphaen.workflows.core.typed_values.numbers import (
     BAHT,
+    BAHT_WORD,
     CLOSING_MARK,
     MULTIPLIER_WORD,
-    MULTIPLIERS,
     multiplier_of,
     parse_number,
+    with_thai_money_units,
 )
 from saanphaen.workflows.imports.readers.sheets import Value, format_cell_value
 from saanphaen.workflows.imports.readers.values.scales import in_unit
@@ -44,26 +45,21 @@ _WITH_REMARK: Final = re.compile(
 _MINUS_LAST: Final = re.compile(r"[\d,]+\.\d\d-")  # The government's accounting system writes 1,500.00-.
 _BY_POINTS: Final = re.compile(r"[1-9]\d{0,2}(?:\.\d{3}){2,}")
 _SEVERAL_TERMS: Final = re.compile(rf"{MULTIPLIER_WORD} *\d")  # On one line, as in "2 ล้าน 5 แสน".
-_SCALE: Final = re.compile(
-    rf"(?P<times>(?:{'|'.join(MULTIPLIERS)})+)?\s*(?:บาท|บ\.|฿|baht|thb)?(?: ?ถ้วน|\.-?)?", re.IGNORECASE
-)
+_SCALE: Final = re.compile(rf"(?P<times>{MULTIPLIER_WORD}+)?\s*(?:{BAHT_WORD}|บ\.|฿)?(?: ?ถ้วน|\.-?)?", re.IGNORECASE)
 # The group `amount` catches what makes "baht" part of an amount or of another word, rather than a unit.
 _UNIT_IN_HEADING: Final = re.compile(
     rf"(?P<amount>\d[\d,.]*(?:{CLOSING_MARK})?\s*|ละ ?|กว่า ?|เกิน ?|ครึ่ง|หลาย|พระ|พุทธ|บท)?"
-    rf"(?:(?P<times>(?:{'|'.join(MULTIPLIERS)})*)\s*(?:บาท|baht|thb)"
-    rf"|(?:\(|หน่วย\s*:?)\s*(?P<alone>(?:{'|'.join(MULTIPLIERS)})+)\s*(?:\)|$))",
+    rf"(?:(?P<times>{MULTIPLIER_WORD}*)\s*{BAHT_WORD}"
+    rf"|(?:\(|หน่วย\s*:?)\s*(?P<alone>{MULTIPLIER_WORD}+)\s*(?:\)|$))",
     re.IGNORECASE,
 )
 _UNIT_DECLARATION: Final = re.compile(
     r"(?:^|[(\[:=]|หน่วย(?:นับ|เงิน)?|เป็น|งบประมาณ|จำนวนเงิน|\bunit|\bin) ?"
-    rf"(?:(?P<times>(?:{'|'.join(MULTIPLIERS)})*) ?(?:บาท|baht|thb)(?![ก-๙])"
-    rf"|(?P<alone>(?:{'|'.join(MULTIPLIERS)})+) ?(?:\)|$))",
+    rf"(?:(?P<times>{MULTIPLIER_WORD}*) ?{BAHT_WORD}(?![ก-๙])"
+    rf"|(?P<alone>{MULTIPLIER_WORD}+) ?(?:\)|$))",
     re.IGNORECASE,
 )
-_UNIT_SYNONYMS: Final = (
-    (re.compile(r"(?<![ก-๙])ลบ\.|millions?(?: of)? (?:baht|thb)", re.IGNORECASE), "ล้านบาท"),
-    (re.compile(r"(?:(?<=[(:])|(?<=: ))1,?000 ?บาท|thousands?(?: of)? (?:baht|thb)", re.IGNORECASE), "พันบาท"),
-)
+_THOUSAND_IN_DIGITS: Final = re.compile(r"(?:(?<=[(:])|(?<=: ))1,?000 ?บาท")  # as in "หน่วย : 1,000 บาท"
 _ON_TWO_LINES: Final = re.compile(r"\d\s*[\r\n]\s*\d")
 _NO_DATA: Final = re.compile(
     r"[-–—−_.…\s]*|n\.?/?a\.?|null|none|not found|ไม่(?:มี|พบ|ระบุ|ปรากฏ)(?:ข้อมูล)?|ยังไม่มีข้อมูล", re.IGNORECASE
@@ -214,9 +210,7 @@ def _flatten_cell_text(value: Value) -> str:
 
 
 def _normalize_units(text: str) -> str:
-    for pattern, thai_unit in _UNIT_SYNONYMS:
-        text = pattern.sub(thai_unit, text)
-    return text
+    return _THOUSAND_IN_DIGITS.sub("พันบาท", with_thai_money_units(text))
 
 
 def _number_from_match(match: re.Match[str]) -> Decimal | None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Final
 
+from saanphaen.workflows.core.typed_values.numbers import MONEY_UNIT, PLAIN_UNIT_WORD
 from saanphaen.workflows.imports.readers.budget_names import category_of
 from saanphaen.workflows.imports.readers.figures import (
     COMMON_HEADING_PATTERNS,
@@ -40,7 +41,7 @@ _MONEY: Final = (
 )
 _MONEY_QUALIFIERS: Final = (
     r"ที่|ได้รับ|การ|ตาม|ตั้ง|อนุมัติ|รายจ่าย|ประจำ|ปี|พศ|fy|\d|ทั้งสิ้น|สุทธิ|หลังโอน|เปลี่ยนแปลง"
-    r"|หน่วย|ล้าน|พัน|บาท|ลบ|ฯ|million|thousand|baht|thb"
+    f"|หน่วย|ฯ|{PLAIN_UNIT_WORD}"
 )
 _MONEY_WORDS: Final = rf"(?:{_MONEY}|{_MONEY_QUALIFIERS})*+"
 _HEADING_PATTERNS: Final = (
@@ -61,7 +62,7 @@ _HEADING_PATTERNS: Final = (
     ),
     (TEXT, r"รายละเอียด|รายการโครงการ|ชื่อรหัสงบประมาณ|(?:item)?description|(?:line)?item|text|activity"),
     (_OTHER_MONEY, r".{0,20}(?:คำขอ|เสนอขอ|ที่ขอ|เบิกจ่าย|การใช้จ่าย|คงเหลือ|ผูกพัน|ปรับลด|ปรับเพิ่ม).{0,24}"),
-    (MONEY, rf"(?=.*(?:{_MONEY})){_MONEY_WORDS}|จำนวน(?:ล้าน|พัน)?บาท"),
+    (MONEY, rf"(?=.*(?:{_MONEY})){_MONEY_WORDS}|จำนวน{MONEY_UNIT}"),
 )
 _match_heading: Final = field_finder(_HEADING_PATTERNS)
 # Plausible years in the Common Era and in the Buddhist Era.

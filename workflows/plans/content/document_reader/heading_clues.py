@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.core.typed_values.numbers import MONEY_UNIT
 from saanphaen.workflows.imports.readers.formats.docx.passages import Look, Passage, RawPassage
 
 NUMBER: Final = re.compile(
@@ -19,7 +20,7 @@ NUMBER: Final = re.compile(
     re.IGNORECASE,
 )
 # A number before one of these units, such as baht or years, is a quantity and not a heading's number.
-_QUANTITY_UNIT: Final = re.compile(r"%|(?:ล้าน|แสน|พัน)?บาท|ล้าน(?!นา)|(?:ไร่|คน|ราย|แห่ง|ตัน|ปี|เท่า|น\.|กม\.|กิโลเมตร)(?: |$)")
+_QUANTITY_UNIT: Final = re.compile(rf"%|{MONEY_UNIT}|ล้าน(?!นา)|(?:ไร่|คน|ราย|แห่ง|ตัน|ปี|เท่า|น\.|กม\.|กิโลเมตร)(?: |$)")
 # Headings that have no number, such as the preface, bibliography and appendices.
 UNNUMBERED: Final = re.compile(
     r"คำนำ|บทนำ|บทสรุป(?:สำหรับ)?ผู้บริหาร|บรรณานุกรม|เอกสารอ้างอิง|ภาคผนวก(?: (?:[ก-ฮ]|\d{1,2})\.?(?: .*)?)?"

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.core.typed_values.numbers import CLOSING_MARK
+from saanphaen.workflows.core.typed_values.numbers import CLOSING_MARK, MONEY_UNIT, SCALE_WORD
 from saanphaen.workflows.imports.readers.sheets import Value
 from saanphaen.workflows.imports.readers.values.amounts import read_amount
 from saanphaen.workflows.imports.readers.values.years import YEAR_PREFIX, split_years
@@ -22,7 +22,7 @@ from saanphaen.workflows.imports.readers.values.years import YEAR_PREFIX, split_
 _TOKEN: Final = re.compile(
     rf"(?P<each>ปีละ|ต่อปี|/ ?ปี)|(?P<years>(?:(?:{YEAR_PREFIX} ?){{1,3}}(?:\d\d){{1,2}}|25\d\d(?= ?[-–:=)]| \d))"
     rf"(?: ?(?:[-–]|ถึง) ?(?:{YEAR_PREFIX} ?){{0,3}}(?:25)?\d\d)?(?![\d.]|,\d))"
-    rf"|(?P<amount>\d(?:[\d,]*\d)?(?:\.\d+)?{CLOSING_MARK}? ?(?:(?:พัน|หมื่น|แสน|ล้าน)*บาท|(?:พัน|หมื่น|แสน|ล้าน)+|ลบ\.)?)"
+    rf"|(?P<amount>\d(?:[\d,]*\d)?(?:\.\d+)?{CLOSING_MARK}? ?(?:{MONEY_UNIT}|{SCALE_WORD}+)?)"
     r"|(?P<total>รวม(?:ทั้งสิ้น)?(?: ?\d ปี)?)|งบประมาณ|วงเงิน|จำนวน|เป็นเงิน|และ|[ :=,;()/–-]"
 )
 _NEGATIVE: Final = re.compile(r"-\d[\d,.]*(?: ?บาท)?")

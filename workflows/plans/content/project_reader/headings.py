@@ -11,6 +11,7 @@ from collections.abc import Collection
 from typing import Final
 
 from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.numbers import PLAIN_UNIT_WORD
 from saanphaen.workflows.imports.readers.figures import (
     COMMON_HEADING_PATTERNS,
     OF_DISTRICT,
@@ -65,7 +66,7 @@ TEXTS: Final = (
 )
 LABELS: Final = (*TEXTS, ACTIVITY)
 
-_CURRENCY_UNIT: Final = r"(?:หน่วย)?(?:ล้าน|แสน|หมื่น|พัน|1000|million|thousand)*(?:บาท|ลบ|baht|thb)?"
+_CURRENCY_UNIT: Final = f"(?:หน่วย)?(?:1000|{PLAIN_UNIT_WORD})*"
 _MONEY: Final = r"(?:งบประมาณ|งบฯ?|งปม|วงเงิน|จำนวนเงิน|เงิน|ค่าใช้จ่าย|คำขอ|ยอดเงิน|ประมาณการ|budget|amount|cost)"
 # Words that qualify an amount, such as "requested", "approved" or "investment".
 _STAGE: Final = (

@@ -8,7 +8,7 @@ from typing import Final
 
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.core.typed_values.number_words import SPELLED_AMOUNT
-from saanphaen.workflows.core.typed_values.numbers import CLOSING_MARK
+from saanphaen.workflows.core.typed_values.numbers import CLOSING_MARK, MONEY_UNIT
 from saanphaen.workflows.imports.readers.non_data_rows import SUM_WORD
 from saanphaen.workflows.imports.readers.values.amounts import read_money
 
@@ -18,7 +18,7 @@ _COUNT: Final = re.compile(
     re.IGNORECASE,
 )
 _AMOUNT: Final = re.compile(
-    rf"(?<![\d,.])(?!25\d\d )\d[\d,]*(?:\.(?P<decimals>\d+))?{CLOSING_MARK}? ?(?P<unit>(?:พัน|หมื่น|แสน|ล้าน)*บาท|ลบ\.)"
+    rf"(?<![\d,.])(?!25\d\d )\d[\d,]*(?:\.(?P<decimals>\d+))?{CLOSING_MARK}? ?(?P<unit>{MONEY_UNIT})"
 )
 _SUMS_UP: Final = re.compile(f"(?!รวม(?:ภาษี|ถึง|ค่า|อยู่)){SUM_WORD}|เป็นเงิน|ตัวอักษร", re.IGNORECASE)
 # Words such as "more than", "each", "ceiling" and "remaining", which show that a figure is not the total.
