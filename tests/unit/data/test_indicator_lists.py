@@ -37,6 +37,7 @@ def odd(found: IndicatorList) -> list[str]:
     return [
         " ".join(str(part) for part in (one.code, one.at and one.at.row, one.column, one.field) if part)
         for one in found.findings
+        if not (one.kind or "").startswith("doubt_")  # test_doubts.py covers the questions that these findings raise.
     ]
 
 

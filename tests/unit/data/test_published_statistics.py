@@ -212,7 +212,7 @@ def test_a_percentage_does_not_take_the_unit_of_the_table():
     ("title", "totals", "findings", "checks"),
     [
         (TITLE, "3000|3000", [], [True, True]),
-        (TITLE, "3000|3007", ["total_mismatch"], [True]),
+        (TITLE, "3000|3007", ["question", "total_mismatch"], [True]),
         (TITLE, "4000|4000", ["question", "total_mismatch", "total_mismatch"], [False, False]),
         ("รายได้เฉลี่ย", "1400|1400", [], []),
     ],

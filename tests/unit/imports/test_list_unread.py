@@ -33,7 +33,7 @@ def test_they_are_findings_of_a_list_and_causes_of_a_refusal(read, rows, cell) -
         read(workbook(["=เก่า!A1"] * 22, more=more, hidden_sheets=list(more)), province="TH-52")
 
     assert [line.at for line in found.lines] == [RowLocation("รายชื่อ", 2), RowLocation("รายชื่อ", 3)]
-    assert list(found.findings) == [
+    assert [finding for finding in found.findings if finding.kind != "doubt_uncomputed"] == [
         ReaderFinding(code=Code.HIDDEN_SHEET, sheet="เก่า"),
         ReaderFinding(code=Code.UNCOMPUTED, at=RowLocation("รายชื่อ", 3), text=cell),
         *([ReaderFinding(code=Code.ASSUMED, kind="money_unit", text="baht")] if read is read_projects else []),

@@ -38,7 +38,6 @@ def test_other_headings_of_money(heading):
 @pytest.mark.parametrize(
     ("row", "key", "answer"),
     [
-        ("4|ปลูกป่า||12", "cell:D6", "125,000"),
         ("4|แผนงานปลูกป่า||125000", "row:6", "data"),
         ("5|ปลูกป่า||125000", "mismatch", "accept"),
     ],
@@ -71,9 +70,19 @@ def test_an_unreadable_amount_can_be_kept_but_not_replaced_by_another(answer, qu
     assert (result(found)[1], found.findings[0].code) == (questions, "unreadable")
 
 
-def test_many_doubtful_cells_share_one_question():
+def test_a_tiny_amount_is_corrected_in_its_cell():
+    rows = (*TOP, *ROWS, "4|ปลูกป่า||12")
+    (question,) = read(rows).interpretation.questions
+    assert (question.reason, question.choice.source.address) == ("doubt_tiny_amount", "D6")
+    found = read(rows, {"cell:D6": "125,000"})
+    assert (result(found), found.findings) == ((AMOUNTS, []), [])
+
+
+def test_many_tiny_amounts_share_one_question():
     rows = (*TOP, *ROWS, *(f"{number}|ปลูกป่า {number}||{12 if number < 10 else 125000}" for number in range(4, 30)))
-    assert (result(read(rows))[1], result(read(rows, {"cell": "keep"}))[1]) == (["cell"], [])
+    (question,) = read(rows).interpretation.questions
+    assert [finding.at.row for finding in question.findings] == list(range(6, 12))
+    assert result(read(rows, {question.choice.key: "accept"}))[1] == result(read(rows, {"cell": "keep"}))[1] == []
 
 
 def test_one_of_several_ticks_can_be_chosen():

@@ -52,7 +52,8 @@ def odd(found: ProjectList) -> list[str]:
             if part
         )
         for one in found.findings
-        if one.code != "assumed"  # test_project_interpretation.py covers the notice about the unit.
+        # Other files cover the notice about the unit, and the questions that these findings raise.
+        if one.code != "assumed" and not (one.kind or "").startswith("doubt_")
     ]
 
 

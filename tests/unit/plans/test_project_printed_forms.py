@@ -16,8 +16,8 @@ def cells(rows):
 
 def read(*rows):
     found = read_projects(csv_text(*cells(rows)).encode(), province="TH-52")
-    assert not found.interpretation.questions
-    assert {one.code for one in found.findings} <= {"joined", "duplicate", "assumed", "column_unused"}
+    assert {one.reason for one in found.interpretation.questions} <= {"doubt_duplicate"}  # `projects` repeats one name.
+    assert {one.code for one in found.findings} <= {"joined", "duplicate", "question", "assumed", "column_unused"}
     return found.lines
 
 

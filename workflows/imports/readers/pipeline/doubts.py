@@ -131,6 +131,11 @@ class _EarlierAnswers:
             for choice in result.choices
             if choice.aspect is Aspect.MONEY_UNIT and choice.origin in (ChoiceOrigin.USER, ChoiceOrigin.CHECKED)
         }
+        self._answered_cells = {
+            choice.source
+            for choice in result.choices
+            if choice.aspect is Aspect.CELL and choice.origin is ChoiceOrigin.USER
+        }
         self._explained_totals = {
             RowLocation(check.source.sheet, check.source.row or 1) for check in result.checks if check.is_explained
         }
@@ -146,6 +151,7 @@ class _EarlierAnswers:
             is_accepted = get_chosen_value(self._choices, Aspect.MISMATCH, sheet=sheet) is not None
             return is_accepted or finding.at in self._explained_totals
         cell = finding.cell
-        return cell is not None and any(
-            choice_key(Aspect.CELL, cell.address, name) in self._choices for name in (sheet, None)
+        return cell is not None and (
+            cell in self._answered_cells
+            or any(choice_key(Aspect.CELL, cell.address, name) in self._choices for name in (sheet, None))
         )

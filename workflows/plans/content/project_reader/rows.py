@@ -64,7 +64,7 @@ from saanphaen.workflows.plans.content.project_reader.scope import (
     title_value,
 )
 from saanphaen.workflows.plans.content.project_reader.subtotals import mark_subtotals
-from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses, section_subjects
+from saanphaen.workflows.plans.content.project_reader.suggested_choices import KEEP, TableGuesses, section_subjects
 from saanphaen.workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales, unit_clues
 
 # a leading zero marks a code rather than an amount
@@ -595,5 +595,7 @@ def _tiny_amount(draft: ProjectDraft, layout: Layout) -> ReaderFinding:
         for column, year in layout.year_by_money_column.items()
         if column in entry.cells.texts and (entry.money.years.get(year) if year else entry.money.total)
     )
+    if cell := next(cells, None):
+        layout.guesses.decide(Aspect.CELL, KEEP, cell, subject=cell.address)
     quote = quote_figures(draft.texts.get(headings.NAME, ""), [to_baht(draft.money.amount)])
-    return ReaderFinding(code=Code.TINY_AMOUNT, at=draft.at, cell=next(cells, None), quote=quote)
+    return ReaderFinding(code=Code.TINY_AMOUNT, at=draft.at, cell=cell, quote=quote)
