@@ -150,7 +150,7 @@ def mark_applied(
     """Close an import, in the transaction that writes its rows.
 
     `rejected` holds the rows that were not imported, and replaces the content. `item_keys` identifies the items that
-    the file lists, even if they are unchanged.
+    the file lists, in its order and even if they are unchanged.
     """
     require_preview(stored)
     require_answered(interpretation_of(stored))
@@ -161,7 +161,7 @@ def mark_applied(
     stored.interpretation = None
     stored.content = rejected
     stored.revision += 1
-    stored.item_keys = dump(sorted(set(item_keys)))
+    stored.item_keys = dump(list(dict.fromkeys(item_keys)))
     stored.outcome = json.dumps(outcome, ensure_ascii=False, default=str)
 
 

@@ -7,6 +7,8 @@ import changes. A manuscript is a document that is ready to be rendered.
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -37,6 +39,18 @@ def _parse_edition(context: click.Context, parameter: click.Parameter, text: str
     if separator and not re.fullmatch("[1-9][0-9]{0,5}", number):
         raise click.BadParameter(f"Expected CYCLE/UNIT or CYCLE/UNIT@EDITION, but got {text!r}.")
     return key, int(number) if separator else None
+
+
+def _parse_answers(_context: click.Context, _parameter: click.Parameter, texts: Sequence[str]) -> dict[str, str]:
+    answers = {}
+    for text in texts:
+        key, _equals, value = text.rpartition("=")
+        if not (key and value):
+            raise click.BadParameter(
+                f"Expected KEY=ANSWER as the question prints it, but got {text!r}. [invalid_choice]"
+            )
+        answers[key] = value
+    return answers
 
 
 _plan_argument = click.argument("plan", callback=_validate_plan_key)
@@ -79,6 +93,13 @@ def command() -> None:
     metavar="CODE",
     help="Accept the guess that an earlier run reported under CODE, or `all` guesses.",
 )
+@click.option(
+    "--same",
+    multiple=True,
+    metavar="N=ID",
+    callback=_parse_answers,
+    help="Row or heading N is the project or chapter ID of the plan. N=new adds it, and all=new adds all the others.",
+)
 @choice_options
 @heading_option
 @_json_option
@@ -90,6 +111,7 @@ def import_(
     kind: str | None,
     dry_run: bool,
     confirm: tuple[str, ...],
+    same: Mapping[str, str],
     as_json: bool,
     language: str | None,
     choices: Choices,
@@ -101,8 +123,11 @@ def import_(
     matched with those already in the plan. Items missing from the file, and text that users typed, are kept. A name
     that only resembles a known name is left as written unless you accept the match with --confirm.
 
+    If a new item resembles one that the file lacks, nothing is imported until --same says whether they are the same.
+
     If part of the file cannot be imported, the rest is imported and the exit status is 1.
     """
+    from saanphaen.web.cli.importing import content_pairs
     from saanphaen.web.cli.importing.common import report_unreadable
     from saanphaen.web.cli.importing.content_reports import print_list_import, print_text_import
     from saanphaen.workflows.imports.readers.formats.format_detection import load_file
@@ -113,10 +138,17 @@ def import_(
         proposal: ListImportProposal | TextProposal
         if kind == "text" or (kind is None and is_document(content, file.name)):
             proposal = _import_text(content, file, plan, levels, dry_run=dry_run)
+            questions = []
             print_text_import(plan, proposal, is_applied=not dry_run, as_json=as_json)
         else:
-            proposal = _import_list(content, file, plan, kind, confirm=confirm, choices=choices, dry_run=dry_run)
-            print_list_import(proposal, is_applied=not dry_run, as_json=as_json)
+            proposal = _import_list(
+                content, file, plan, kind, confirm=confirm, same=same, choices=choices, dry_run=dry_run
+            )
+            questions = list(content_pairs.project_questions(proposal))
+            print_list_import(proposal, questions, is_applied=not (dry_run or questions), as_json=as_json)
+        content_pairs.print_questions(questions)
+        if questions and not dry_run:
+            raise content_pairs.unanswered_error()
     click.get_current_context().exit(0 if proposal.is_whole else 1)
 
 
@@ -342,12 +374,15 @@ def _import_list(
     kind: str | None,
     *,
     confirm: tuple[str, ...],
+    same: Mapping[str, str],
     choices: Choices,
     dry_run: bool,
 ) -> ListImportProposal:
     from saanphaen.web.cli.context import open_installation
     from saanphaen.web.cli.importing.common import begin_import, read_rows
+    from saanphaen.web.cli.importing.content_pairs import require_same_projects, with_same_projects
     from saanphaen.web.plans.projects.importing.store import ListReader, apply_list, load_list
+    from saanphaen.workflows.imports.errors import QuestionsOpen
     from saanphaen.workflows.imports.models import ImportKind
     from saanphaen.workflows.imports.readers.formats.format_detection import open_file
     from saanphaen.workflows.imports.readers.interpretation.choices import reads_hidden
@@ -367,15 +402,18 @@ def _import_list(
                 office=frame.unit,
                 dry_run=dry_run,
             )
-        parsed_list = load_list(parsed.content)
+        parsed_list = with_same_projects(load_list(parsed.content), same)
         with engine.reading() if dry_run else engine.unit_of_work() as uow:
             if "all" in confirm:
                 confirm = tuple(guess.key for guess, _lines in preview_list_import(uow, plan, parsed_list).guesses())
             parsed_list = replace(parsed_list, confirmed=confirm)
-            if dry_run:
-                return preview_list_import(uow, plan, parsed_list)
-            stored = begin_import(uow, ImportKind.CONTENT, str(get_writable_plan(uow, plan).id), file, parsed)
-            proposal = apply_list(uow, stored, plan, parsed_list)
-            if proposal.items or proposal.removed:
-                uow.session.add(stored)
+            proposal = None
+            if not dry_run:
+                stored = begin_import(uow, ImportKind.CONTENT, str(get_writable_plan(uow, plan).id), file, parsed)
+                with suppress(QuestionsOpen):  # Nothing has been written, and the preview has the questions.
+                    proposal = apply_list(uow, stored, plan, parsed_list)
+                    if proposal.items or proposal.removed:
+                        uow.session.add(stored)
+            proposal = proposal or preview_list_import(uow, plan, parsed_list)
+            require_same_projects(proposal, same)
             return proposal

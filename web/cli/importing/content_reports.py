@@ -15,6 +15,7 @@ from collections.abc import Mapping, Sequence
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
+from saanphaen.web.cli.importing.content_pairs import PairQuestion, pair_questions_as_json
 from saanphaen.web.cli.importing.read import findings_as_json, show_findings
 from saanphaen.web.cli.importing.read_documents import note_as_json, questions_as_json, show_questions
 from saanphaen.web.cli.output import print_as_json, print_line, print_table
@@ -51,7 +52,9 @@ from saanphaen.workflows.plans.registration.queries import RegisteredPlan
 from saanphaen.workflows.plans.states import DocumentState
 
 
-def print_list_import(proposal: ListImportProposal, *, is_applied: bool, as_json: bool) -> None:
+def print_list_import(
+    proposal: ListImportProposal, questions: Sequence[PairQuestion], *, is_applied: bool, as_json: bool
+) -> None:
     """Print what an imported list changes in each row and cell, and what then needs fixing in the plan."""
     counts = Counter(line.state for line in proposal.lines)
     counts[ImportOutcomeState.DOUBTFUL] = sum(
@@ -65,6 +68,7 @@ def print_list_import(proposal: ListImportProposal, *, is_applied: bool, as_json
                 "counts": {str(state): counts[state] for state in ImportOutcomeState},
                 "lines": [_row_as_json(line, is_applied=is_applied) for line in proposal.lines],
                 "guesses": [_guess_as_json(guess, lines, proposal) for guess, lines in proposal.guesses()],
+                "open_pairs": pair_questions_as_json(questions),
                 "not_in_plan": list(proposal.missing_kinds),
                 "list_findings": findings_as_json(proposal.findings),
                 "findings": list(map(_finding_as_json, list_open_findings(proposal.after))),

@@ -77,10 +77,7 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
     Doubt.GUESSED: _l("%(field)s: “%(new)s” may be “%(other)s”. Unless that is confirmed, it is kept as typed."),
     Doubt.UNREADABLE: _l("%(field)s: “%(new)s” is not a valid number here; it is kept as typed."),
     Doubt.SMALL_AMOUNT: _l("%(field)s: “%(new)s” is below 1,000 baht. If millions are meant, type ล้าน after it."),
-    Doubt.NAMESAKE: _l("The plan has a project of this name at “%(other)s”, which the file does not have."),
-    Doubt.RENAMED: _l(
-        "This may be “%(other)s” renamed: the name or budget is similar, and the old name is not in the file."
-    ),
+    Doubt.RENAMED: _l("This may be the project “%(other)s”, which the plan has and the file lacks."),
     Doubt.OTHER_YEAR: _l(
         "%(field)s: the file lacks this year, so “%(old)s” stays. If that money was shifted here, overwriting "
         "counts it twice. To move it back, add this year to the file and leave this project's cell empty."
@@ -201,7 +198,6 @@ FINDINGS_AFFECTING_TOTAL: Final[Mapping[Code | Doubt, LazyString]] = {
     Code.ODD_NUMBER: _l("Amounts whose point or comma may separate thousands or decimals"),
     Doubt.OTHER_YEAR: _l("Budgets that may count twice if overwritten, because the file lacks a year"),
     Code.DUPLICATE: COUNTED_GAPS[Gap.DUPLICATE],
-    Doubt.RENAMED: _l("Projects that the plan likely has under another name"),
     Code.SUM_MISMATCH: COUNTED_GAPS[Gap.SUM_MISMATCH],
     Doubt.UNREADABLE: COUNTED_GAPS[Gap.UNREADABLE],
     Code.JUMP: _l("Amounts many times more or less than the years beside them"),

@@ -10,13 +10,12 @@ import pytest
 from openpyxl import load_workbook
 
 from saanphaen.workflows.plans.content.checks.findings import Gap, list_open_findings
-from saanphaen.workflows.plans.content.imports.preview import propose_list_import
 from saanphaen.workflows.plans.content.imports.reading import read_list
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Indicator, Project
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Baseline, Money, Place, Typed
 from tests.support.imports.list_files import workbook
-from tests.support.plans.content_files import AROUND, exported, lay, proposal_lines
+from tests.support.plans.content_files import exported, lay, proposal_lines
 from tests.unit.plans.content.plans import FRAME, OFFICE, plan
 
 HEADS = ("ชื่อโครงการ", "แผนงาน", "ตัวชี้วัด", "หน่วยงาน", "พื้นที่", "ปี 2571", "ปี 2572", "รวม")
@@ -52,40 +51,6 @@ def test_typed_names_are_matched_or_kept_and_other_numbers_are_another_indicator
     )
     assert [one.uid for one in pond.links] == ["programme", None]
     assert (pond.links[1].typed[-2:], pond.parties[0].name, pond.places[0].text) == ("20", "ชมรมชาวนา", "ดาวอังคาร")
-
-
-def test_a_like_name_or_money_with_the_place_and_office_of_an_unlisted_project_is_asked_about() -> None:
-    def listed(*rows: tuple):
-        return read_list(workbook(HEADS[:1] + HEADS[3:7], *rows), FRAME)
-
-    name = "พัฒนาโรงคัดแยกผลผลิต หมู่ที่ 2"
-    old = (name, OFFICE, "อ.งาว", 500_000, 0)
-    new = (f"{name} (ระยะที่ 1)", *old[1:4], None)
-    content = propose_list_import(Content(FRAME, []), listed(old), AROUND).after
-    (project,), renamed = content.every(Project), listed(new)
-
-    assert proposal_lines(propose_list_import(content, renamed, AROUND)) == [("new", {"name": "renamed"})]
-    same = replace(renamed, lines=[replace(renamed.lines[0], same_as=project.uid)])
-    assert [(one.uid, one.body.name) for one in propose_list_import(content, same, AROUND).after.every(Project)] == [
-        (project.uid, new[0])
-    ]
-    for at, other in ((0, "ขุดลอกลำห้วย หมู่ที่ 2"), (0, name.replace("2", "3")), (1, "ชมรมชาวนา"), (2, "อ.เถิน")):
-        assert (
-            not propose_list_import(content, listed((*new[:at], other, *new[at + 1 :])), AROUND).lines[0].namesakes
-        ), other
-    both = propose_list_import(content, listed(new, old), AROUND)
-    assert ([one.code for one in both.findings], both.lines[0].namesakes) == (["assumed", "duplicate"], ())
-    for was, now, money, is_asked in (
-        ("ส่งเสริมการปลูกผักปลอดภัยในโรงเรือน", "ส่งเสริมการปลูกผักปลอดสารพิษในโรงเรือน", (7_000, 6_000), True),
-        ("อบรมเกษตรกรรุ่นใหม่", "Young Smart Farmer", (5_000, 6_000), True),
-        ("อบรมเกษตรกรรุ่นใหม่", "Young Smart Farmer", (7_000, 6_000), False),
-        (f"{name} ระยะที่ 1", f"{name} ระยะที่ 2", (7_000, 6_000), False),
-        ("ก่อสร้างถนนคอนกรีต บ้านป่า", "ก่อสร้างถนนคอนกรีต บ้านดง", (7_000, 6_000), False),
-    ):
-        content = propose_list_import(Content(FRAME, []), listed((was, *old[1:3], 5_000, 6_000)), AROUND).after
-        assert propose_list_import(content, listed((now, *old[1:3], *money)), AROUND).lines[0].is_renamed == is_asked, (
-            now
-        )
 
 
 def test_what_a_plan_has_none_of_is_said_once_and_is_no_doubt_of_a_line() -> None:
@@ -291,16 +256,6 @@ def test_a_workbook_changes_what_only_its_office_has_changed() -> None:
     assert proposal_lines(lay(plan(without="project activity"), exported(plan(), ("R2", "ลบ"))))[0] == ("unchanged", {})
     copied = lay(plan(), exported(plan(), ("B2", "ปลูกข้าวหอม"), copies=True))
     assert [(line.state, line.uid == "project") for line in copied.lines[:2]] == [("new", False), ("unchanged", True)]
-
-
-def test_two_empty_locations_are_no_sign_of_a_rename() -> None:
-    def file(name, baht):
-        return workbook(("ชื่อโครงการ", "หน่วยงาน", "ปี 2571"), (name, OFFICE, baht))
-
-    content = lay(plan(), file("ก่อสร้างฝายห้วยน้ำลี", 500_000)).after
-
-    assert not lay(content, file("ก่อสร้างฝายห้วยน้ำยาว", 900_000)).lines[0].is_renamed
-    assert lay(content, file("ก่อสร้างฝายห้วยน้ำยาว", 500_000)).lines[0].is_renamed
 
 
 def test_a_question_names_an_indicator_by_its_column() -> None:

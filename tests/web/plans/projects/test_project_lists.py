@@ -78,11 +78,9 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
 
     address = upload(planner, workbook(HEADS[:4], (weir[0], office, "อ.เถิน", 3_000_000))).location
     asked = take(planner, address)
-    same, _another = html.fromstring(asked.text).xpath("//*[@data-namesake]//input/@value")
-    assert ("อ.งาว" in texts_at(asked, "//*[@data-namesake]")[0], texts_at(asked, "//button[@value='all']")) == (
-        True,
-        [],
-    )
+    same, _another = html.fromstring(asked.text).xpath("//*[@data-pair]//input/@value")
+    assert texts_at(asked, "//*[@data-pair]//tr[3]//*[self::del or self::ins]") == ["งาว", "เถิน"]
+    assert not texts_at(asked, "//button[@value='all']")
     assert weir[0] not in texts_at(asked, "//*[@data-lacking]//li"), "it may be in the list"
     (seen,) = html.fromstring(asked.text).xpath("//input[@name='seen']/@value")
     shown = planner.get(planner.post(address, {"seen": seen, "act": "answer", "same-0": same}).location)
@@ -91,8 +89,9 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
     assert texts_at(planner.get(f"{LAMPANG}/projects"), "//*[@data-holds]") == ["2 โครงการ รวม 4,900,000 บาท"]
     phased = (f"{weir[0]} (ระยะที่ 1)", office, "อ.เถิน", 3_000_000, 1_500_000)
     asked = planner.get(upload(planner, workbook(HEADS[:5], phased)).location)
-    assert texts_at(asked, "//*[@data-namesake]//label")[0] == f"โครงการเดียวกัน: เปลี่ยนชื่อโครงการเดิม “{weir[0]}”"
-    assert not texts_at(asked, "//*[@data-namesake]//*[@checked] | //button[@value='all']")
+    assert texts_at(asked, "//*[@data-pair]//label")[0] == "โครงการเดียวกัน: ปรับข้อมูลตามไฟล์"
+    assert texts_at(asked, "//*[@data-pair]//ins") == ["(ระยะที่ 1)"]
+    assert not texts_at(asked, "//*[@data-pair]//*[@checked] | //button[@value='all']")
     assert "แผนจะมี 3 โครงการ" in texts_at(take(planner, asked.request.path, "others"), "//*[@data-total]")[0], (
         "it is another"
     )

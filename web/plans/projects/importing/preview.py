@@ -12,6 +12,7 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
+from operator import itemgetter
 from typing import Final, cast
 
 from flask_babel import gettext as _
@@ -28,6 +29,7 @@ from saanphaen.web.core.text.plan_content import (
 )
 from saanphaen.web.core.text.years import reader_year
 from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.thai import shortened
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.plans.content.imports.lines import (
@@ -40,6 +42,7 @@ from saanphaen.workflows.plans.content.imports.lines import (
     ImportOutcomeState,
     ListKind,
     Value,
+    comparable_text,
 )
 from saanphaen.workflows.plans.content.imports.preview import (
     ListImportProposal,
@@ -68,6 +71,7 @@ ROW_FILTERS: Final = (
     ImportOutcomeState.UNCHANGED,
 )
 _MAX_GUESSES: Final = 200
+_MAX_LABEL_LENGTH: Final = 100
 _AREA_CODE_PATTERN: Final = re.compile(r"TH-[0-9]{2}|[0-9]{4}|[0-9]{6}")
 
 
@@ -264,12 +268,51 @@ class ListReview:
         return [describe_unknown_names(field, kind, row_count) for (field, kind), row_count in counts.most_common()]
 
     def questions(self) -> list[tuple[int, ProposedRow]]:
-        """Return the rows that may be an existing object of the same name, unanswered ones first.
+        """Return the rows that are paired with a project of the plan, with their indexes, unanswered ones first."""
+        paired = [(line.pair.is_open, number, line) for number, line in enumerate(self.proposal.lines) if line.pair]
+        return [(number, line) for _is_open, number, line in sorted(paired, key=lambda entry: not entry[0])]
 
-        Each row comes with its index in the list.
+    def side_by_side(self, line: ProposedRow) -> list[tuple[str, str, str]]:
+        """Return the title, the plan's value and the list's value of a paired row's cells.
+
+        Of the cells that agree, only those that identify a project are included.
         """
-        ambiguous_rows = [(number, line) for number, line in enumerate(self.proposal.lines) if line.namesakes]
-        return sorted(ambiguous_rows, key=lambda numbered_row: numbered_row[1].same_as is not None)
+        assert line.pair is not None
+        old = self.proposal.gone[line.pair.gone]
+        new = {cell.field: cell.new for cell in line.cells}
+        money = sorted(field for field in {*old, *new} if field.startswith(f"{MONEY}."))
+        identifying = ["name", "unit", "place", *money]
+        differing = [
+            field for field, value in new.items() if value and comparable_text(value) != comparable_text(old.get(field))
+        ]
+        return [
+            (cell_title(field, line.kind), _filled_text(field, old), _filled_text(field, new))
+            for field in dict.fromkeys((*identifying, *differing))
+            if field != TOTAL or not money
+        ]
+
+    def pairable_rows(self) -> list[tuple[int, str]]:
+        """Return the index and the label of each row that the user can pair with a project by hand."""
+        return [
+            (number, f"{describe_row_location(line.at)}: {shortened(line.name, _MAX_LABEL_LENGTH)}")
+            for number, line in enumerate(self.proposal.lines)
+            if line.pair or (line.kind is ListKind.PROJECTS and line.state is ImportOutcomeState.NEW)
+        ]
+
+    def pairable_projects(self) -> list[tuple[str, str]]:
+        """Return the uid and the label of each project that the list lacks, in the order of their labels."""
+        labels = (
+            (
+                uid,
+                " · ".join(
+                    shortened(_filled_text(field, cells), _MAX_LABEL_LENGTH)
+                    for field in ("name", "place")
+                    if cells[field]
+                ),
+            )
+            for uid, cells in self.proposal.gone.items()
+        )
+        return sorted(labels, key=itemgetter(1))
 
     def guesses(self) -> list[tuple[str, str, str, str, int]]:
         """Return the name matches to confirm: key, column, typed name, proposed name and row count."""
@@ -278,7 +321,7 @@ class ListReview:
 
     def unanswered(self) -> int:
         """Return the number of `questions` that have no answer yet."""
-        return sum(line.same_as is None for _number, line in self.questions())
+        return len(self.proposal.open_pairs())
 
     def satang(self) -> int:
         """Return the sum of the list's yearly amounts, without the rows that are marked for removal."""
@@ -304,10 +347,7 @@ class ListReview:
         """
         has_projects = any(line.kind is not ListKind.INDICATORS for line in self.proposal.lines)
         possible_uids = (
-            namesake.uid
-            for line in self.proposal.lines
-            if include_possible_matches and line.same_as is None
-            for namesake in line.namesakes
+            line.pair.gone for line in self.proposal.open_pairs() if line.pair and include_possible_matches
         )
         return sorted({*self.proposal.meant, *possible_uids}) if has_projects else None
 
@@ -432,6 +472,10 @@ def cell_text(field: str, value: Value) -> str:
     """Return the value of a cell, with an area's name in place of its code."""
     text = format_cell_value(value)
     return thai_area_name(text) if field == "place" and _AREA_CODE_PATTERN.fullmatch(text) else text
+
+
+def _filled_text(field: str, cells: Mapping[str, Value]) -> str:
+    return cell_text(field, cells[field]) if cells.get(field) else ""
 
 
 def _fixable_cells(line: ProposedRow) -> list[ProposedCell]:

@@ -3,7 +3,7 @@
 The list is either uploaded or one that an office has attached to its data. The preview keeps its ticks and answers
 across its pages and across corrections.
 
-The preview asks whether a row is an existing object of the same name (a namesake), and whether a guessed match for a
+The preview asks whether a new row is a project that the list lacks (a pair), and whether a guessed match for a
 name is right. `share` is the part of the plan that an assigned office may edit, and `sent_id` in a URL is the stored
 import's ID.
 """
@@ -61,6 +61,7 @@ from saanphaen.workflows.core.spreadsheets import as_workbook
 from saanphaen.workflows.imports.drafts import draft_of, record_keys, update_draft, with_draft
 from saanphaen.workflows.imports.errors import PreviewOutdated
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.pairing import DIFFERENT, with_pair
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.store import ParsedFile, outcome_of
@@ -85,9 +86,6 @@ from saanphaen.workflows.plans.errors import PlanClosed, PlanNotFound
 from saanphaen.workflows.plans.models import ReturnFile
 
 _MAX_ID_DIGITS: Final = 18
-# A line's `same_as` is the UID of the namesake that the user chose, or one of these values.
-_UNANSWERED: Final = None
-_DIFFERENT_OBJECT: Final = ""
 
 
 class ListSelection(QueryOrAction):
@@ -102,7 +100,7 @@ class ListSelection(QueryOrAction):
 class PreviewAnswers(Action):
     """The button, ticks and answers of a list's preview.
 
-    The button "answer" saves the answers, "others" also answers that the remaining namesakes are different objects,
+    The button "answer" saves the answers, "others" also answers that the remaining new rows are different projects,
     and "sure" imports only the rows without warnings.
     """
 
@@ -111,7 +109,9 @@ class PreviewAnswers(Action):
     skipped = Many(str, name="skip")
     overriding = Many(str, name="override")
     confirmed = Many(str, name="confirm")
-    namesakes = ByKey("same-")
+    pairs = ByKey("same-")
+    paired_row = Code(name="pair-new")
+    paired_project = Code(name="pair-gone")
 
 
 class ListImporter(PlanImporter, TableImporter):
@@ -199,7 +199,7 @@ class ListImporter(PlanImporter, TableImporter):
         previewed = self._review(uow, saved)
         if previewed.fingerprint() != PreviewAnswers().seen:
             raise PreviewOutdated(target=True)
-        answered = replace(_with_namesake_answers(saved, previewed), confirmed=_confirmed_guesses(previewed))
+        answered = replace(_with_pair_answers(saved, previewed), confirmed=_confirmed_guesses(previewed))
         only_saves = action in ("answer", "others")
         review = None if only_saves else self._review_if_ready(uow, saved, answered, previewed)
         if review is None:
@@ -261,8 +261,8 @@ class ListImporter(PlanImporter, TableImporter):
         self, read: Reading, saved: ParsedList, answered: ParsedList, previewed: ListReview
     ) -> ListReview | None:
         """Return the review to import, or None if a question is open or the user has not seen an answer's effect."""
-        has_new_namesake_answers = answered.lines != list(saved.lines)
-        if has_new_namesake_answers or previewed.unanswered():
+        has_new_pair_answers = answered.lines != list(saved.lines)
+        if has_new_pair_answers or previewed.unanswered():
             return None
         if answered.confirmed == saved.confirmed:
             return previewed
@@ -334,7 +334,7 @@ def list_export(cycle: str, unit: str) -> Response:
 
 
 def _save_preview_answers(uow: UnitOfWork, stored: StoredImport, listed: ParsedList, review: ListReview) -> None:
-    store_list(uow, stored, replace(_with_namesake_answers(listed, review), confirmed=_confirmed_guesses(review)))
+    store_list(uow, stored, replace(_with_pair_answers(listed, review), confirmed=_confirmed_guesses(review)))
     overriding = _rows_to_overwrite(review) if review.fingerprint() == PreviewAnswers().seen else set()
     save_ticks(stored, review, skip=review.ticked(PreviewAnswers().skipped), override=overriding)
 
@@ -345,15 +345,19 @@ def _rows_to_overwrite(review: ListReview) -> set[RowLocation]:
     return review.ticked(ticks, EDITED) | review.ticked(ticks - {"all"}, ImportOutcomeState.CONFLICT)
 
 
-def _with_namesake_answers(listed: ParsedList, review: ListReview) -> ParsedList:
-    """Return the list with the form's answers on which rows are existing objects of the same name."""
-    lines = list(listed.lines)
-    answers = PreviewAnswers().namesakes
-    default_answer = _DIFFERENT_OBJECT if PreviewAnswers().act == "others" else _UNANSWERED
+def _with_pair_answers(listed: ParsedList, review: ListReview) -> ParsedList:
+    """Return the list with the form's answers on which new rows are projects that the plan has."""
+    form = PreviewAnswers()
+    pairable = [str(number) for number, _label in review.pairable_rows()]
+    answers = dict.fromkeys(pairable if form.act == "others" else (), DIFFERENT)
+    answers |= {str(number): line.same_as for number, line in enumerate(listed.lines) if line.same_as is not None}
+    sent = form.pairs
     for number, line in review.questions():
-        answer = answers.get(str(number), default_answer if line.same_as is _UNANSWERED else None)
-        if answer in (_DIFFERENT_OBJECT, *(namesake.uid for namesake in line.namesakes)):
-            lines[number] = replace(lines[number], same_as=answer)
+        if line.pair and (answer := sent.get(str(number))) in (DIFFERENT, line.pair.gone):
+            answers[str(number)] = answer
+    if form.paired_row in pairable and form.paired_project in review.proposal.gone:
+        answers = with_pair(answers, form.paired_row, form.paired_project)
+    lines = [replace(line, same_as=answers.get(str(number))) for number, line in enumerate(listed.lines)]
     return replace(listed, lines=lines)
 
 
@@ -421,17 +425,17 @@ def saved_ticks(stored: StoredImport, review: ListReview) -> Mapping[str, list[s
 
 
 def with_answers(parsed: ParsedFile, previous: StoredImport) -> ParsedFile:
-    """Apply the confirmed names and the answers about namesakes to a new reading of the same file."""
+    """Apply the confirmed names and the answers about pairs to a new reading of the same file."""
     draft: dict[str, Any] = {"confirmed": [], "same": {}} | draft_of(previous)
     if previous.content:
         before = load_list(previous.content)
         lines = zip(record_keys(line.at for line in before.lines), before.lines, strict=True)
-        draft["same"] |= {key: line.same_as for key, line in lines if line.same_as is not _UNANSWERED}
+        draft["same"] |= {key: line.same_as for key, line in lines if line.same_as is not None}
         draft["confirmed"] = sorted(before.confirmed)
     if parsed.content and (draft["same"] or draft["confirmed"]):
         listed = load_list(parsed.content)
         lines = zip(record_keys(line.at for line in listed.lines), listed.lines, strict=True)
-        answered = [replace(line, same_as=draft["same"].get(key, _UNANSWERED)) for key, line in lines]
+        answered = [replace(line, same_as=draft["same"].get(key)) for key, line in lines]
         parsed = replace(parsed, content=dump_list(replace(listed, lines=answered, confirmed=draft["confirmed"])))
     return with_draft(parsed, draft)
 

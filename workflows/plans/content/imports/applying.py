@@ -10,12 +10,13 @@ from collections.abc import Collection
 from functools import partial
 from typing import TYPE_CHECKING
 
-from saanphaen.workflows.imports.errors import require_answered
+from saanphaen.workflows.imports.errors import QuestionsOpen, require_answered
 from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.formats.docx.passages import Text
 from saanphaen.workflows.plans.content.imports.edits import ManualEdits
 from saanphaen.workflows.plans.content.imports.lines import ParsedList
 from saanphaen.workflows.plans.content.imports.preview import ListImportProposal, propose_list_import
+from saanphaen.workflows.plans.content.imports.project_pairs import load_earlier_lists
 from saanphaen.workflows.plans.content.imports.strategies import load_strategies
 from saanphaen.workflows.plans.content.linking.planned_projects import PROPOSAL_LINKER
 from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
@@ -56,7 +57,14 @@ def preview_list_import(
     edits = ManualEdits(read.session, document.id, content)
     strategies = load_strategies(read.session, content.frame)
     return propose_list_import(
-        content, parsed_list, matcher, share=share, edits=edits, overriding=overriding, strategies=strategies
+        content,
+        parsed_list,
+        matcher,
+        share=share,
+        edits=edits,
+        overriding=overriding,
+        strategies=strategies,
+        earlier_lists=partial(load_earlier_lists, read.session, document.id, content),
     )
 
 
@@ -74,7 +82,7 @@ def apply_list_import(
 
     Raises:
         ContentTooLarge: The plan would have too many objects.
-        QuestionsOpen: The reader has a question about the file.
+        QuestionsOpen: The reader has a question about the file, or a row may be a project that the plan has.
     """
     require_answered(parsed_list.interpretation)
     with edit_working_copy_or_share(uow, plan_key) as copy:
@@ -90,7 +98,10 @@ def apply_list_import(
             edits=edits,
             overriding=overriding,
             strategies=load_strategies(uow.session, copy.frame),
+            earlier_lists=partial(load_earlier_lists, uow.session, copy.document.id, before),
         )
+        if proposal.open_pairs():
+            raise QuestionsOpen
         # changes in an exported workbook count as manual edits
         copy.is_import = not any(line.uid for line in parsed_list.lines)
         for item in proposal.items:

@@ -68,8 +68,7 @@ class Doubt(StrEnum):
     UNREADABLE = "unreadable"  # not an amount or figure, so it is kept as typed
     # possibly in millions; imported as baht, or as typed if that would lose digits
     SMALL_AMOUNT = "small_amount"
-    NAMESAKE = "namesake"  # the plan has a project of this name elsewhere, which the list does not have
-    RENAMED = "renamed"  # an unlisted project has this place and office, and a similar name or budget
+    RENAMED = "renamed"  # the row may be a project that the list lacks, and the user has not said whether it is
     OTHER_YEAR = "other_year"  # the list lacks this year, to which an amount that it restores may have moved
     NO_POINT = "no_point"  # not a latitude and longitude
     NO_STRATEGY = "no_strategy"  # a part of the cell is not the number or name of a national strategy
@@ -120,7 +119,7 @@ class ListRow:
     # a digest of the cells as they were exported
     stamp: str = ""
     written: Mapping[str, str] = field(default_factory=dict)  # the amounts and figures before parsing
-    same_as: str | None = None  # the existing project that the user matched it to; empty if they rejected all
+    same_as: str | None = None  # the uid of the project that the user paired it with, or `DIFFERENT`
     incomplete: Collection[str] = ()  # the yearly cells that lack an amount because it is unreadable
 
     def text(self, name: str) -> str:

@@ -10,12 +10,12 @@ The rows of an office's list may affect only its share, which is the part of the
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from functools import partial
-from itertools import islice
 from typing import Any, Final, Protocol, cast
 
+from saanphaen.workflows.imports.pairing import Pair
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from saanphaen.workflows.plans.content.errors import ProjectOutsideShare
 from saanphaen.workflows.plans.content.imports.activities import (
@@ -40,7 +40,8 @@ from saanphaen.workflows.plans.content.imports.lines import (
     Value,
     comparable_text,
 )
-from saanphaen.workflows.plans.content.imports.projects import ProjectRowMatcher, place_name, project_cells
+from saanphaen.workflows.plans.content.imports.project_pairs import EarlierLists, pair_projects
+from saanphaen.workflows.plans.content.imports.projects import ProjectRowMatcher, project_cells
 from saanphaen.workflows.plans.content.imports.row_stamps import (
     changed_since,
     conflicting_years,
@@ -64,7 +65,6 @@ _KINDS: Final = {
 _CODES_ABOUT_TOTAL: Final = (Code.SUM_MISMATCH, Code.NO_MONEY)
 _MAX_CANDIDATES: Final = 30
 """The maximum number of objects with the same name that a row is compared with."""
-_MAX_RENAME_SUGGESTIONS: Final = 5
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -90,10 +90,8 @@ class ProposedRow:
     uid: str | None
     state: ImportOutcomeState
     cells: Sequence[ProposedCell]
-    namesakes: Sequence[Item[Project]] = ()  # possible matches that no other row has claimed
-    is_renamed: bool = False  # the first namesake has the row's place and office, and a similar name or budget
+    pair: Pair | None = None  # with a project that the list lacks
     is_struck: bool = False  # the row asks for removal
-    same_as: str | None = None  # the namesake that the user chose; empty if they rejected all
     guesses: Sequence[Guess] = ()  # confirmed or not
 
 
@@ -110,6 +108,12 @@ class ListImportProposal:
     removed: Sequence[str] = ()  # the objects to remove, each with its parts
     # the keys of the guessed matches that the user confirmed
     confirmed: Collection[str] = ()
+    # the cells of the projects that a new row can be paired with, by their uids
+    gone: Mapping[str, Mapping[str, Value]] = field(default_factory=dict)
+
+    def open_pairs(self) -> list[ProposedRow]:
+        """Return the rows that may be a project of the plan. Nothing is imported until the user has decided."""
+        return [row for row in self.lines if row.pair and row.pair.is_open]
 
     def guesses(self) -> list[tuple[Guess, list[ProposedRow]]]:
         """Return each guess once with its rows, the most frequent guess first."""
@@ -143,6 +147,7 @@ def propose_list_import(
     edits: ManualEdits | None = None,
     overriding: Collection[RowLocation] = (),
     strategies: Sequence[TreeNode] | None = None,
+    earlier_lists: EarlierLists = tuple,
 ) -> ListImportProposal:
     """Compare a list with a plan, or with an office's share of it.
 
@@ -158,6 +163,7 @@ def propose_list_import(
         edits=edits,
         overriding=overriding,
         strategies=strategies,
+        earlier_lists=earlier_lists,
     )
     if all(row.kind is not ListKind.ACTIVITIES for row in parsed_list.lines):
         return propose_other_rows(content, parsed_list)
@@ -261,6 +267,7 @@ def _propose_projects_and_indicators(
     edits: ManualEdits | None,
     overriding: Collection[RowLocation],
     strategies: Sequence[TreeNode] | None,
+    earlier_lists: EarlierLists,
 ) -> ListImportProposal:
     projects = ProjectRowMatcher(content, office_and_area_matcher, parsed_list.confirmed, strategies)
     former_name_matchers: dict[ListKind, _RowMatcher] = (
@@ -275,9 +282,7 @@ def _propose_projects_and_indicators(
         ListKind.PROJECTS: projects,
         ListKind.INDICATORS: IndicatorRowMatcher(content, office_and_area_matcher, parsed_list.confirmed),
     }
-    findings_by_row: defaultdict[RowLocation | None, list[ReaderFinding]] = defaultdict(list)
-    for finding in parsed_list.findings:
-        findings_by_row[finding.at].append(finding)
+    findings_by_row = _by_row(parsed_list.findings)
     rows_by_uid = _rows_by_uid(content, parsed_list.lines)
     claimed: set[str] = set()
     referenced_uids: set[str] = set()
@@ -316,26 +321,17 @@ def _propose_projects_and_indicators(
         outcome = restrict_outcome(row, outcome)
         claimed.add(outcome.uid)
         outcomes.append((row, outcome))
-    # After every row has claimed its object, offer the unclaimed projects as matches for new rows.
-    for row, first_outcome in outcomes:
-        is_new = row.kind is ListKind.PROJECTS and _adds_object(first_outcome, content)
-        candidates = (
-            [item for item in projects.namesakes(row) if item.uid not in claimed][:_MAX_CANDIDATES] if is_new else []
-        )
-        renamed = list(islice(projects.rename_candidates(row, claimed), _MAX_RENAME_SUGGESTIONS)) if is_new else []
-        candidates = [*renamed, *(item for item in candidates if item not in renamed)]
-        outcome, same_as = _resolve_namesakes(candidates, row, first_outcome, projects, is_renamed=bool(renamed))
-        outcome = restrict_outcome(row, outcome) if same_as else outcome
-        claimed.add(outcome.uid)
+    # After every row has claimed its object, pair the new rows with the projects that are left.
+    gone, pairs = _pair_new_rows(outcomes, content, share, earlier_lists, office_and_area_matcher)
+    for row, outcome_as_new in outcomes:
+        pair = pairs.get(outcome_as_new.uid)
+        outcome = _paired_outcome(row, outcome_as_new, pair, projects, content) if pair else outcome_as_new
+        outcome = restrict_outcome(row, outcome) if pair and pair.is_same else outcome
         if row.at in without:
             continue
         items |= {item.uid: item for item in outcome.items if item != content.items.get(item.uid)}
         proposed = _build_proposed_row(row, outcome, findings_by_row[row.at], is_new=outcome.uid not in content.items)
-        lines.append(
-            replace(proposed, namesakes=candidates, is_renamed=bool(renamed), same_as=same_as)
-            if candidates
-            else proposed
-        )
+        lines.append(replace(proposed, pair=pair) if pair else proposed)
     removed = [outcome.uid for row, outcome in outcomes if outcome.removes and row.at not in without]
     after = _content_after(content, items.values(), removed)
     lacking = [kind for kind in projects.missing_kinds if any(row.text(kind) for row, _outcome in outcomes)]
@@ -348,7 +344,15 @@ def _propose_projects_and_indicators(
         missing_kinds=lacking,
         removed=removed,
         confirmed=parsed_list.confirmed,
+        gone=gone,
     )
+
+
+def _by_row(findings: Iterable[ReaderFinding]) -> defaultdict[RowLocation | None, list[ReaderFinding]]:
+    findings_by_row: defaultdict[RowLocation | None, list[ReaderFinding]] = defaultdict(list)
+    for finding in findings:
+        findings_by_row[finding.at].append(finding)
+    return findings_by_row
 
 
 def cell_of_finding(finding: ReaderFinding, kind: ListKind) -> str:
@@ -412,27 +416,34 @@ def _outcome_by_former_name(
     )
 
 
-def _resolve_namesakes(
-    namesakes: Sequence[Item[Project]],
-    row: ListRow,
-    as_new: RowOutcome,
-    projects: ProjectRowMatcher,
-    *,
-    is_renamed: bool,
-) -> tuple[RowOutcome, str | None]:
-    """Return the outcome of a row that seems new, and the namesake that the user matched it to.
+def _pair_new_rows(
+    outcomes: Sequence[tuple[ListRow, RowOutcome]],
+    content: Content,
+    share: OfficeShare | None,
+    earlier_lists: EarlierLists,
+    offices: OfficeAndAreaMatcher,
+) -> tuple[dict[str, Mapping[str, Value]], dict[str, Pair]]:
+    """Return the cells of the projects that no row matches, and their pairs by the uid of the new row's outcome."""
+    listed = {outcome.uid: (row, outcome) for row, outcome in outcomes if row.kind is ListKind.PROJECTS and outcome.uid}
+    new_rows = {uid: row for uid, (row, outcome) in listed.items() if _adds_object(outcome, content)}
+    gone: dict[str, Mapping[str, Value]] = {
+        project.uid: project_cells(content, project)
+        for project in (content.every(Project) if new_rows else ())
+        if project.uid not in listed and (share is None or share.has(content, project.uid))
+    }
+    if not gone:
+        return {}, {}
+    return gone, pair_projects(new_rows, gone, listed_uids=list(listed), earlier_lists=earlier_lists(), offices=offices)
 
-    A row with namesakes is doubtful until the user has decided.
-    """
-    match = next((project for project in namesakes if project.uid == row.same_as), None)
-    if match is not None:
-        return projects.outcome(row, match), match.uid
-    if namesakes and row.same_as != "":
-        first = namesakes[0].body
-        elsewhere = " ".join(map(place_name, first.places))
-        as_new.doubts["name"] = (Doubt.RENAMED, first.name) if is_renamed else (Doubt.NAMESAKE, elsewhere)
-        return as_new, None
-    return as_new, ""
+
+def _paired_outcome(
+    row: ListRow, as_new: RowOutcome, pair: Pair, projects: ProjectRowMatcher, content: Content
+) -> RowOutcome:
+    """Return the outcome of a paired row. It counts as new, with a doubt, until the user has decided."""
+    project: Item[Any] = content.items[pair.gone]
+    if pair.is_open:
+        as_new.doubts["name"] = (Doubt.RENAMED, project.body.name)
+    return projects.outcome(row, project) if pair.is_same else as_new
 
 
 def _outcome_by_uid(
@@ -489,20 +500,20 @@ def _build_proposed_row(
     flagged_fields = {cell_of_finding(finding, row.kind) for finding in findings if finding.code is not Code.JOINED}
     is_skipped = not outcome.items and bool(outcome.doubts)
     cells = []
-    for field in dict.fromkeys((*row.cells, *outcome.doubts)):
-        old = outcome.before.get(field)
-        new = row.cells.get(field)
-        doubt, doubt_detail = outcome.doubts.get(field, (None, ""))
+    for cell in dict.fromkeys((*row.cells, *outcome.doubts)):
+        old = outcome.before.get(cell)
+        new = row.cells.get(cell)
+        doubt, doubt_detail = outcome.doubts.get(cell, (None, ""))
         if doubt in SKIPPING_DOUBTS or (is_skipped and is_new):
             state = ImportOutcomeState.LEFT
-        elif doubt is not None or field in flagged_fields:
+        elif doubt is not None or cell in flagged_fields:
             state = ImportOutcomeState.DOUBTFUL
-        elif field in outcome.changed:
+        elif cell in outcome.changed:
             state = ImportOutcomeState.CHANGED if comparable_text(old) else ImportOutcomeState.NEW
         else:
             state = ImportOutcomeState.UNCHANGED
-        if comparable_text(old) or comparable_text(new) or doubt or field in flagged_fields:
-            cells.append(ProposedCell(field=field, state=state, old=old, new=new, doubt=doubt, taken_for=doubt_detail))
+        if comparable_text(old) or comparable_text(new) or doubt or cell in flagged_fields:
+            cells.append(ProposedCell(field=cell, state=state, old=old, new=new, doubt=doubt, taken_for=doubt_detail))
     return ProposedRow(
         kind=row.kind,
         at=row.at,

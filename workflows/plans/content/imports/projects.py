@@ -7,17 +7,13 @@ uncertain match of a name, which is applied only if its key is in `confirmed`. A
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
-from functools import cache, cached_property
-from heapq import nlargest
-from itertools import chain, islice
-from operator import itemgetter
+from functools import cache
 from typing import Any, Final, TypeVar
 
 from saanphaen.workflows.imports.readers.findings import Code
 from saanphaen.workflows.plans.content.imports.lines import (
-    MONEY,
     Doubt,
     Guess,
     ListRow,
@@ -37,26 +33,15 @@ from saanphaen.workflows.plans.content.objects.name_matching import (
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.unmatched_names import link_targets_for
 from saanphaen.workflows.plans.content.objects.values import Kind, Link, Part, Party, Place
-from saanphaen.workflows.plans.content.project_reader.duplicates import comparable_yearly_amounts
 from saanphaen.workflows.plans.content.project_reader.headings import BRIEF_FIELDS, POINT, STRATEGY
 from saanphaen.workflows.plans.content.projects.coordinates import format_coordinates, read_point
-from saanphaen.workflows.plans.content.similarity.similar_names import (
-    extract_trigrams,
-    may_be_renamed,
-    mention_different_villages,
-    trigram_bitmap,
-)
 from saanphaen.workflows.plans.content.storage.working_copy import new_uid
 from saanphaen.workflows.plans.references.models import TreeNode
 
 T = TypeVar("T")
 B = TypeVar("B", Project, Activity)
-_Traits = tuple[Item[Project], str | None, frozenset[tuple[int, object]], int]
-"""A project with its area, its yearly amounts and the bit set of its name's trigrams."""
 
 _LINK_KINDS: Final = (Kind.ISSUE, Kind.PROGRAMME, Kind.GUIDELINE, Kind.INDICATOR)
-_MAX_RANKED: Final = 300
-_MAX_COMPARED: Final = 10
 _MAX_CELL_LENGTH: Final = 32_000
 """A spreadsheet would cut a longer text."""
 
@@ -150,63 +135,6 @@ class ProjectRowMatcher:
         in_same_place = [project for project, place_key in candidates if place_key in spellings]
         return in_same_place or [project for project, place_key in candidates if not (place_key and place)]
 
-    def namesakes(self, row: ListRow) -> list[Item[Project]]:
-        """Return the projects with a row's name in any place, unless a different office leads them."""
-        projects = self._projects_by_name[matching_key(row.text("name"))]
-        office = self._offices_and_areas.office(row.text("unit")) if projects and row.text("unit") else None
-        leads = (
-            {party.unit for party in project.body.parties if party.part is Part.LEADS and party.unit}
-            for project in projects
-        )
-        return [
-            project
-            for project, lead_offices in zip(projects, leads, strict=True)
-            if not (office and lead_offices) or office in lead_offices
-        ]
-
-    def rename_candidates(self, row: ListRow, excluded_uids: Collection[str]) -> Iterator[Item[Project]]:
-        """Yield the projects that a row may have renamed.
-
-        These have the row's place and office, and either a similar name or the same amounts in several years.
-
-        Without a place, a similar name counts only together with the same money.
-        """
-        money = comparable_yearly_amounts(row.cells_by_year(MONEY))
-        name = row.text("name")
-        for place in sorted(spelling for spelling in self._spellings(row) if spelling in self._traits_by_place):
-            name_bits = trigram_bitmap(extract_trigrams(name))
-            nearby = chain(self._traits_by_place.get((place, money), ()), self._traits_by_place[place])
-            candidates = islice((traits for traits in nearby if traits[0].uid not in excluded_uids), _MAX_RANKED)
-            scores: dict[str, tuple[bool, int, bool, Item[Project]]] = {}
-            for project, area, project_money, project_bits in candidates:
-                if place or area == row.area:
-                    shares_years = len(money & project_money) > 1
-                    similarity = (name_bits & project_bits).bit_count()
-                    scores[project.uid] = (shares_years, similarity, project_money == money, project)
-            best_scores = nlargest(_MAX_COMPARED, scores.values(), key=itemgetter(0, 1, 2))
-            for shares_years, _similarity, has_same_money, project in best_scores:
-                old_name = project.body.name
-                if place or row.area:
-                    is_supported = has_same_money or not mention_different_villages(old_name, name)
-                else:
-                    is_supported = has_same_money and bool(money)
-                is_plausible = shares_years or (is_supported and may_be_renamed(old_name, name))
-                if is_plausible and "unit" not in self.outcome(row, project).changed:
-                    yield project
-
-    @cached_property
-    def _traits_by_place(self) -> dict[Hashable, list[_Traits]]:
-        """The traits of the plan's projects, indexed both by place and by the pair of place and yearly amounts."""
-        index: dict[Hashable, list[_Traits]] = {}
-        for project in self._content.every(Project):
-            area = next((location.area for location in project.body.places), None)
-            money = comparable_yearly_amounts(self._content.money(project.uid))
-            place = _place_key(project)
-            traits = (project, area, money, trigram_bitmap(extract_trigrams(project.body.name)))
-            for key in (place, (place, money)):
-                index.setdefault(key, []).append(traits)
-        return index
-
     def _spellings(self, row: ListRow) -> set[str]:
         """Return the matching keys of a row's place, as typed and as the register spells it."""
         return {
@@ -247,6 +175,8 @@ class ProjectRowMatcher:
             outcome.items.append(replace(activities[0], body=activity))
         elif activity.money:
             outcome.items.append(Item(uid=new_uid(), body=activity, parent=project.uid))
+        if "name" in outcome.changed:
+            _rename_activities(activities, project.body.name, body.name, outcome)
         return outcome
 
     def with_office_and_place(self, row: ListRow, body: B, outcome: RowOutcome) -> B:
@@ -358,10 +288,22 @@ class ProjectRowMatcher:
         places = _resolve_cell_names(
             row, "place", body.places, lambda old_place: (place_name(old_place),), resolve_place, outcome=outcome
         )
-        if not places and row.area:  # the area comes from the project's name
+        # The area comes from the project's name, so it follows a corrected name.
+        has_area_of_old_name = "name" in outcome.changed and [Place(area=place.area) for place in places[:1]] == places
+        if row.area and (not places or (has_area_of_old_name and places[0].area != row.area)):
             places = [Place(area=row.area)]
             outcome.changed.add("place")
         return replace(body, places=tuple(places))
+
+
+def _rename_activities(activities: Sequence[Item[Activity]], old_name: str, new_name: str, outcome: RowOutcome) -> None:
+    """Rename the activities that have their project's old name, as the one that holds an imported budget does."""
+    changed = {item.uid: item for item in outcome.items}
+    for activity in activities:
+        if comparable_text(activity.body.name) == comparable_text(old_name):
+            item = changed.get(activity.uid, activity)
+            changed[activity.uid] = replace(item, body=replace(item.body, name=new_name))
+    outcome.items = list(changed.values())
 
 
 def _place_key(project: Item[Project]) -> str:

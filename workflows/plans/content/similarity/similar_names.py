@@ -7,9 +7,7 @@ candidates.
 from __future__ import annotations
 
 import heapq
-import re
 import zlib
-from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
 from typing import Final, TypeVar
 
@@ -32,7 +30,6 @@ _MIN_TRIGRAMS: Final = 4  # A shorter typed name is not searched for.
 _MIN_SIMILARITY: Final = 0.6
 """The share of the typed name's trigrams that a matching name must contain."""
 _MAX_CACHED_FILES: Final = 200
-_VILLAGE: Final = re.compile(r"(?<![ก-๙])(?:บ้าน|ตำบล|ต\.) ?([ก-๙]+)")
 
 _bitmap_cache: Final = Cache[str, tuple[list[str], list[int]]](_MAX_CACHED_FILES)
 
@@ -71,26 +68,6 @@ def find_similar_in_sealed(session: Session, hashes: Collection[str], typed: str
     )
     projects = {(row.sha256, row.uid): row for row in rows}
     return _best_matches(trigrams, ((projects[key].name, projects[key]) for key in candidates if key in projects))
-
-
-def may_be_renamed(old: str, new: str) -> bool:
-    """Return whether the longer name contains most of the shorter one, and their numbers agree.
-
-    A different number indicates a different village or road section.
-    """
-    old_numbers, new_numbers = (Counter(map(int, re.findall(r"\d+", name[:_MAX_NAME_LENGTH]))) for name in (old, new))
-    short, long = sorted((extract_trigrams(old), extract_trigrams(new)), key=len)
-    return (
-        (old_numbers <= new_numbers or new_numbers <= old_numbers)
-        and bool(short)
-        and len(short & long) >= _MIN_SIMILARITY * len(short)
-    )
-
-
-def mention_different_villages(old: str, new: str) -> bool:
-    """Return whether each of two names has a village or subdistrict that the other lacks."""
-    old_villages, new_villages = (set(_VILLAGE.findall(name[:_MAX_NAME_LENGTH])) for name in (old, new))
-    return bool(old_villages - new_villages and new_villages - old_villages)
 
 
 def _load_file_bitmaps(session: Session, sha256: str) -> tuple[list[str], list[int]]:

@@ -1,0 +1,130 @@
+"""The questions of `saanphaen content import` about a file's second version, and the options that answer them.
+
+`--same KEY=ID` pairs a row or a heading with a project or chapter of the plan, and `--same KEY=new` adds it.
+"""
+
+from __future__ import annotations
+
+import shlex
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import asdict, dataclass, replace
+from typing import Final
+
+import click
+from flask_babel import gettext as _
+
+from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
+from saanphaen.web.plans.projects.importing.preview import ListReview
+from saanphaen.workflows.imports.errors import QuestionsOpen
+from saanphaen.workflows.imports.pairing import DIFFERENT
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.plans.content.imports.lines import ParsedList
+from saanphaen.workflows.plans.content.imports.preview import ListImportProposal
+
+_NEW: Final = "new"
+_ALL: Final = "all"
+
+
+@dataclass(frozen=True, slots=True)
+class PairQuestion:
+    """An open question, with the two records' values and the meaning of each option that answers it."""
+
+    question: str
+    values: Sequence[tuple[str, str, str]]  # a title, the plan's value and the file's value
+    options: Mapping[str, str]
+
+
+def with_same_projects(listed: ParsedList, same: Mapping[str, str]) -> ParsedList:
+    """Return a list with the answers of `--same`."""
+    keys = _row_keys([line.at for line in listed.lines])
+    answers = _answers(same, keys)
+    return replace(
+        listed, lines=[replace(line, same_as=answers.get(key)) for key, line in zip(keys, listed.lines, strict=True)]
+    )
+
+
+def require_same_projects(proposal: ListImportProposal, same: Mapping[str, str]) -> None:
+    """Refuse an answer that could not be followed, because the row would be imported in another way than asked."""
+    for key, line in zip(_row_keys([line.at for line in proposal.lines]), proposal.lines, strict=True):
+        if same.get(key, _NEW) not in {_NEW, line.uid}:
+            raise _invalid_pair(key, same[key])
+
+
+def project_questions(proposal: ListImportProposal) -> Iterator[PairQuestion]:
+    """Yield a question for each row that may be a project of the plan."""
+    if not proposal.open_pairs():
+        return
+    review = ListReview(proposal)
+    for key, line in zip(_row_keys([line.at for line in proposal.lines]), proposal.lines, strict=True):
+        if line.pair and line.pair.is_open:
+            yield PairQuestion(
+                _("%(row)s: is it a project that the plan has already?", row=describe_row_location(line.at)),
+                review.side_by_side(line),
+                {
+                    _option("same", key, line.pair.gone): _("Same project: update it with the file's values"),
+                    _option("same", key, _NEW): _("Different project: add it and keep both"),
+                },
+            )
+
+
+def pair_questions_as_json(questions: Sequence[PairQuestion]) -> list[Mapping[str, object]]:
+    """Return questions for the command's JSON."""
+    return [
+        asdict(question)
+        | {"values": [{"field": title, "plan": old, "file": new} for title, old, new in question.values if old or new]}
+        for question in questions
+    ]
+
+
+def print_questions(questions: Sequence[PairQuestion]) -> None:
+    """Print each question with the values that it compares and its options, to standard error."""
+    for question in questions:
+        click.echo(question.question, err=True)
+        for title, old, new in question.values:
+            if old or new:
+                click.echo(
+                    f"    {title}: {old}" if old == new else f"    {title}: {old or '–'} → {new or '–'}", err=True
+                )
+        for option, meaning in question.options.items():
+            click.echo(f"  {option}  {meaning}", err=True)
+
+
+def unanswered_error() -> click.ClickException:
+    """Return the error of an import that has open questions."""
+    refusal = _("Nothing was imported. Answer the question about the file first.")
+    return click.ClickException(f"{refusal} [{QuestionsOpen.code}]")
+
+
+def _row_keys(locations: Sequence[RowLocation]) -> list[str]:
+    """Return a key for each row: 12, or Sheet!12 in a list of several sheets, or 12#2 for a row's second record."""
+    names_sheets = len({location.sheet for location in locations}) > 1
+    seen = Counter[RowLocation]()
+    keys = []
+    for location in locations:
+        seen[location] += 1
+        key = f"{location.sheet}!{location.row}" if names_sheets else str(location.row)
+        keys.append(key if seen[location] == 1 else f"{key}#{seen[location]}")
+    return keys
+
+
+def _answers(same: Mapping[str, str], keys: Collection[str]) -> dict[str, str]:
+    """Return the answers in the form that the pairing takes. `all=new` answers for every key that is not named."""
+    known = set(keys)
+    for key, value in same.items():
+        if key not in known and (key, value) != (_ALL, _NEW):
+            raise _invalid_pair(key, value)
+    answers = dict.fromkeys(keys if _ALL in same else (), _NEW) | dict(same)
+    return {key: DIFFERENT if value == _NEW else value for key, value in answers.items()}
+
+
+def _invalid_pair(key: str, value: str) -> click.BadParameter:
+    return click.BadParameter(
+        "Expected a row or heading that is new in the file, and the ID of a project or chapter that the file lacks, "
+        f"but got {f'{key}={value}'!r}. Use --dry-run without this option to see the questions. [invalid_choice]",
+        param_hint="--same",
+    )
+
+
+def _option(name: str, key: str, value: str) -> str:
+    return f"--{name} {shlex.quote(f'{key}={value}')}"
