@@ -66,7 +66,7 @@ def _install_plans_panels(panels: Panels) -> None:
     panels.contribute(circular_slots, order=6, details=["documents"])
     panels.contribute(call_slots, order=10, details=[])
     panels.contribute(notice_slots, order=2, details=["about"])
-    panels.contribute(invitation_letter_panel, order=2, details=["documents"])
+    panels.contribute(invitation_letter_panel, order=1, details=["documents"])
     panels.contribute(send_invitation_panel, order=2, details=[])
     panels.contribute(agency_files_panel, order=9, details=["documents"])
     panels.contribute(covering_letter_slots, order=9, details=["documents"])

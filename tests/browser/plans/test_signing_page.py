@@ -1,41 +1,46 @@
-"""The governor's page in the demo's tour fits on about two screens of a phone."""
+"""The first two tasks of the demo's tour show their buttons without scrolling."""
 
 from __future__ import annotations
 
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import flaws, overflow, served
+from tests.support.pages.browser import SIZES, flaws, overflow, served
 from tests.support.pages.demo_controls import click, complete_first_task, open_start_page, switch_to
 from tests.support.simulation.demo import demo_app
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]  # it loads the demo data first
 
-MAX_HEIGHT = 1600
+IS_UNCOVERED = """button => {
+  const box = button.getBoundingClientRect();
+  return [box.top + 2, box.bottom - 2].every((y) => button.contains(document.elementFromPoint(box.x + box.width / 2, y)));
+}"""
 
 
-def assert_short(page, language):
+def assert_buttons_in_view(page, language):
     expect(page.locator("html")).to_have_attribute("lang", language)
-    page.wait_for_load_state("networkidle")
-    assert overflow(page) <= 0
-    page.set_viewport_size({"width": 360, "height": 740})
-    expect(page.locator("[data-signer-summary] [data-issue-money]")).to_be_visible()
-    expect(page.locator("button[value=sign]")).to_be_enabled()
-    expect(page.locator(".hash, [name='v:document_number']")).to_have_count(0)
-    assert page.evaluate("document.documentElement.scrollHeight") <= MAX_HEIGHT
-    assert overflow(page) <= 0
+    for size in ("phone", "desk"):
+        page.set_viewport_size(dict(zip(("width", "height"), SIZES[size], strict=True)))
+        page.evaluate("scrollTo(0, 0)")
+        for button in page.locator(".outcome .btn").all():
+            expect(button).to_be_in_viewport(ratio=1)
+            assert button.evaluate(IS_UNCOVERED), (size, language)
+        assert overflow(page) <= 0
+    assert flaws(page) == []
 
 
-def test_the_signing_page_is_short_in_both_languages(desk, tmp_path_factory):
+def test_the_buttons_are_in_view_in_both_languages(desk, tmp_path_factory):
     with demo_app(tmp_path_factory) as app, served(app) as address:
         open_start_page(desk, address)
         click(desk, "Work an inbox")
         complete_first_task(desk)
         switch_to(desk, "Governor")
-        desk.goto(desk.locator("[data-row-link]").first.evaluate("link => link.href"))
+        with desk.expect_navigation():
+            desk.locator("[data-row-link]").first.click()
 
-        assert_short(desk, "en")
-        desk.set_viewport_size({"width": 1280, "height": 800})
+        desk.wait_for_function("() => document.querySelector('[data-first-page] img').naturalWidth > 0")
+        for part in ("[data-first-page]", "[data-facts]", "[data-concerns]"):
+            expect(desk.locator(part)).to_be_in_viewport(ratio=1)
+        assert_buttons_in_view(desk, "en")
         click(desk, "ไทย")
-        assert_short(desk, "th")
-        assert flaws(desk) == []
+        assert_buttons_in_view(desk, "th")

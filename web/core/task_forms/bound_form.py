@@ -155,6 +155,13 @@ class Control:
         return any(control.error for control in self.walk()) or (has_answer and not self.field.stays_folded)
 
     @property
+    def is_remark(self) -> bool:
+        """Whether this is a comment on the form's decision, which at most some outcomes require."""
+        field = self.field
+        is_optional_text = field.type is FieldType.TEXTAREA and field.has_value and not (field.required or self.needed)
+        return is_optional_text and not field.scope and (bool(self.needed_for) or field.key == "comment")
+
+    @property
     def follows_decision(self) -> bool:
         """Whether this is an empty remark or reason for one of several plans. It appears with the decision."""
         return self.field.scope.startswith(f"{OUTCOMES_LIST}:") and bool(self.needed_for) and not self.unfolds
@@ -261,6 +268,13 @@ class BoundForm:
     def outcome_control(self) -> Control | None:
         """The control whose options are the buttons at the end."""
         return next((control for control in self.walk() if control.field.outcome), None)
+
+    @property
+    def missing_remark(self) -> Control | None:
+        """The remark that the chosen outcome requires, if it is all that the form lacks."""
+        wrong = [control for control in self.walk() if control.error]
+        is_only_error = len(wrong) == 1 and self.outcome is not None and self.outcome.label in wrong[0].needed_for
+        return wrong[0] if is_only_error and wrong[0].is_remark and not wrong[0].value().strip() else None
 
     @property
     def reason(self) -> str | None:

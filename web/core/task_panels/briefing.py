@@ -24,6 +24,7 @@ class Fact:
     text: str
     url: str = ""
     code: str = ""
+    label: str = ""  # It precedes the text in the summary beside a document.
 
     @property
     def has_answers(self) -> bool:

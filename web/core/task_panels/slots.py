@@ -60,6 +60,19 @@ class ActionLink(NamedTuple):
     is_main: bool
 
 
+class TaskDocument(NamedTuple):
+    """The document that a task signs or decides on."""
+
+    title: str
+    url: str
+    is_pdf: bool
+
+    @property
+    def picture_url(self) -> str:
+        """The URL of the first page's picture, which the PDF's own route sends. Other formats have none."""
+        return f"{self.url}{'&' if '?' in self.url else '?'}picture=1" if self.is_pdf else ""
+
+
 class DetailSection(NamedTuple):
     """The content that one feature shows in a detail."""
 
@@ -78,8 +91,8 @@ class Slots:
     concerns: list[Concern] = field(default_factory=list)
     actions: list[ActionLink] = field(default_factory=list)
     links: list[ActionLink] = field(default_factory=list)
-    # The HTML summary of the document to be signed.
-    subject: str = ""
+    document: TaskDocument | None = None
+    subject: str = ""  # The HTML of a table that the task asks to check.
     omitted_field_keys: set[str] = field(default_factory=set)
     # The HTML of the upload field.
     upload: str = ""
@@ -103,7 +116,7 @@ class Slots:
         request = next((fact for fact in self.facts if fact.has_answers), None)
         return [fact for fact in self.facts if fact is request or _SUBJECT_CODE.fullmatch(fact.code)]
 
-    def fact(self, code: str, url: str = "", *, essential: bool = False, caller: Body) -> str:
+    def fact(self, code: str, url: str = "", *, label: str = "", essential: bool = False, caller: Body) -> str:
         """Add a line that the person must know. Of several facts with one code, the first is kept.
 
         If the list above the form is full, an `essential` fact takes the place of its last line, or of the last
@@ -114,7 +127,7 @@ class Slots:
                 answers = [index for index, fact in enumerate(self.facts) if fact.has_answers]
                 self.more_facts.insert(0, self.facts.pop(answers[-1] if len(answers) > 1 else -1))
             target = self.facts if len(self.facts) < MAX_FACTS else self.more_facts
-            target.append(Fact(caller().strip(), url, code))
+            target.append(Fact(caller().strip(), url, code, label))
         return ""
 
     def concern(self, severity: str, code: str, url: str = "", *, first: bool = False, caller: Body) -> str:
@@ -151,8 +164,13 @@ class Slots:
         self.suggestions[list_id] = texts
         return ""
 
+    def show_document(self, title: str, url: str, *, is_pdf: bool = True) -> str:
+        """Arrange the page around a document. A later call replaces an earlier one, as a letter does its enclosure."""
+        self.document = TaskDocument(title, url, is_pdf)
+        return ""
+
     def summary(self, *, caller: Body) -> str:
-        """Set the summary of the document to be signed, which appears above the facts."""
+        """Set what the task asks to check, such as a table. It appears above the facts."""
         self.subject = caller()
         return ""
 

@@ -82,6 +82,7 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
         "day": meeting.day,
         "correction": meeting.requested_correction,
         "is_own_work": is_own_work,
+        "is_signed_here": action is SIGN and not task.ended_at,
         "is_held": bool(meeting.chair),
         "refusal": None if task.ended_at else why_not_complete(meeting, action, day_of(read.now)),
         "chair": chair and (chair.representative or chair.label),

@@ -44,6 +44,7 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.attachments.first_pages import send_first_page, wants_first_page
 from saanphaen.web.plans.attachments.integrity_alerts import report_broken_seal
 from saanphaen.web.plans.attachments.personal_data import search_uploaded_book
 from saanphaen.web.plans.attachments.read_permissions import readable_file
@@ -191,7 +192,15 @@ def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
     """Log the access and send a file. Only a PDF can be shown inline, and other files are downloaded."""
     with reading() as read:
         _document, file = readable_file(read, plan_key(cycle, unit), file_id)
+    if wants_first_page():
+        return send_first_page(file.sha256, lambda: _open_book(file))
     return serve_file(file)
+
+
+def _open_book(file: PlanFile) -> BinaryIO | None:
+    """Open a plan book in PDF. Other files have no picture, because showing one is not logged."""
+    opened = open_stored(file) if file.media_type == PDF and file.role == FileRole.PLAN else None
+    return opened[0] if opened else None
 
 
 def respond_to_damaged_file(file: PlanFile | ReturnFile) -> AnyResponse:

@@ -39,10 +39,19 @@ from saanphaen.workflows.plans.documents.official_letters.printing import (
 )
 from saanphaen.workflows.plans.documents.print_records import PrintSource
 from saanphaen.workflows.plans.documents.rendering.filled_forms import DRAFT
-from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind, letter_kinds_at_step
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import (
+    INVITATION_ATTACHMENTS,
+    LetterKind,
+    letter_kinds_at_step,
+)
 from saanphaen.workflows.plans.editions.generated_minutes import CommitteeMeeting, committee_meetings
 from saanphaen.workflows.plans.editions.lifecycle import find_document
-from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
+from saanphaen.workflows.plans.editions.required_files import (
+    ANNOUNCE_STEP,
+    GIVE_OPINION_STEP,
+    SIGN_INVITATION_STEP,
+    SIGNING_STEP_IDS,
+)
 from saanphaen.workflows.plans.models import Document, PaperRecordKind, PlanFile
 from saanphaen.workflows.plans.queries.provenance import provenance_for_plans
 from saanphaen.workflows.plans.seals.register import own_certificate
@@ -66,6 +75,7 @@ _RECEIVED_LETTERS_BY_STEP: Final = {
     GIVE_OPINION_STEP: (LetterKind.INVITATION, LetterKind.AGENDA),
 }
 """The letters that the assignee of each of these steps has received."""
+_SIGNING_STEPS: Final = SIGNING_STEP_IDS | {SIGN_INVITATION_STEP, ANNOUNCE_STEP}
 FULL_ACCESS_READERS: Final = frozenset({Reader.OWN, Reader.WATCHER})
 """The plan's own staff, auditors and administrators, who may also read superseded copies of letters."""
 
@@ -114,6 +124,11 @@ def readable_letters(read: Reading, document: Document, kind: LetterKind | None 
     ]
 
 
+def awaits_signature(letter: LetterContext) -> bool:
+    """Return whether a letter is the one that its open task signs, and not an attachment."""
+    return letter.is_draft and letter.task.element_id in _SIGNING_STEPS and letter.kind not in INVITATION_ATTACHMENTS
+
+
 def letters_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the letters that a task produces, or that requested the task."""
     if slips := [
@@ -146,6 +161,7 @@ def letters_slots(read: Reading, task: Task) -> Contribution | None:
     context = {
         "rows": _rows(read, letters, prints),
         "is_own": not received,
+        "is_signed_here": awaits_signature(letters[0]),
         "letterhead_url": url_for("papers.letterhead", **plan_url_arguments(document.plan_key))
         if may_draft(current_user, document)
         else "",

@@ -27,9 +27,11 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.stored_files import damaged_file_response
 from saanphaen.web.core.task_forms import FormSchemaError
+from saanphaen.web.plans.attachments.first_pages import no_first_page, send_first_page, wants_first_page
 from saanphaen.web.plans.documents.letter_number_form import LetterNumberForm
 from saanphaen.web.plans.documents.letter_page import (
     FULL_ACCESS_READERS,
+    awaits_signature,
     current_reader,
     letters_url,
     readable_letters,
@@ -106,6 +108,8 @@ def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
         return _serve_stored_letter(document, requested_copy.id, suffix)
     with reading() as read:
         letter_context = _requested_letter(read, document, kind, query.task)
+    if wants_first_page() and not awaits_signature(letter_context):
+        return no_first_page()
     try:
         if letter_context.is_draft:
             return _serve_draft(letter_context, suffix)
@@ -177,6 +181,8 @@ def _serve_draft(letter_context: LetterContext, suffix: str) -> Response:
         document = letter_context.document
         if is_signature(task, document) and not wet_signature_refusal(read, task, document):
             order = replace(order, facts=replace(order.facts, is_draft=False))  # this print is signed by hand
+    if wants_first_page():
+        return send_first_page(order, lambda: order.print("pdf")[0]["pdf"])
     with printing_turn():
         body = order.print(suffix)[0][suffix]
     return serve_letter(letter_context.document, letter_context.kind, suffix, body, is_draft=order.facts.is_draft)

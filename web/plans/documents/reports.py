@@ -5,6 +5,7 @@ from __future__ import annotations
 from flask import Response, abort
 
 from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.plans.attachments.first_pages import send_first_page, wants_first_page
 from saanphaen.web.plans.documents.printed_downloads import download_print
 from saanphaen.workflows.plans.documents.forms import MEDIA_TYPES
 from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
@@ -34,8 +35,11 @@ def download_report(report: PrintableReport, style: DocumentStyle | None = None)
     from saanphaen.workflows.plans.documents.reports.printing import print_report
 
     suffix = requested_format()
+    printed = report_in_digits(report, style) if style else report
+    if wants_first_page():
+        return send_first_page((printed, style), lambda: print_report(printed, "pdf", style))
     with printing_turn():
-        body = print_report(report_in_digits(report, style) if style else report, suffix, style)
+        body = print_report(printed, suffix, style)
     name = " ".join(f"{report.title} {report.subtitle}".replace("/", "-").split())
     name = name.encode()[:230].decode(errors="ignore")  # file systems allow 255 bytes
     return download_print(body, f"{name}.{suffix}", MEDIA_TYPES[suffix], ascii_name=f"report.{suffix}")

@@ -24,6 +24,7 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import background, signed_in
 from saanphaen.web.plans.attachments.files import respond_to_damaged_file, serve_verified_bytes
+from saanphaen.web.plans.attachments.first_pages import no_first_page, send_first_page, wants_first_page
 from saanphaen.web.plans.attachments.read_permissions import readable_content, readable_contents
 from saanphaen.web.plans.documents.page import (
     GeneratedDocuments,
@@ -117,6 +118,12 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
         return _serve_annual_document(cycle, unit, file_id, AnnualDocument(form))
     if form not in set(Format):
         abort(404)
+    if form == Format.SUMMARY and wants_first_page():
+        return _first_page_of_summary(cycle, unit, file_id)
+    return _serve_form(cycle, unit, file_id, Format(form))
+
+
+def _serve_form(cycle: str, unit: str, file_id: int, form: Format) -> Response:
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
         documents = load_generated_documents(read.session, cycle, unit, file_id)
@@ -125,21 +132,35 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
         printed_from = PrintSource.of_content(read.session, file)
         try:
             site = composition().settings.printed_site_url
-            output = stored_document_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
+            output = stored_document_or_manuscript(read.session, file, form, site=site, now=read.now)
         except SealBroken:
             output = None
     if output is None:
         return respond_to_damaged_file(file)
-    name = file_name(document.level, Format(form), annual=document.is_action_plan)
+    name = file_name(document.level, form, annual=document.is_action_plan)
     if not isinstance(output, bytes):
         try:
             with printing_turn():
-                output = output.print(Format(form))[0]
+                output = output.print(form)[0]
         except NotPrinted as error:
             # The category "late" is styled as an error.
             flash(describe_rendering_error(error.trouble, error.said, error.line), "late")
             return redirect(documents.url(), code=303)
-    return serve_document(file, name, Format(form).suffix, output, printed_from)
+    return serve_document(file, name, form.suffix, output, printed_from)
+
+
+def _first_page_of_summary(cycle: str, unit: str, file_id: int) -> Response:
+    with reading() as read:
+        _document, file = readable_content(read, cycle, unit, file_id)
+        documents = load_generated_documents(read.session, cycle, unit, file_id)
+        if documents.state and Format.SUMMARY not in documents.stored_formats:
+            return no_first_page()
+        try:
+            site = composition().settings.printed_site_url
+            source = stored_document_or_manuscript(read.session, file, Format.SUMMARY, site=site, now=read.now)
+        except SealBroken:
+            return no_first_page()
+    return send_first_page(source, lambda: source if isinstance(source, bytes) else source.print(Format.SUMMARY)[0])
 
 
 def _serve_annual_document(cycle: str, unit: str, file_id: int, annual_document: AnnualDocument) -> Response:

@@ -32,7 +32,7 @@ from saanphaen.web.plans.documents.letter_page import readable_letters
 from saanphaen.web.plans.panels.round_query import RoundQuery
 from saanphaen.web.plans.plan_page.page import visible_document
 from saanphaen.web.plans.views import blueprint
-from saanphaen.workflows.core.form_values import rows, text
+from saanphaen.workflows.core.form_values import day, rows, text
 from saanphaen.workflows.organization.bodies import DecisionOutcome
 from saanphaen.workflows.organization.positions.signature_blocks import printed_signature_lines
 from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
@@ -113,7 +113,15 @@ def invitation_letter_panel(read: Reading, task: Task) -> Contribution | None:
     for row in rows(meeting_answers.get("invitations")):
         if name := text(row, "name"):
             invited.setdefault(name, text(row, "sector"))  # A name that is listed twice is invited once.
-    context = {"hides_names": is_partner(document), "count": len(invited), "note": text(meeting_answers, "comment")}
+    context = {
+        "hides_names": is_partner(document),
+        "count": len(invited),
+        "note": text(meeting_answers, "comment"),
+        "day": day(meeting_answers, "meeting_date"),
+        "time": details.time,
+        "place": text(meeting_answers, "place"),
+        "channel": text(meeting_answers, "channel"),
+    }
     load = partial(_letter, read, task, document, details, invited)
     return Contribution("plans/slots/letter.html", context, str(_("Invitation letter")), load)
 

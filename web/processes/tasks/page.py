@@ -35,7 +35,7 @@ from saanphaen.web.core.permissions.visibility import visibility_of_user
 from saanphaen.web.core.task_forms import BoundForm, FormSchemaError, Option
 from saanphaen.web.core.task_forms.record_search import Lookup
 from saanphaen.web.core.task_panels.registry import TaskSubject
-from saanphaen.web.core.task_panels.slots import Contribution, Slots, fill_slots
+from saanphaen.web.core.task_panels.slots import Contribution, Slots, TaskDocument, fill_slots
 from saanphaen.web.core.users.current_user import Capacity, SignedIn
 from saanphaen.web.processes.tasks.assignees import describe_task_holders
 from saanphaen.web.processes.tasks.form_drafts.merging import merge_base_of_form
@@ -282,6 +282,16 @@ class TaskPageView:
     def form_problem(self) -> bool:
         """Whether the stored form cannot be read."""
         return self._form_or_problem[1]
+
+    @property
+    def document(self) -> TaskDocument | None:
+        """The document around which the page is arranged, while the task is open."""
+        return self.slots.document if self.is_open and self.form and not self.slots.request_view else None
+
+    @property
+    def is_compact(self) -> bool:
+        """Whether the page must fit on one screen, so that the task's holder, number and links follow the work."""
+        return self.can_act and self.document is not None
 
     @property
     def explained_choices(self) -> list[Option]:

@@ -20,6 +20,7 @@ class TaskSubmission(Action):
     # The task page sends this. A program that omits it is not asked to confirm a signature or a publication.
     is_from_page = Button(name="check_answers")
     goes_back = Button(name=GO_BACK)
+    is_from_reason_page = Button(name="reason_asked")
     attaches = Button(name="attach_file")  # The user only saves the chosen files with the draft.
     has_omission_reason = Button(name=f"v:{OMISSION_REASON}")
     shown = Code()  # identifies the plan editions that the page displayed

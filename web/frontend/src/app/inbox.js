@@ -21,7 +21,7 @@ export function startInbox(htmx) {
   let takePrefetched = () => null;
   if (window.matchMedia(WIDE).matches) {
     import(pane.dataset.prefetchScript).then(({ prefetchOnHover }) => {
-      takePrefetched = prefetchOnHover("a[data-task-link]:not([aria-current])", paneUrl);
+      takePrefetched = prefetchOnHover("a[data-task-link]:not([aria-current], [data-full-page])", paneUrl);
     }, () => {}); // without it, each click sends its own request
   }
   let loading = 0; // requests of htmx for the pane, whose answers would replace a prefetched task
@@ -57,7 +57,7 @@ export function startInbox(htmx) {
   };
 
   document.addEventListener("click", (event) => {
-    const link = event.target.closest("a[data-task-link]");
+    const link = event.target.closest("a[data-task-link]:not([data-full-page])");
     if (!link || event.metaKey || event.ctrlKey || event.shiftKey || !window.matchMedia(WIDE).matches) return;
     event.preventDefault();
     open(link.closest("[data-task-row]"));

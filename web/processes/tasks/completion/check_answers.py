@@ -14,10 +14,11 @@ from flask.typing import ResponseReturnValue
 
 from saanphaen.engine import Task, TaskNotActive, UnitOfWork
 from saanphaen.web.core.composition import Reading, present_user, reading, transact
-from saanphaen.web.core.forms.confirm_effects import ConfirmationNeeded, confirmed_mark, sent_again, told_effects
+from saanphaen.web.core.forms.confirm_effects import ConfirmationNeeded, confirmed_mark, told_effects
 from saanphaen.web.core.forms.confirm_questions import Questions
 from saanphaen.web.core.task_forms.checks import SURE
 from saanphaen.web.processes.tasks.completion.draft_actions import (
+    carried_inputs,
     rebuild_page,
     save_input,
 )
@@ -77,7 +78,11 @@ def ask_for_confirmation(submitted: SubmittedForm, effects: Effects) -> Response
 
 
 def _needs_confirmation(uow: UnitOfWork, task: Task, outcome: str | None, effects: Effects) -> bool:
-    if confirmed_mark() is not None or (TaskSubmission().is_from_page and is_irreversible(task, outcome)):
+    sent = TaskSubmission()
+    is_confirmed_by_reason = sent.is_from_reason_page and outcome == RETURN
+    if confirmed_mark() is not None or (
+        sent.is_from_page and is_irreversible(task, outcome) and not is_confirmed_by_reason
+    ):
         return True
     is_far_reaching = not effects.can_be_taken_back or SideEffectKind.LATER in effects.counts
     return bool(effects.found) and (is_far_reaching or opens_work_for_others(uow))
@@ -87,10 +92,6 @@ def _render(read: Reading, page: TaskPageView, effects: Effects, questions: Ques
     """Render the page. It carries the submission unchanged, including the mark of the edition that was shown."""
     form = page.form
     outcome = str(form.outcome.value) if form and form.outcome else None
-    # `SURE` is the field with which the user confirms the questions about unusual answers.
-    updated_fields = {SURE: questions.mark, "draft_version": str(page.draft_version), "draft_base": page.draft_base}
-    if form:  # The page carries the files that came with the submission by their answers.
-        updated_fields |= {control.field.name: control.value() for control in form.walk() if control.field.is_upload}
     return render_template(
         "tasks/confirm.html",
         page=page,
@@ -100,5 +101,6 @@ def _render(read: Reading, page: TaskPageView, effects: Effects, questions: Ques
         questions=questions.texts,
         shown=told_effects(read, effects),
         is_final=bool(effects.found) or is_irreversible(page.task, outcome),
-        sent=sent_again(updated_fields),
+        # `SURE` is the field with which the user confirms the questions about unusual answers.
+        sent=carried_inputs(page, {SURE: questions.mark}),
     )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from contextlib import suppress
 
 from flask import render_template
@@ -17,6 +18,7 @@ from saanphaen.engine import (
     TaskList,
 )
 from saanphaen.web.core.composition import Reading, composition, reading, unit_of_work
+from saanphaen.web.core.forms.confirm_effects import sent_again
 from saanphaen.web.core.http.post_redirect_get import keep_page
 from saanphaen.web.core.permissions.visibility import visible_task
 from saanphaen.web.core.task_forms import BoundForm, TaskForm
@@ -97,6 +99,14 @@ def render_task_page(read: Reading, page: TaskPageView, conflict: DraftMerge | N
     """Render a task's page as the response to a submission."""
     keep_page()
     return render_template("tasks/task.html", page=page, task=page.task, draft=None, difference=conflict, now=read.now)
+
+
+def carried_inputs(page: TaskPageView, changed: Mapping[str, str]) -> list[tuple[str, str]]:
+    """Return the submitted inputs for a page that asks one more thing before it sends them again."""
+    updated = {"draft_version": str(page.draft_version), "draft_base": page.draft_base, **changed}
+    if page.form:  # The page carries the files that came with the submission by their answers.
+        updated |= {control.field.name: control.value() for control in page.form.walk() if control.field.is_upload}
+    return sent_again(updated)
 
 
 def _page_with_answers(read: Reading, task_id: str, answers: DraftAnswers, version: int) -> TaskPageView:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import structlog
-from flask import redirect, request
+from flask import redirect, render_template, request
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_login import current_user
@@ -19,8 +21,10 @@ from saanphaen.engine import (
 from saanphaen.web.core.composition import Reading, composition, reading, unit_of_work
 from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
 from saanphaen.web.core.permissions.visibility import visible_task
+from saanphaen.web.core.task_forms import BoundForm, Control
 from saanphaen.web.core.task_forms.descriptions import describe_with_row_numbers
 from saanphaen.web.processes.tasks.completion.draft_actions import (
+    carried_inputs,
     rebuild_page,
     render_task_page,
     save_input,
@@ -71,12 +75,27 @@ def show_errors(submitted: SubmittedForm, raised: DomainError | EngineError | No
     version = save_input(submitted)
     with reading() as read:
         page = rebuild_page(read, submitted.task.id, submitted.bound, version)
+        may_ask = page.document and TaskSubmission().is_from_page and not errors
+        if may_ask and submitted.bound and (remark := submitted.bound.missing_remark):
+            return _ask_for_reason(page, submitted.bound, remark)
         page.blocking_messages = messages
         page.remedy_links = remedy_links(errors)
         if any(isinstance(error, ShownChanged | NewerDraftNotShown) for error in errors):
             page.slots.opened.add("documents")
             page.submitted_editions_token = ""  # The user now sees the current editions.
         return render_task_page(read, page), http_status_for_error(raised) if raised else 422
+
+
+def _ask_for_reason(page: TaskPageView, form: BoundForm, remark: Control) -> ResponseReturnValue:
+    """Render the page that asks only for the reason of a decision on a document."""
+    is_repeated = TaskSubmission().is_from_reason_page
+    asked = replace(remark, needed=True, error=remark.error if is_repeated else "")
+    decision = form.outcome_control
+    # The page's button sends the outcome, so that leaving the page chooses none.
+    own_inputs = [remark.field.name, "reason_asked", *(decision.field.names() if decision else ())]
+    sent = carried_inputs(page, dict.fromkeys(own_inputs, ""))
+    html = render_template("tasks/reason.html", page=page, task=page.task, remark=asked, sent=sent)
+    return html, 422 if is_repeated else 200
 
 
 def show_lost_race(task_id: str) -> ResponseReturnValue:

@@ -19,8 +19,10 @@ from saanphaen.web.processes.tasks.inbox_page.lists import InboxRow
 from saanphaen.web.processes.tasks.inbox_page.ordering import NORMAL_PRIORITY
 from saanphaen.web.processes.tasks.inbox_page.other_positions import offered_position
 from saanphaen.web.processes.tasks.inbox_page.request_notes import RequestNote
+from saanphaen.workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
 
 _ID_PLACEHOLDER: Final = "any-task"  # Replaced with the task's ID in URLs.
+_SIGNING_STEPS: Final = SIGNING_STEP_IDS | {SIGN_INVITATION_STEP, "sign_minutes"}
 
 
 class RowContent(NamedTuple):
@@ -44,6 +46,7 @@ class RowContent(NamedTuple):
     raised_priority: int | None = None
     meeting_day: str = ""
     request: RequestNote | None = None
+    needs_full_page: bool = False  # A letter to be signed is too small in the pane.
 
 
 def make_row_renderer(user: SignedIn, task_list: TaskList, open_id: str, now: dt.datetime) -> Callable[[InboxRow], str]:
@@ -81,6 +84,7 @@ def make_row_renderer(user: SignedIn, task_list: TaskList, open_id: str, now: dt
             due=due,
             due_explanation_url=due_url_template.replace(_ID_PLACEHOLDER, task.id, 1) if task.due_at else "",
             holder=row.holder,
+            needs_full_page=task_list is TaskList.TO_DO and task.element_id in _SIGNING_STEPS,
             request=row.request,
             is_claimed=task_list is not TaskList.WAITING and bool(task.assignee),
             raised_priority=task.priority if task.priority > NORMAL_PRIORITY else None,

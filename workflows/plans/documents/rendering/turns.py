@@ -9,11 +9,23 @@ from __future__ import annotations
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
+from contextvars import ContextVar
 from typing import Final
 
 _changed: Final = threading.Condition()
 _line: Final[list[tuple[int, bool]]] = []
 """Each thread and whether it is urgent. The first has the turn, and the others wait in this order."""
+_skips_line: Final = ContextVar("skips_line", default=False)
+
+
+@contextmanager
+def without_turn() -> Iterator[None]:
+    """Print without waiting for others or delaying them. The caller limits how many threads do so."""
+    token = _skips_line.set(True)
+    try:
+        yield
+    finally:
+        _skips_line.reset(token)
 
 
 @contextmanager
@@ -25,7 +37,7 @@ def printing_turn(*, urgent: bool = False) -> Iterator[None]:
     thread = threading.get_ident()
     with _changed:
         is_nested = bool(_line) and _line[0][0] == thread
-    if is_nested:
+    if is_nested or _skips_line.get():
         yield
         return
     try:
