@@ -18,18 +18,19 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor, fold
 from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.dates import MONTH_NAME
 from saanphaen.workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
 from saanphaen.workflows.data.observations import ObservationOrigin
 from saanphaen.workflows.data.states import VersionKind
+from saanphaen.workflows.imports.readers.values.as_of import AS_OF
 
 T = TypeVar("T")
 _CHUNK_SIZE: Final = 5_000
 _ADVISORY_LOCK_KEY: Final = 5170045
-_MONTH: Final = r"(?:[ก-๎]{1,3}\.[ก-ฮ]\.|[ก-๎]{3,7}(?:คม|ยน|พันธ์))"
 # Matches what a citation adds to a publisher's name, such as "as of ...", a year or "revised".
 _EDITION: Final = re.compile(
-    r"(?<![^ (,])(?:(?:(?:ข้อมูล|สืบค้น|ปรับปรุง|ประมวลผล)(?:ล่าสุด)? ?)?(?:ณ|เมื่อ|as of|updated) ?"
-    rf"(?:วันที่|สิ้น|เดือน|ปี|\d|{_MONTH}|[a-z]+ \d)[^)]*"
+    rf"(?<![^ (,])(?:(?:(?:ข้อมูล|สืบค้น|ปรับปรุง|ประมวลผล)(?:ล่าสุด)? ?)?(?:{AS_OF}|เมื่อ|updated) ?"
+    rf"(?:วันที่|สิ้น|เดือน|ปี|\d|{MONTH_NAME}|[a-z]+ \d)[^)]*"
     r"|(?:(?:ประจำ)?ปี(?:งบประมาณ)? ?)?(?:[พค]\.ศ\. ?)?(?:25|20)\d\d(?:-\d+)?"
     r"|(?:ฉบับ)?(?:ปรับปรุง|แก้ไข|เบื้องต้น)(?: ?ครั้งที่ ?\d+)?|revised|updated|preliminary)(?![^ ),])|[(),]",
     re.IGNORECASE,

@@ -355,20 +355,32 @@ def test_a_progress_sheet_of_another_year_offers_both_and_keeps_its_date(sheet, 
     assert (line.year, str(line.as_of)) == (2027, "2026-12-25")
 
 
-def test_a_date_below_a_progress_sheet_is_used_or_offered_beside_the_title_s_date():
+def test_a_date_below_a_progress_sheet_is_used_unless_the_title_gives_another():
     rows = [("ชื่อโครงการ", "เบิกจ่าย (บาท)"), *ROWS, ("ข้อมูล ณ วันที่ 30 ธ.ค. 70",)]
 
     alone = read(read_progress, YEAR, *rows)
     contradicted = read(read_progress, YEAR, ("ข้อมูล ณ วันที่ 31 มีนาคม 2571",), *rows)
 
     assert ({str(line.as_of) for line in alone.lines}, asked(alone)) == ({"2027-12-30"}, [])
-    assert asked(contradicted) == ["two_progress_periods"]
-    answered = read(read_progress, YEAR, ("ข้อมูล ณ วันที่ 31 มีนาคม 2571",), *rows, answer="2027-12")
-    assert str(answered.lines[0].as_of) == "2027-12-30"
+    assert {line.as_of for line in contradicted.lines} == {None}
+    assert [str(date.day) for date in contradicted.interpretation.dates] == ["2028-03-31", "2027-12-30"]
+
+
+def test_conflicting_dates_are_a_question_if_they_decide_which_sheet_is_the_newest():
+    rows = [("ชื่อโครงการ", "เบิกจ่าย (บาท)"), *ROWS]
+    february = {"ก.พ. 71": rows}
+    content = workbook(("ข้อมูล ณ วันที่ 31 มีนาคม 2571",), *rows, ("ข้อมูล ณ วันที่ 30 ธ.ค. 70",), more=february)
+
+    (question,) = read_progress(content, province="TH-52").interpretation.questions
+
+    assert (question.reason, question.choice.options) == ("two_progress_periods", ("2028-03", "2027-12"))
+    for answer, day, cell in (("2028-03", "2028-03-31", "A1"), ("2027-12", "2028-02-29", "")):
+        reading = read_progress(content, province="TH-52", choices={question.choice.key: answer})
+        assert [(str(date.day), date.source.address) for date in reading.interpretation.dates] == [(day, cell)]
 
 
 @pytest.mark.parametrize(
-    ("title", "sheet", "note", "day", "is_asked"),
+    ("title", "sheet", "note", "day", "conflicts"),
     [
         ("", "Sheet1", "ที่มา: ระบบ GFMIS ณ วันที่ 15 มีนาคม 2571", "2028-03-15", False),
         ("", "Sheet1", "หมายเหตุ : 1. ข้อมูล ณ 15 มีนาคม 2571 ไม่รวมเงินกันปี 2570", "2028-03-15", False),
@@ -377,21 +389,21 @@ def test_a_date_below_a_progress_sheet_is_used_or_offered_beside_the_title_s_dat
         ("", "Sheet1", "หมายเหตุ ณ วันที่ 15 มีนาคม 2571 เวลา 16.30 น.", "2028-03-15", False),
         ("", "Sheet1", "หมายเหตุ: ข้อมูลงบประมาณที่ได้รับจัดสรร ณ วันที่ 1 ตุลาคม 2570", "None", False),
         ("", "มี.ค. 71", "ข้อมูล ณ วันที่ 15 มีนาคม 2571", "2028-03-15", False),
-        ("", "15 มี.ค. 71", "ข้อมูล ณ วันที่ 25 เมษายน 2571", "2028-03-15", True),
+        ("", "15 มี.ค. 71", "ข้อมูล ณ วันที่ 25 เมษายน 2571", "None", True),
         ("ประจำเดือนมีนาคม 2571", "Sheet1", "ข้อมูล ณ วันที่ 5 เมษายน 2571", "2028-03-31", False),
         ("ไตรมาสที่ 4", "Sheet1", "ข้อมูล ณ วันที่ 5 ตุลาคม 2571", "2028-09-30", False),
-        ("ไตรมาสที่ 1", "Sheet1", "ข้อมูล ณ วันที่ 30 มิถุนายน 2571", "2027-12-31", True),
-        ("ไตรมาสที่ 2", "Sheet1", "ข้อมูล ณ วันที่ 30 ธันวาคม 2570", "2028-03-31", True),
-        ("", "มี.ค. 71", "ข้อมูล ณ วันที่ 31 มกราคม 2571", "2028-03-31", True),
+        ("ไตรมาสที่ 1", "Sheet1", "ข้อมูล ณ วันที่ 30 มิถุนายน 2571", "None", True),
+        ("ไตรมาสที่ 2", "Sheet1", "ข้อมูล ณ วันที่ 30 ธันวาคม 2570", "None", True),
+        ("", "มี.ค. 71", "ข้อมูล ณ วันที่ 31 มกราคม 2571", "None", True),
     ],
 )
-def test_a_note_supplies_the_day_but_does_not_replace_a_stated_period(title, sheet, note, day, is_asked):
+def test_a_note_supplies_the_day_but_does_not_replace_a_stated_period(title, sheet, note, day, conflicts):
     rows = [(f"รายงานผลการเบิกจ่าย {title}",), ("ชื่อโครงการ", "เบิกจ่าย (บาท)"), *ROWS, (note,)]
 
     reading = read_progress(workbook(*rows, sheet=sheet), province="TH-52", fiscal_year=2028)
 
     assert {str(line.as_of) for line in reading.lines} == {day}
-    assert asked(reading) == ["two_progress_periods"] * is_asked
+    assert (len(reading.interpretation.dates) > 1, asked(reading)) == (conflicts, [])
 
 
 def test_a_corrected_year_drops_a_date_before_that_year():

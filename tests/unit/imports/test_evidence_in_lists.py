@@ -67,11 +67,17 @@ def test_a_chosen_year_keeps_the_quarter_of_the_name():
 
 
 @pytest.mark.parametrize(
-    ("title", "asked"),
-    [("ปีงบประมาณ 2569 ไตรมาส 1", True), ("ปีงบประมาณ 2568", True), ("ข้อมูล ณ วันที่ 5 เมษายน 2569", False)],
+    ("title", "questions", "days"),
+    [
+        ("ปีงบประมาณ 2569 ไตรมาส 1", [], ["2025-12-31", "2026-03-31"]),
+        ("ปีงบประมาณ 2568", ["two_progress_periods"], ["2025-03-31"]),
+        ("ข้อมูล ณ วันที่ 5 เมษายน 2569", [], ["2026-04-05"]),
+    ],
 )
-def test_a_title_is_compared_with_the_name_of_its_sheet(title, asked):
-    assert reasons(read(read_progress, [title], *PROGRESS, sheet="Q2-2569")) == ["two_progress_periods"] * asked
+def test_a_title_is_compared_with_the_name_of_its_sheet(title, questions, days):
+    found = read(read_progress, [title], *PROGRESS, sheet="Q2-2569")
+
+    assert (reasons(found), [str(date.day) for date in found.interpretation.dates]) == (questions, days)
 
 
 @pytest.mark.parametrize("reader", [read_budget, read_progress])

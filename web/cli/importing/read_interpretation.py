@@ -14,6 +14,8 @@ from flask_babel import gettext as _
 
 from saanphaen.web.cli.importing.choice_options import answer_option, question_lines
 from saanphaen.web.cli.output import print_line, print_table
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.web.core.text.imports.dates import describe_dates
 from saanphaen.web.core.text.imports.doubts import describe_doubt
 from saanphaen.web.core.text.imports.interpretation import choice_label, origin_label, question_text, value_label
 from saanphaen.web.core.text.imports.owners import owner_label
@@ -27,6 +29,7 @@ from saanphaen.workflows.imports.readers.interpretation.model import (
     RowRole,
 )
 from saanphaen.workflows.imports.readers.sheets import column_to_letters, join_truncated
+from saanphaen.workflows.imports.readers.values.figure_dates import agreed_day
 
 
 def show_interpretation(interpretation: Interpretation, kind: str) -> None:
@@ -46,6 +49,11 @@ def show_interpretation(interpretation: Interpretation, kind: str) -> None:
     print_table("", [_("Setting"), _("Read as"), _("Source"), _("Cell"), _("Key for --choose")], rows)
     for line in owner_lines(interpretation, kind):
         print_line(line)
+    if interpretation.dates:
+        day = agreed_day(interpretation.dates)
+        print_line(
+            f"{_('Date of the figures')}: {short_date(day) if day else '–'} · {describe_dates(interpretation.dates)}"
+        )
     counts = Counter(interpretation.roles.values())
     roles = ", ".join(f"{value_label(Aspect.ROW, role, kind)} {counts[role]:,}" for role in RowRole if counts[role])
     print_line(_("Rows of the file: %(roles)s", roles=roles))
@@ -146,6 +154,10 @@ def interpretation_as_json(interpretation: Interpretation, kind: str) -> Mapping
                 "partial": check.is_partial,
             }
             for check in interpretation.checks
+        ],
+        "dates": [
+            {"day": date.day.isoformat(), "source": _source_as_json(date.source), "text": date.text}
+            for date in interpretation.dates
         ],
         "questions": [question_as_json(question, kind) for question in interpretation.questions],
     }

@@ -43,6 +43,7 @@ from saanphaen.workflows.imports.readers.budget_names import CAPITAL, CATEGORIES
 from saanphaen.workflows.imports.readers.cells.editing import values_at, with_values
 from saanphaen.workflows.imports.readers.findings import ReaderFinding
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.interpretation.model import StatedDate
 from saanphaen.workflows.imports.readers.masking import mask_cells
 from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind
 from saanphaen.workflows.imports.readers.sheets import OpenedFile
@@ -63,6 +64,7 @@ class BudgetFile:
     lines: Sequence[BudgetLine]
     findings: Sequence[ReaderFinding]
     unreadable_lines: Sequence[BudgetLine] = ()
+    dates: Sequence[StatedDate] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,7 +88,9 @@ class BudgetReader(TableReader):
     @override
     def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
         reading = read_budget(opened, province=self._unit, fiscal_year=self._year, choices=choices)
-        content = dump(BudgetFile(reading.lines, reading.findings, reading.unreadable_lines))
+        content = dump(
+            BudgetFile(reading.lines, reading.findings, reading.unreadable_lines, reading.interpretation.dates)
+        )
         return ParsedFile(content, reading.interpretation, self.mask(opened, choices), rows=len(reading.lines))
 
     @override

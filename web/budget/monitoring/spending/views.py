@@ -25,7 +25,7 @@ from saanphaen.web.core.composition import Reading, current_access, reading
 from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.http.downloads import download_sheet
 from saanphaen.web.core.http.request_limits import takes_files
-from saanphaen.web.core.inputs import Code, OneOf, Query, SearchText
+from saanphaen.web.core.inputs import Action, Code, OneOf, Parameter, Query, SearchText
 from saanphaen.web.core.pagination import int_cursor
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -76,6 +76,12 @@ class ReportOptions(UploadOptions):
     sheet = SearchText()
     as_of = SearchText()
     money_unit = OneOf(MONEY_UNITS)
+
+
+class ReportAnswers(Action):
+    """The tick with which the user confirms the doubtful figures of a report."""
+
+    confirmed = Parameter(str, default="")
 
 
 class SpendingImporter(Importer):
@@ -133,7 +139,8 @@ class SpendingImporter(Importer):
             "year_number": fiscal_year,
             "spending": page,
             "latest": latest_report(read.session, self.scope, fiscal_year),
-            "notices": [spending_message(code, text) for code, text in file.notices.items()],
+            "notices": [spending_message(code, text) for code, text in file.notices.items() if code not in file.doubts],
+            "doubts": [spending_message(code, text) for code, text in file.doubts.items()],
         }
         return ImportPage("monitoring/spending/preview.html", context)
 
@@ -143,7 +150,7 @@ class SpendingImporter(Importer):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        imports.apply_report(uow, stored)
+        imports.apply_report(uow, stored, is_confirmed=bool(ReportAnswers().confirmed))
 
     @override
     def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:

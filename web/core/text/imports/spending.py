@@ -23,6 +23,7 @@ _MESSAGES: Final[Mapping[str, LazyString]] = {
     "date": _l("The report's date is in the future or before its fiscal year."),
     "typed_date": _l("“%(text)s” is not a date. Type it like 3/7/2569."),
     "no_date": _l("The sheet does not state the date of its figures."),
+    "several_dates": _l("The sheet gives several dates for its figures: %(text)s."),
     "missing_units": _l("The report has no row for: %(text)s."),
     "unknown_units": _l("These rows name no known province or cluster and were skipped: %(text)s."),
     "rounded": _l("The amounts are rounded to %(text)s baht. The original workbook has the exact amounts."),

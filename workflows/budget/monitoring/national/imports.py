@@ -16,6 +16,7 @@ from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.recorded_dates import start_of_fiscal_year, why_not_record_date
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.imports.codec import build, dump, parse
+from saanphaen.workflows.imports.errors import QuestionsOpen
 from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied, require_ready
 from saanphaen.workflows.organization.geography import NATION
@@ -45,6 +46,8 @@ def read_report(
     from saanphaen.workflows.budget.readers.spending.reader import invalid_report_error, read_spending
 
     file = read_spending(content, sheet_name=sheet_name, money_unit=money_unit, as_of=as_of, with_hidden=with_hidden)
+    if days := file.notices.get("several_dates"):
+        raise invalid_report_error("several_dates", days)
     if file.as_of is None or file.fiscal_year is None:
         raise invalid_report_error("no_date")
     year_start = start_of_fiscal_year(to_buddhist_year(file.fiscal_year))
@@ -70,10 +73,12 @@ def load_report_preview(stored: StoredImport) -> tuple[SpendingFile, int, Nation
     return file, to_buddhist_year(file.fiscal_year), NationalReport(0, stored.scope, file.as_of, stored.name, units)
 
 
-def apply_report(uow: UnitOfWork, stored: StoredImport) -> None:
-    """Record a previewed report, unless its figures are already recorded."""
+def apply_report(uow: UnitOfWork, stored: StoredImport, *, is_confirmed: bool = False) -> None:
+    """Record a previewed report, unless its figures are already recorded. Doubtful ones must have been confirmed."""
     require_ready(stored)
     file, year, new_report = load_report_preview(stored)
+    if file.doubts and not is_confirmed:
+        raise QuestionsOpen(keys=list(file.doubts))
     report = record_report(
         uow, new_report.scope, year, new_report.as_of, new_report.units, file_name=stored.name, targets=file.targets
     )

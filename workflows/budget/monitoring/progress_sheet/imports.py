@@ -61,6 +61,7 @@ from saanphaen.workflows.imports.errors import PreviewOutdated
 from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.readers.findings import ReaderFinding
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.interpretation.model import StatedDate
 from saanphaen.workflows.imports.readers.sheets import OpenedFile
 from saanphaen.workflows.imports.reading import TableReader
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied, require_ready
@@ -74,6 +75,7 @@ class SheetFile:
 
     lines: Sequence[ProgressLine]
     findings: Sequence[ReaderFinding]
+    dates: Sequence[StatedDate] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,7 +108,7 @@ class ProgressSheetReader(TableReader):
             reading = read_year_list(
                 opened, province=unit, members=provinces_overlapping(unit), fiscal_year=year, choices=choices
             )
-        content = dump(SheetFile(reading.lines, reading.findings))
+        content = dump(SheetFile(reading.lines, reading.findings, reading.interpretation.dates))
         return ParsedFile(content, reading.interpretation, self.mask(opened, choices), rows=len(reading.lines))
 
     @override
@@ -145,17 +147,18 @@ def lock_scope(uow: UnitOfWork, scope: str) -> None:
 def why_not_import_sheet(preview: SheetPreview, today: dt.date) -> DomainError | None:
     """Return why a sheet cannot be imported with the date that the planner has given it."""
     after = [start_of_fiscal_year(preview.fiscal_year)] if preview.has_figures else []
-    return why_not_record_date(preview.answers.as_of, today, *after, field="as_of")
+    day = preview.answers.as_of
+    return why_not_record_date(day, today, *after, field="as_of") if day else None
 
 
 def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: PreviewAnswers) -> SheetRecord:
-    """Import a previewed sheet. Doubtful figures must have been confirmed."""
+    """Import a previewed sheet. It must have a date, and its doubtful figures must have been confirmed."""
     lock_scope(uow, stored.scope)
     require_ready(stored)
     preview = build_sheet_preview(uow.session, stored, answers)
     if refusal := why_not_import_sheet(preview, day_of(uow.now)):
         raise refusal
-    if not preview.lines or preview.is_unseen or preview.is_unconfirmed:
+    if not (preview.lines and answers.as_of) or preview.is_unseen or preview.is_unconfirmed:
         raise PreviewOutdated(target=True)
     year = _add_projects(uow, preview)
     targets = RowTargets(uow.session, year.id)
@@ -192,7 +195,7 @@ def _add_projects(uow: UnitOfWork, preview: SheetPreview) -> BudgetYear:
             results[key] = (ScreeningOutcome(line.result), supported)
         else:
             results[key] = None
-    set_screening(uow, year.id, results, on=preview.answers.as_of)
+    set_screening(uow, year.id, results, on=preview.as_of)
     return year
 
 
@@ -210,7 +213,7 @@ def _record_rows(
     Nothing is stored if the whole sheet is a repetition. Otherwise its repeated rows are stored too, so that they
     survive the undo of another import.
     """
-    as_of = preview.answers.as_of
+    as_of = preview.as_of
     blank = NewStatement(StatementKind.SPENDING, as_of, (), file_name=stored.name, file_sha256=stored.sha256 or "")
     earlier = list(preview.earlier_rows(targets, matched))
     latest = [SheetRow(key, preview.day(key), line, matched.get(key)) for key, line in preview.lines.items()]

@@ -49,7 +49,7 @@ _SUSPICIOUS_FACTOR: Final = 10
 class PreviewAnswers:
     """The choices that the planner makes on the preview page."""
 
-    as_of: dt.date
+    as_of: dt.date | None  # None until the file or the planner has given the date of the figures.
     rows: Mapping[str, str] = field(default_factory=dict)  # a target's key, NEW, SKIP or UNASSIGNED by row key
     updates_budget: bool = False
     confirmed: str = ""  # The `fingerprint` of the doubtful figures that the planner has confirmed.
@@ -98,6 +98,8 @@ class SheetPreview:
         self.unit = unit
         self.fiscal_year = fiscal_year
         self.answers = answers
+        # Without a date, the preview shows the figures as the newest ones. They cannot be imported yet.
+        self.as_of = answers.as_of or dt.date.max
         self.year = find_year(session, unit, fiscal_year)
         self.targets = RowTargets(session, self.year.id if self.year else None)
         # A year that comes from an action plan takes no new projects from a sheet.
@@ -118,7 +120,7 @@ class SheetPreview:
         for key, line in rows.items():
             older_date = line.as_of if line.as_of and newest and line.as_of < newest else None
             self._classify_row(
-                key, replace(line, as_of=min(older_date or answers.as_of, answers.as_of)), is_old=bool(older_date)
+                key, replace(line, as_of=min(older_date or self.as_of, self.as_of)), is_old=bool(older_date)
             )
         self.outdated = self._find_outdated_rows()
 
@@ -204,7 +206,7 @@ class SheetPreview:
                     paid=0,
                 )
                 lines.append(AssignedLine(line, dict.fromkeys(activity_ids.get(key, ()), Portion(0)), 0, {}))
-        return SpendingSheet(LedgerStatement(id=statement_id, as_of=self.answers.as_of, is_partial=True), lines)
+        return SpendingSheet(LedgerStatement(id=statement_id, as_of=self.as_of, is_partial=True), lines)
 
     @property
     def effect(self) -> str:
@@ -213,13 +215,13 @@ class SheetPreview:
         budgets = {target.key: amount for target, amount in self.differing_budgets.items()}
         parts: list[object] = [list(self.lines), list(self.new), targets, budgets, sorted(self.history_rows)]
         if self.targets.balances.year_end:  # The date decides what is carried over and what lapses.
-            parts.append(self.answers.as_of)
+            parts.append(self.as_of)
         return digest(repr(tuple(parts)))
 
     @property
     def is_after_carry_over(self) -> bool:
         """Whether the sheet is dated after the last day for paying carried money."""
-        return self.targets.balances.is_after_carry_over(self.answers.as_of)
+        return self.answers.as_of is not None and self.targets.balances.is_after_carry_over(self.as_of)
 
     @property
     def is_unconfirmed(self) -> bool:
@@ -244,11 +246,11 @@ class SheetPreview:
                 is_decided = key in self.lines or key in self.unmatched
                 target = matched.get(key) if is_decided else targets.find(key, line)
                 if line.has_figures and (key in self.lines or (target and taken.isdisjoint(target.activities))):
-                    yield SheetRow(key, min(day, self.answers.as_of), line, target)
+                    yield SheetRow(key, min(day, self.as_of), line, target)
 
     def day(self, key: str) -> dt.date:
         """Return the date of a row's figures."""
-        return self.lines[key].as_of or self.answers.as_of
+        return self.lines[key].as_of or self.as_of
 
     def by_target(self) -> dict[RowTarget, list[ProgressLine]]:
         """Return the matched rows by target, without the outdated rows."""
@@ -369,7 +371,7 @@ class SheetPreview:
         return recorded
 
     def _find_doubts(self, target: RowTarget | None, lines: Sequence[ProgressLine]) -> Iterator[DoubtfulFigure]:
-        recorded = self._ledger_position(target, lines[0].as_of or self.answers.as_of)
+        recorded = self._ledger_position(target, lines[0].as_of or self.as_of)
         paid = sum_known_amounts(*(line.paid for line in lines))
         sheet_budget = sum_known_amounts(*map(received_budget, lines))
         spent = (paid or 0) + sum(line.unpaid or 0 for line in lines)

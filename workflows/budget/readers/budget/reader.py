@@ -120,6 +120,8 @@ class _BudgetReader:
         )
         skipped = unless_included(skipped, interpreter.user_choices)
         lines = [line for line in self._lines if line.at.sheet not in skipped]
+        sheets = {line.at.sheet for line in lines}
+        interpreter.dates = [date for date in interpreter.dates if date.source.sheet in sheets]
         baht = to_baht(sum(line.amount for line in lines))
         interpreter.checks = [replace(check, is_partial=check.read != baht) for check in interpreter.checks]
         findings = list(dict.fromkeys(without_sheets(self._findings, skipped)))
@@ -167,6 +169,7 @@ class _BudgetReader:
         from saanphaen.workflows.budget.readers.budget.outline import assign_roles, subtotal_checks
         from saanphaen.workflows.budget.readers.unit_codes import rows_of_other_units
 
+        self._interpreter.dates += rows.dates
         entries = rows.entries()
         assign_roles(entries, rows.guesses, rows.scale)
         left_out = self._of_other_owners(rows, entries)

@@ -28,6 +28,7 @@ from saanphaen.workflows.imports.readers.owners.names import column_of_provinces
 from saanphaen.workflows.imports.readers.sheets import format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_amount, read_number
+from saanphaen.workflows.imports.readers.values.figure_dates import days_of_figures, stated_date_in
 from saanphaen.workflows.imports.readers.values.years import short_year_of_sheet, split_years
 from saanphaen.workflows.imports.readers.vocabulary import budget_headings
 from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses
@@ -73,6 +74,7 @@ class TableRows:
         self.money = self._decide_money(money)
         notes = [*titles_of(table), *zip(self._rows.notes, self._rows.note_cells, strict=True)]
         self._scales = decide_scales(self.money, self._cells, unit_clues(notes), table.key_suffix, self.guesses)
+        self.dates = [stated_date_in(title, day) for title in titles_of(table) for day in days_of_figures(title.text)]
         self.scale = max(self._scales.values(), default=1)
         self.unit_column = self._find_unit_column()
 

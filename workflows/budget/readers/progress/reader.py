@@ -14,7 +14,7 @@ from typing import Final
 from saanphaen.workflows.budget.readers.progress.extra_columns import Marks, mark_columns, read_optional_columns
 from saanphaen.workflows.budget.readers.progress.figures import COMPLETE
 from saanphaen.workflows.budget.readers.progress.headings import ACCOUNT, MARKS, TABLE_KIND, field_of
-from saanphaen.workflows.budget.readers.progress.records import ProgressLine, latest_lines
+from saanphaen.workflows.budget.readers.progress.records import ProgressLine, latest_lines, newest_line
 from saanphaen.workflows.budget.readers.progress.rows import TableRows, is_summary
 from saanphaen.workflows.core.money import to_baht
 from saanphaen.workflows.imports.readers.account.model import Fate
@@ -59,8 +59,13 @@ def read_progress(
     def read(opened: OpenedFile, interpreter: Interpreter) -> Reading[ProgressLine]:
         lines: list[ProgressLine] = []
         findings: list[ReaderFinding] = []
-        for table in (table for sheet in opened.sheets for table in sheet_tables(sheet, interpreter, TABLE_KIND)):
-            lines += TableRows(table, interpreter, findings, fiscal_year).lines(province)
+        tables = [table for sheet in opened.sheets for table in sheet_tables(sheet, interpreter, TABLE_KIND)]
+        table_of: dict[RowLocation, TableRows] = {}
+        for table in tables:
+            rows = TableRows(table, interpreter, findings, fiscal_year, is_only_table=len(tables) == 1)
+            table_lines = rows.lines(province)
+            lines += table_lines
+            table_of |= {line.at: rows for line in table_lines}
             if (title_units := units_in_title(" ".join(table.title_texts)[:1000])) and province not in title_units:
                 findings.append(
                     ReaderFinding(code=Code.OTHER_PROVINCE, kind="title", text=thai_area_name(min(title_units)))
@@ -75,6 +80,8 @@ def read_progress(
         findings += [unused_row(place, [name]) for place, name in summaries.items()]
         lines = [line for line in lines if line.at not in summaries]
         findings = [*dict.fromkeys(without_sheets(findings, skipped)), *_find_anomalies(lines)]
+        if newest := newest_line(lines, fiscal_year):
+            interpreter.dates += table_of[newest.at].dates_of(newest)
         latest = latest_lines(lines)
         baht = to_baht(sum(line.allotted or 0 for line in latest))
         return Reading(lines, findings, baht, unreadable_amounts=sum(line.has_unreadable_budget for line in latest))

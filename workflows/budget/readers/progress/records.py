@@ -105,6 +105,12 @@ def latest_lines(lines: Iterable[ProgressLine]) -> list[ProgressLine]:
     return [line for project_periods in periods.values() for line in _latest_rows(list(project_periods.values()))]
 
 
+def newest_line(lines: Sequence[ProgressLine], fiscal_year: int | None) -> ProgressLine | None:
+    """Return the row whose date is that of the file: the latest one with figures of a fiscal year (C.E.)."""
+    of_year = (line for line in lines if fiscal_year is None or line.year in (None, fiscal_year))
+    return max(of_year, key=lambda line: (line.has_figures, line.as_of or dt.date.min), default=None)
+
+
 def earlier_periods(lines: Sequence[ProgressLine]) -> dict[dt.date, list[ProgressLine]]:
     """Return the dated rows that a later period of the same file updates, by date in ascending order."""
     newest = {plain_heading(line.code) or line.identity: line.as_of or dt.date.min for line in latest_lines(lines)}

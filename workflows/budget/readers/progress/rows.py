@@ -47,13 +47,14 @@ from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, Ro
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
-from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole, StatedDate
 from saanphaen.workflows.imports.readers.owners.names import column_of_budget_units, column_of_provinces, owner_headings
 from saanphaen.workflows.imports.readers.owners.selection import OwnedRow, OwnerSelection, with_members
 from saanphaen.workflows.imports.readers.tables import SheetTable
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 from saanphaen.workflows.imports.readers.values.date_order import month_first_columns
 from saanphaen.workflows.imports.readers.values.dates import read_date_cell
+from saanphaen.workflows.imports.readers.values.figure_dates import stated_date_in
 from saanphaen.workflows.imports.readers.values.office_headings import office_in_title
 from saanphaen.workflows.imports.readers.values.years import read_year
 from saanphaen.workflows.plans.content.project_reader.headings import parse_group_heading
@@ -92,7 +93,13 @@ class TableRows:
     """Reads the rows of one table. `target_year` is the fiscal year (C.E.) of the import, if known."""
 
     def __init__(
-        self, table: SheetTable, interpreter: Interpreter, findings: list[ReaderFinding], target_year: int | None
+        self,
+        table: SheetTable,
+        interpreter: Interpreter,
+        findings: list[ReaderFinding],
+        target_year: int | None,
+        *,
+        is_only_table: bool,
     ) -> None:
         self._interpreter = interpreter
         self._findings = findings
@@ -125,8 +132,10 @@ class TableRows:
         months = [date_range.last for row in self._cells if month_columns and (date_range := self._month(row))]
         # GFMIS writes October to December with the fiscal year, and offices with the calendar year.
         years = years or {last_day.year for last_day in months if last_day.month < FIRST_FISCAL_MONTH}
-        period = periods.table_period(self._guesses, self._figures.columns[headings.PAID], notes, years, target_year)
-        self._year, self._day, self._stated_month = period
+        period = periods.table_period(
+            self._guesses, self._figures.columns[headings.PAID], notes, years, target_year, is_only_table=is_only_table
+        )
+        self._year, self._day, self._stated_month, self._dates = period
         self._has_years = self._year in years
 
     def lines(self, province: str) -> list[ProgressLine]:
@@ -160,6 +169,15 @@ class TableRows:
         if not all(line.unit for line in lines):
             self._report_offices_in_titles()
         return self._cumulative(self._apply_section_periods(self._without_other_units(lines, province)))
+
+    def dates_of(self, line: ProgressLine) -> Sequence[StatedDate]:
+        """Return the cells that date a row: its own month or quarter, or else those of the table."""
+        if line.as_of is None or line.as_of == self._day:
+            return self._dates
+        cells = next(row for row in self._cells if row.at == line.at)
+        column = next((at for name in ("month", "quarter") for at in self._columns[name] if at in cells.texts), None)
+        text = "" if column is None else cells.texts[column]
+        return [stated_date_in((text, CellRef(line.at.sheet, line.at.row, column)), line.as_of)]
 
     def _report_offices_in_titles(self) -> None:
         """Report each title that names an office. Rows do not inherit it, because it may only have compiled them."""

@@ -20,13 +20,14 @@ from typing import Final
 from saanphaen.workflows.core.fiscal_years import common_fiscal_year, fiscal_month, fiscal_year_of_month, to_common_year
 from saanphaen.workflows.core.numbers import format_trimmed
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.core.typed_values.dates import month_number, read_date
+from saanphaen.workflows.core.typed_values.dates import month_number
 from saanphaen.workflows.core.typed_values.numbers import PLAIN_UNIT_WORD
 from saanphaen.workflows.imports.readers.budget_names import units_named
 from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
 from saanphaen.workflows.imports.readers.tables import plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import named_scale
+from saanphaen.workflows.imports.readers.values.figure_dates import days_of_figures
 
 AMOUNTS: Final = ("budget", "committed", "paid")
 # The number of rows at the top and bottom of a sheet that are searched for titles, headings and footnotes.
@@ -45,9 +46,6 @@ _HEADINGS: Final = {
     "name": "^(?:ชื่อ)?(?:จังหวัด|กลุ่มจังหวัด|หน่วยงาน)",
 }
 _CENTRAL: Final = re.compile("ส่วนกลางจัดสรร|ถือจ่าย")
-_AS_OF: Final = re.compile(r"(?:ถึง|ณ|\d [-–]) ?(?:วันที่)? ?(\d{1,2} ?\D{3,22}\d{2,4}|[\d/.-]{6,10})")
-# Matches "printed on", whose date must not be taken for the date of the figures.
-_PRINTED: Final = re.compile("(?:พิมพ์|เรียก|ออก|จัดทำ)(?:รายงาน|ข้อมูล)? ?ณ")
 _PARTIAL: Final = re.compile("(?:เบิก|ใช้)จ่าย(?:เงิน|งบประมาณ|งบ|รายจ่าย| )*(?:(?P<carried>กันไว้)|ลงทุน(?! ?(?:และ|ร้อยละ)))")
 _YEAR: Final = re.compile(r"ปี(?:งบประมาณ)? ?(?:พ\. ?ศ\.)? ?(2[56]\d\d)")
 # Matches a footnote's "spending (or payment) target for", its month and year, and the text that follows.
@@ -86,9 +84,9 @@ class SpendingTable:
         return bool(part and (part["carried"] or ("capital", "paid") not in self.amounts))
 
     @property
-    def as_of(self) -> dt.date | None:
-        """The date of the figures, which is earlier than the date of printing."""
-        return _stated_date(self.text)
+    def days(self) -> list[dt.date]:
+        """The dates that the titles and footnotes give for the figures, in ascending order."""
+        return sorted({day for line in self.text.splitlines() for day in days_of_figures(line)})
 
     def fiscal_year(self, day: dt.date | None) -> int | None:
         """Return the stated fiscal year in the Common Era, or else that of `day`."""
@@ -104,7 +102,7 @@ class SpendingTable:
     def source_cells(self) -> dict[str, str]:
         """Return the addresses of the stated date, year and unit, and of each heading, such as `capital_paid`."""
         cells = {
-            "as_of": self._cell_stating(_stated_date),
+            "as_of": self._cell_stating(days_of_figures),
             "fiscal_year": self._cell_stating(_YEAR.search),
             "money_unit": self._cell_stating(named_scale),
         }
@@ -220,10 +218,6 @@ def _spread_group_headings(uppers: Sequence[str], lowers: Sequence[str]) -> list
             for column in group.values():
                 spread[column] = name
     return spread
-
-
-def _stated_date(text: str) -> dt.date | None:
-    return next(filter(None, map(read_date, _AS_OF.findall(_PRINTED.sub("", text)))), None)
 
 
 def _heading(value: Value) -> str:

@@ -20,6 +20,7 @@ from saanphaen.workflows.budget.readers.spending.layout import (
     is_central,
     stated_targets,
 )
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.money import MAX_SATANG, SATANG_PER_BAHT, format_whole_baht
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.core.typed_values.dates import read_date
@@ -69,6 +70,11 @@ class SpendingFile:
     cells: dict[str, str] = field(default_factory=dict)
     chosen: list[str] = field(default_factory=list)
 
+    @property
+    def doubts(self) -> dict[str, str]:
+        """The notices that put amounts in doubt, so that the user must confirm them."""
+        return {code: text for code, text in self.notices.items() if code in ("odd_number", "no_scale")}
+
 
 def invalid_report_error(problem: str, text: str = "") -> FileUnreadable:
     """Return the error for a report that cannot be used."""
@@ -107,8 +113,8 @@ def read_spending(
         raise invalid_report_error("central" if any(map(is_central, chosen)) else "no_sheet")
     if not (tables := [table for table in tables if not table.is_partial]):
         raise invalid_report_error("partial")
-    newest = max(table.as_of or dt.date.min for table in tables)
-    readings = [_read_table(table, money_unit, day) for table in tables if (table.as_of or dt.date.min) == newest]
+    newest = max(table.days[-1:] for table in tables)
+    readings = [_read_table(table, money_unit, day) for table in tables if table.days[-1:] == newest]
     report = max(readings, key=lambda reading: len(reading.lines))
     totals = {line.unit: line.amounts["all"] for line in report.lines}
     if any(totals.get(line.unit) != line.amounts["all"] for reading in readings for line in reading.lines):
@@ -126,7 +132,8 @@ def read_spending(
 
 
 def _read_table(table: SpendingTable, money_unit: str | None, day: dt.date | None) -> SpendingFile:
-    as_of = day or table.as_of
+    days = table.days
+    as_of = day or (days[0] if len(days) == 1 else None)
     rows = [row for row in table.rows if _has_figures(table, row)]
     largest = max((read_number(row.cell(table.amounts["all", "budget"])) or 0 for row in rows), default=0)
     known_scale = MONEY_UNITS[money_unit] if money_unit else table.scale
@@ -169,7 +176,12 @@ def _read_table(table: SpendingTable, money_unit: str | None, day: dt.date | Non
         ("no_split", any(not {"current", "capital"} <= line.amounts.keys() for line in lines.values()), ""),
         ("no_total", not totals, ""),
         ("no_scale", not known_scale, f"{scale:,}"),
-        ("no_date", not as_of, ""),
+        ("no_date", not (as_of or days), ""),
+        (
+            "several_dates",
+            not as_of and days,
+            ", ".join(f"{day.day}/{day.month}/{to_buddhist_year(day.year)}" for day in days),
+        ),
     )
     active_notices = {code: text for code, applies, text in notices if applies}
     return SpendingFile(

@@ -29,6 +29,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.imports.readers.values.outliers import find_outliers
 
 # Thai and English words for rates, means and ranks, which cannot be added.
@@ -85,11 +86,12 @@ def check_values(lines: Sequence[IndicatorLine], interpreter: Interpreter) -> li
 
 def _jump(line: IndicatorLine, figures: Sequence[ValueCell], index: int) -> ReaderFinding:
     figure = figures[index]
+    place = line.place or (thai_area_name(line.area) if line.area else "")
     nearby = figures[max(0, index - _QUOTED_NEIGHBOURS) : index + _QUOTED_NEIGHBOURS + 1]
     return replace(
         _finding(Code.JUMP, figure, figure.value or Decimal(0)),
         cell=CellRef(figure.at.sheet, figure.at.row, figure.column),
-        quote=quote_figures(line.place or line.label or "", (neighbour.value for neighbour in nearby)),
+        quote=quote_figures(f"{place} {line.label or ''}", (neighbour.value for neighbour in nearby)),
     )
 
 

@@ -43,6 +43,7 @@ from saanphaen.workflows.imports.readers.non_data_rows import is_note
 from saanphaen.workflows.imports.readers.sheets import normalize_full_width
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 from saanphaen.workflows.imports.readers.values.areas import PROVINCE, is_province
+from saanphaen.workflows.imports.readers.values.as_of import AS_OF
 from saanphaen.workflows.imports.readers.values.office_headings import is_office
 
 _UNITS: Final = (
@@ -77,7 +78,7 @@ _FOOTNOTE_MARK: Final = re.compile(
 _TABLE_NUMBER: Final = re.compile(
     r"(?:ตาราง(?:ที่)?|table|ตัวชี้วัด(?=ที่| ?[:\d])(?:ที่)?) ?[\d.-]* ?:? ?(?:แสดง)?", re.IGNORECASE
 )
-_AS_OF: Final = re.compile(r"(?:ข้อมูล ?ณ|(?<![ก-๙])ณ (?:วันที่|สิ้น|เดือน|\d)|ตั้งแต่ต้นปี|as of ).*", re.IGNORECASE)
+_AS_OF: Final = re.compile(rf"(?:{AS_OF}|ตั้งแต่ต้นปี).*")
 _EDITION: Final = re.compile(
     r"(?:ผล|การ|ข้อมูล)*(?:พยากรณ์|คาดการณ์|ประมาณการ|ปรับปรุง|ครั้งที่|รอบที่|รอบ(?=เดือน|ไตรมาส)|เผยแพร่|ประกาศ|จัดทำ|ประมวลผล|พิมพ์|ฉบับ"
     r"|(?:สำรวจ|รายงาน)?เมื่อ|\b(?:updated?|revised|forecast|released?|published|round|edition)\b)"

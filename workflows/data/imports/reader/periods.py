@@ -14,6 +14,7 @@ from typing import Final, NamedTuple
 from saanphaen.workflows.core.fiscal_years import FIRST_FISCAL_MONTH, calendar_year_of_month, fiscal_year_of_month
 from saanphaen.workflows.core.thai import MONTHS, canonical
 from saanphaen.workflows.core.typed_values.dates import MONTH_NAME, month_number, read_date
+from saanphaen.workflows.imports.readers.values.as_of import AS_OF
 from saanphaen.workflows.imports.readers.values.years import YEAR_PREFIX, read_year_cell, split_years
 
 FISCAL: Final = re.compile(r"ปีงบ|fiscal|budget.?year|\bfy", re.IGNORECASE)
@@ -46,7 +47,7 @@ _SPAN: Final = re.compile(
     re.IGNORECASE,
 )
 _DATE_WORDS: Final = re.compile(rf"ตั้งแต่|ระหว่าง|ช่วง|วันที่|ถึง|{YEAR_PREFIX}|\b(?:from|to)\b", re.IGNORECASE)
-_AS_OF: Final = re.compile(r"\((?:(?:ข้อมูล ?)?ณ|as of) [^()]{1,40}\)$", re.IGNORECASE)
+_AS_OF: Final = re.compile(rf"\({AS_OF}[^()]{{1,40}}\)$")
 
 
 class Frequency(StrEnum):

@@ -27,6 +27,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import (
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.sheets import format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.values.as_of import AS_OF, ISSUED_ON
 from saanphaen.workflows.imports.readers.values.dates import read_date_cell
 from saanphaen.workflows.imports.readers.values.holiday_dates import (
     has_days,
@@ -39,7 +40,7 @@ from saanphaen.workflows.imports.readers.values.years import read_year_cell, spl
 _TITLE: Final = re.compile("วันหยุด|^ประกาศ|ปฏิทิน|holiday|calendar", re.IGNORECASE)
 _FISCAL: Final = re.compile(r"ปีงบ|\bfy|fiscal", re.IGNORECASE)
 # The date or number of the announcement itself, which must not be read as a holiday's date.
-_ISSUE_DATE_OR_NUMBER: Final = re.compile(r"(?:ณ|เมื่อ|ลง) ?วันที่.*|ที่ ?\d+/\d{4}")
+_ISSUE_DATE_OR_NUMBER: Final = re.compile(rf"(?:{AS_OF} ?วันที่|{ISSUED_ON}).*|ที่ ?\d+/\d{{4}}")
 # A name after the Thai word for "province" or "region".
 _AREA: Final = re.compile(r"(?=(?:จังหวัด|จ\.) ?([ก-๎]{3,20})|(ภาค[ก-๎]{3,20}))")
 # "Except", "border", "upper" or "lower": the title means only a part of the area that it names.

@@ -32,9 +32,7 @@ def quote_clues(clues: Iterable[Clue]) -> str:
     first_by_value: dict[str, Clue] = {}
     for clue in clues:
         first_by_value.setdefault(clue.value, clue)
-    quotes = dict.fromkeys(
-        f"{clue.source.address} “{_shortened(clue.text)}”".strip() for clue in first_by_value.values()
-    )
+    quotes = dict.fromkeys(f"{clue.source.address} “{quotable(clue.text)}”".strip() for clue in first_by_value.values())
     return "; ".join([*quotes][:_MAX_QUOTED_CLUES])
 
 
@@ -44,7 +42,7 @@ def join_quotes(quotes: Collection[tuple[str | None, str]]) -> str:
     return "; ".join(f"{sheet}: {quote}" if sheet and has_several_sheets else quote for sheet, quote in quotes)
 
 
-def _shortened(text: str) -> str:
+def quotable(text: str) -> str:
     """Cut the middle from a long text, because a title has its subject at the start and its year at the end.
 
     A text with a phone or ID number is not quoted.

@@ -28,6 +28,7 @@ from saanphaen.workflows.imports.readers.interpretation.model import (
     InterpretationQuestion,
     OwnerGroup,
     RowRole,
+    StatedDate,
     TableLayout,
 )
 from saanphaen.workflows.imports.readers.tables import SheetTable
@@ -45,6 +46,7 @@ class Interpreter:
         """The keys of the columns that the reader understands and leaves out, such as an earlier month's payments."""
         self.roles: dict[RowLocation, RowRole] = {}
         self.checks: list[Check] = []
+        self.dates: list[StatedDate] = []
         self.owner_groups: dict[tuple[str | None, str], OwnerGroup] = {}  # by sheet and key
         self.alternating_columns: list[tuple[CellRef, CellRef]] = []
         self.listed_owners: set[str] = set()
@@ -137,6 +139,7 @@ class Interpreter:
             ],
             choices=list(self._choices.values()),
             roles=self.roles,
+            dates=self.dates,
             checks=self.checks,
             questions=[
                 replace(question, facts={**question.facts, "clues": join_quotes(self._quotes[key])})

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
@@ -81,6 +82,15 @@ class InterpretationQuestion:
     def differing_outcomes(self) -> Mapping[str, InterpretationOutcome]:
         """The outcomes, unless all options give the same one."""
         return {} if len(self.outcomes) > 1 and len(set(self.outcomes.values())) == 1 else self.outcomes
+
+
+@dataclass(frozen=True, slots=True)
+class StatedDate:
+    """A date that a file gives for its figures, with its cell and the text of that cell."""
+
+    day: dt.date
+    source: CellRef
+    text: str
 
 
 class OwnerMatch(IntEnum):
@@ -163,6 +173,8 @@ class Interpretation:
     owners: Sequence[RowOwner] = ()
     account: Sequence[AccountColumn] = ()
     """The columns of numbers. Only lists of money and statistics have an account."""
+    dates: Sequence[StatedDate] = ()
+    """The dates of the newest figures in a budget file or a progress sheet. If they differ, none of them counts."""
     checks: Sequence[Check] = ()
     questions: Sequence[InterpretationQuestion] = ()
     outcome: InterpretationOutcome = field(default_factory=lambda: InterpretationOutcome(0))

@@ -7,6 +7,7 @@ from typing import Final
 
 from saanphaen.workflows.core.thai import canonical, tidy
 from saanphaen.workflows.imports.readers.values.areas import is_province
+from saanphaen.workflows.imports.readers.values.as_of import AS_OF
 
 _OFFICE: Final = re.compile(
     r"(?:สำนัก|สนง|ที่ทำการ|ที่ว่าการ|กลุ่ม|ฝ่าย|กอง|ศูนย์|อำเภอ|อ\.|จังหวัด|เทศบาล|องค์การ|องค์กร|อบจ|อบต|โรงพยาบาล|รพ|วิทยาลัย"
@@ -17,7 +18,7 @@ _OFFICE_LABEL: Final = re.compile(
     r"^(?:หน่วยงาน|ส่วนราชการ|สังกัด|ชื่อหน่วยงาน)\s*[:：]?\s+|^(?:หน่วยงาน|ส่วนราชการ|สังกัด)\s*[:：]\s*"
 )
 _HEADCOUNT: Final = re.compile(r"\s*(?:\(\s*)?(?:จำนวน|รวม)?\s*[\d๐-๙]+\s*(?:คน|ราย|อัตรา)\s*\)?$")
-_AFTER_OFFICE: Final = re.compile(r"\s*\(?(?:ประจำปี|ประจำเดือน|ปีงบ|ปี (?=พ\.|\d)|พ\.ศ\.|(?:ข้อมูล )?ณ (?:วันที่|\d)).*")
+_AFTER_OFFICE: Final = re.compile(rf"\s*\(?(?:ประจำปี|ประจำเดือน|ปีงบ|ปี (?=พ\.|\d)|พ\.ศ\.|{AS_OF}).*")
 _WITHIN_TITLE: Final = re.compile(
     r"(?:สำนักงาน|สนง\.|ที่ทำการ|ที่ว่าการ|เทศบาล|องค์การบริหาร|อบ[จต]\.|โรงพยาบาล|โรงเรียน|(?:มหา)?วิทยาลัย|แขวงทางหลวง)\S.*"
 )
