@@ -100,6 +100,13 @@ def command() -> None:
     callback=_parse_answers,
     help="Row or heading N is the project or chapter ID of the plan. N=new adds it, and all=new adds all the others.",
 )
+@click.option(
+    "--keep",
+    multiple=True,
+    metavar="CODE=VERSION",
+    callback=_parse_answers,
+    help="Which version stays of the conflicting paragraph reported under CODE: plan, file or both.",
+)
 @choice_options
 @heading_option
 @_json_option
@@ -112,6 +119,7 @@ def import_(
     dry_run: bool,
     confirm: tuple[str, ...],
     same: Mapping[str, str],
+    keep: Mapping[str, str],
     as_json: bool,
     language: str | None,
     choices: Choices,
@@ -124,6 +132,7 @@ def import_(
     that only resembles a known name is left as written unless you accept the match with --confirm.
 
     If a new item resembles one that the file lacks, nothing is imported until --same says whether they are the same.
+    Likewise, --keep decides about a paragraph that has changed in both the plan and the document.
 
     If part of the file cannot be imported, the rest is imported and the exit status is 1.
     """
@@ -137,9 +146,9 @@ def import_(
         content = load_file(file)
         proposal: ListImportProposal | TextProposal
         if kind == "text" or (kind is None and is_document(content, file.name)):
-            proposal = _import_text(content, file, plan, levels, dry_run=dry_run)
-            questions = []
-            print_text_import(plan, proposal, is_applied=not dry_run, as_json=as_json)
+            proposal = _import_text(content, file, plan, levels, same=same, keep=keep, dry_run=dry_run)
+            questions = list(content_pairs.chapter_questions(proposal))
+            print_text_import(plan, proposal, questions, is_applied=not (dry_run or questions), as_json=as_json)
         else:
             proposal = _import_list(
                 content, file, plan, kind, confirm=confirm, same=same, choices=choices, dry_run=dry_run
@@ -336,9 +345,19 @@ def _report_render_error(version: str, error: NotPrinted) -> None:
     click.echo(f"{version}: {error.message}" if version else error.message, err=True)
 
 
-def _import_text(content: bytes, file: Path, plan: str, levels: dict[int, int], *, dry_run: bool) -> TextProposal:
+def _import_text(
+    content: bytes,
+    file: Path,
+    plan: str,
+    levels: dict[int, int],
+    *,
+    same: Mapping[str, str],
+    keep: Mapping[str, str],
+    dry_run: bool,
+) -> TextProposal:
     from saanphaen.web.cli.context import open_installation, read_settings
     from saanphaen.web.cli.importing.common import begin_import
+    from saanphaen.web.cli.importing.content_pairs import require_same_chapters, text_choices
     from saanphaen.web.core.composition import file_store
     from saanphaen.web.core.text.imports.word_documents import describe_unreadable_document
     from saanphaen.web.plans.projects.importing.store import apply_text, store_images
@@ -347,7 +366,6 @@ def _import_text(content: bytes, file: Path, plan: str, levels: dict[int, int], 
     from saanphaen.workflows.imports.store import ParsedFile
     from saanphaen.workflows.plans.content.document_reader.outline import with_levels
     from saanphaen.workflows.plans.content.document_reader.reader import read_text
-    from saanphaen.workflows.plans.content.imports import chapters
     from saanphaen.workflows.plans.content.imports.applying import preview_text
     from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
 
@@ -355,13 +373,16 @@ def _import_text(content: bytes, file: Path, plan: str, levels: dict[int, int], 
         text = with_levels(read_text(content), levels)
     except FileUnreadable as error:
         raise click.ClickException(" ".join(describe_unreadable_document(error, file.name))) from error
+    choices = text_choices(text, same, keep)
     with open_installation() as engine, engine.reading() if dry_run else engine.unit_of_work() as uow:
-        if dry_run:
-            return preview_text(uow, plan, text, chapters.TextImportChoices())
+        proposal = preview_text(uow, plan, text, choices)
+        require_same_chapters(proposal)
+        if dry_run or proposal.open_pairs or proposal.open_conflicts:
+            return proposal
         stored = begin_import(uow, ImportKind.TEXT, str(get_writable_plan(uow, plan).id), file, ParsedFile())
         if text.images:
             text = store_images(uow, file_store(read_settings()), plan, text)
-        proposal = apply_text(uow, stored, plan, text, chapters.TextImportChoices())
+        proposal = apply_text(uow, stored, plan, text, choices)
         if proposal.changes:
             uow.session.add(stored)
         return proposal

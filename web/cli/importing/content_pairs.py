@@ -1,6 +1,7 @@
 """The questions of `saanphaen content import` about a file's second version, and the options that answer them.
 
 `--same KEY=ID` pairs a row or a heading with a project or chapter of the plan, and `--same KEY=new` adds it.
+`--keep KEY=plan|file|both` decides about a paragraph that has changed in both the plan and the document.
 """
 
 from __future__ import annotations
@@ -16,10 +17,15 @@ from flask_babel import gettext as _
 
 from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
 from saanphaen.web.plans.projects.importing.preview import ListReview
+from saanphaen.web.plans.projects.importing.word_questions import text_questions
 from saanphaen.workflows.imports.errors import QuestionsOpen
 from saanphaen.workflows.imports.pairing import DIFFERENT
 from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.formats.docx.passages import Text
+from saanphaen.workflows.plans.content.imports.chapter_pairs import KEEP_NAME
+from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices, TextProposal
 from saanphaen.workflows.plans.content.imports.lines import ParsedList
+from saanphaen.workflows.plans.content.imports.paragraphs import Keep
 from saanphaen.workflows.plans.content.imports.preview import ListImportProposal
 
 _NEW: Final = "new"
@@ -66,6 +72,36 @@ def project_questions(proposal: ListImportProposal) -> Iterator[PairQuestion]:
                     _option("same", key, _NEW): _("Different project: add it and keep both"),
                 },
             )
+
+
+def text_choices(text: Text, same: Mapping[str, str], keep: Mapping[str, str]) -> TextImportChoices:
+    """Return the choices of a document with the answers of `--same` and `--keep`."""
+    if invalid := sorted(set(keep.values()) - set(Keep)):
+        raise click.BadParameter(
+            f"Expected plan, file or both, but got {invalid[0]!r}. [invalid_choice]", param_hint="--keep"
+        )
+    keys = [str(position) for position, passage in enumerate(text.passages, 1) if passage.level or passage.mark]
+    answers = _answers(same, keys)
+    return TextImportChoices(
+        same={int(key): answers[key] for key in keys if key in answers},
+        keep={key: Keep(answer) for key, answer in keep.items()},
+    )
+
+
+def require_same_chapters(proposal: TextProposal) -> None:
+    """Refuse an answer that could not be followed, because the text would go to another chapter than asked."""
+    uids = {chapter.at: chapter.item.uid for chapter in proposal.chapters if chapter.item}
+    for position, answer in proposal.choices.same.items():
+        if answer != DIFFERENT and answer.removesuffix(KEEP_NAME) != uids.get(position):
+            raise _invalid_pair(str(position), answer)
+
+
+def chapter_questions(proposal: TextProposal) -> Iterator[PairQuestion]:
+    """Yield a question for each heading that may be a chapter of the plan, and for each conflicting paragraph."""
+    for asked in text_questions(proposal):
+        if asked.chosen is None:
+            options = {_option(asked.option, asked.key, value or _NEW): label for value, label in asked.answers.items()}
+            yield PairQuestion(asked.question, asked.values, options)
 
 
 def pair_questions_as_json(questions: Sequence[PairQuestion]) -> list[Mapping[str, object]]:

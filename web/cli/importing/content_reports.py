@@ -117,7 +117,9 @@ def _row_name(line: ProposedRow, unit: str) -> str:
     )
 
 
-def print_text_import(plan: str, proposal: TextProposal, *, is_applied: bool, as_json: bool) -> None:
+def print_text_import(
+    plan: str, proposal: TextProposal, questions: Sequence[PairQuestion], *, is_applied: bool, as_json: bool
+) -> None:
     """Print which heading becomes which chapter, what happens to that chapter's text, and what is skipped."""
     report = summarise_text_import(proposal)
     doubts = _outline_doubts(proposal.text)
@@ -130,7 +132,15 @@ def print_text_import(plan: str, proposal: TextProposal, *, is_applied: bool, as
         ]
         notes = [*map(note_as_json, proposal.text.notes), *questions_as_json(proposal.text)]
         notes += [{"code": "outline_unconfirmed", "what": doubt} for doubt in doubts]
-        print_as_json({**metadata, "chapters": chapters, "opening": report["opening"], "text_findings": notes})
+        print_as_json(
+            {
+                **metadata,
+                "chapters": chapters,
+                "opening": report["opening"],
+                "text_findings": notes,
+                "open_pairs": pair_questions_as_json(questions),
+            }
+        )
         return
     for chapter in report["chapters"]:
         target = f" → {chapter['number']} {chapter['name']}" if chapter["number"] else ""

@@ -11,7 +11,8 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
-from flask import url_for
+from flask import flash, url_for
+from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from typing_extensions import override
@@ -30,6 +31,7 @@ from saanphaen.web.imports.importer import ImportPage
 from saanphaen.web.plans.projects.blueprint import blueprint
 from saanphaen.web.plans.projects.importing.plan_importer import PlanImporter
 from saanphaen.web.plans.projects.importing.store import apply_text, dump_text, load_text, store_images
+from saanphaen.workflows.imports.drafts import draft_of, with_draft
 from saanphaen.workflows.imports.errors import PreviewOutdated, QuestionsOpen
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
@@ -46,6 +48,10 @@ class ChapterChoices(Action):
     skipped = Many(str, name="skip")
     overriding = Many(str, name="override")
     levels = ByKey("level-")
+    pairs = ByKey("same-")
+    conflicts = ByKey("keep-")
+    paired_heading = Code(name="pair-new")
+    paired_chapter = Code(name="pair-gone")
     like = Code()
     act = Code()
     seen = Code()
@@ -105,7 +111,7 @@ class TextImporter(PlanImporter):
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         from saanphaen.web.core.text.imports import word_outline
-        from saanphaen.web.plans.projects.importing import word_preview
+        from saanphaen.web.plans.projects.importing import word_preview, word_questions
         from saanphaen.web.plans.projects.importing.outline_choices import OutlineChoices
         from saanphaen.workflows.plans.content.document_reader.outline import (
             lookalikes,
@@ -122,12 +128,13 @@ class TextImporter(PlanImporter):
         text = with_levels(original, levels)
         # A heading that the user has turned into ordinary text gives up its chapter.
         targets = {at: target for at, target in _parse_targets(query.targets).items() if levels.get(at) != 0}
-        choices = TextImportChoices(into=query.into, targets=targets)
+        choices = word_questions.with_saved_answers(TextImportChoices(into=query.into, targets=targets), stored)
         proposal = preview_text(read, self.plan_key, text, choices, actor=current_user.actor)
         texts = {chapter.at: chapter.text for chapter in proposal.chapters}
         return self._page(
             import_summary=word_preview.summarise_text_import(proposal),
             proposal=proposal,
+            questions=word_questions,
             texts=texts,
             targets=choices.targets,
             outline=outline_of(text, levels),
@@ -142,6 +149,7 @@ class TextImporter(PlanImporter):
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         from saanphaen.web.plans.projects.importing.outline_choices import OutlineChoices
+        from saanphaen.web.plans.projects.importing.word_questions import save_answers, with_saved_answers
         from saanphaen.workflows.plans.content.document_reader.outline import with_levels
         from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices
 
@@ -149,13 +157,19 @@ class TextImporter(PlanImporter):
         original = load_text(stored.content)
         shown = OutlineChoices.of(stored)
         outline = shown.updated(original, form.levels, like=form.like, confirms=form.act == "confirm")
-        text = with_levels(original, outline.levels)
+        seen = with_saved_answers(
+            TextImportChoices(into=form.seen_into, targets=_parse_targets(form.seen_targets)), stored
+        )
+        proposal = preview_text(uow, self.plan_key, with_levels(original, shown.levels), seen)
+        save_answers(
+            stored, proposal, {"same": form.pairs, "keep": form.conflicts}, (form.paired_heading, form.paired_chapter)
+        )
+        answered = with_saved_answers(seen, stored)
         has_new_outline = outline != shown
         if has_new_outline:
-            corrected = ParsedFile(stored.content, options=outline.as_options())
+            corrected = with_draft(ParsedFile(stored.content, options=outline.as_options()), draft_of(stored))
             flow.save_reading(uow, self, stored.id, corrected, stored.revision)
-        targets = _parse_targets(form.targets)
-        has_moved = targets != _parse_targets(form.seen_targets)
+        has_moved = _parse_targets(form.targets) != seen.targets or answered.same != seen.same
         if (
             has_new_outline
             or has_moved
@@ -164,11 +178,10 @@ class TextImporter(PlanImporter):
             or form.like
         ):
             self._skipped = form.skipped
-            return  # Preview the new outline or target chapters before importing.
+            return  # Preview the new outline, target chapters or pairs before importing.
         if outline.is_open(original):
             self._skipped = form.skipped
             raise QuestionsOpen
-        proposal = preview_text(uow, self.plan_key, text, TextImportChoices(into=form.into, targets=targets))
         if proposal.stamp != form.seen:
             self._skipped = form.skipped  # Ticks that overwrite text were meant for the outdated preview only.
             raise PreviewOutdated(target=True)
@@ -176,8 +189,12 @@ class TextImporter(PlanImporter):
         override_ticks = set(form.overriding)
         skipped = {chapter.at for chapter in proposal.chapters if str(chapter.at) in skip_ticks}
         overriding = {chapter.at for chapter in proposal.chapters if str(chapter.at) in override_ticks}
-        choices = TextImportChoices(into=proposal.into, without=skipped, overriding=overriding, targets=targets)
-        apply_text(uow, stored, self.plan_key, proposal.text, choices)
+        choices = replace(answered, into=proposal.into, without=skipped, overriding=overriding)
+        try:
+            apply_text(uow, stored, self.plan_key, proposal.text, choices)
+        except QuestionsOpen:  # No chapter has been written, and the answers so far stay saved.
+            self._skipped = form.skipped
+            flash(_("Nothing was imported. Answer the question about the file first."), "due")
 
     @override
     def result(self, _read: Reading, stored: StoredImport, /) -> ImportPage:

@@ -141,6 +141,8 @@ def apply_text_import(uow: UnitOfWork, plan_key: str, text: Text, choices: TextI
     with edit_working_copy_or_share(uow, plan_key) as copy:
         as_printed = partial(text_as_printed, uow.session, copy.document.id)
         proposal = propose_text(copy.content(), text, choices, share=copy.share, as_printed=as_printed)
+        if proposal.open_pairs or proposal.open_conflicts:
+            raise QuestionsOpen
         for chapter in proposal.changes:
             assert chapter.item is not None
             # A new chapter has revision 0.

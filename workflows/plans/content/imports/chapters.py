@@ -19,6 +19,7 @@ from typing import Final
 from saanphaen.workflows.core.richtext.blocks import Block, BlockKind
 from saanphaen.workflows.core.richtext.numbering import Caption, number_book
 from saanphaen.workflows.core.richtext.walk import has_content
+from saanphaen.workflows.imports.pairing import DIFFERENT, Pair
 from saanphaen.workflows.imports.readers.formats.docx.bookmarks import (
     DEEPEST_CHAPTER,
     PrintedChapter,
@@ -30,6 +31,12 @@ from saanphaen.workflows.plans.content.document_reader.blocks import chapter_blo
 from saanphaen.workflows.plans.content.document_reader.heading_clues import heading_without_number
 from saanphaen.workflows.plans.content.document_reader.mentions import Label, mentions_in
 from saanphaen.workflows.plans.content.errors import ContentRefused
+from saanphaen.workflows.plans.content.imports.chapter_pairs import (
+    KEEP_NAME,
+    came_from_document,
+    is_named_by_import,
+    pair_chapters,
+)
 from saanphaen.workflows.plans.content.imports.edited_book import (
     blocks_of_book,
     make_chapter_bookmark,
@@ -37,7 +44,14 @@ from saanphaen.workflows.plans.content.imports.edited_book import (
 )
 from saanphaen.workflows.plans.content.imports.lines import ImportOutcomeState
 from saanphaen.workflows.plans.content.imports.near_headings import NearHeadings, heading_key
-from saanphaen.workflows.plans.content.imports.paragraphs import RewrittenText, blocks_from_passages, merge_paragraphs
+from saanphaen.workflows.plans.content.imports.paragraphs import (
+    Keep,
+    ParagraphConflict,
+    RewrittenText,
+    blocks_from_passages,
+    merge_paragraphs,
+    with_decisions,
+)
 from saanphaen.workflows.plans.content.new_plan.default_chapters import chapters_for, numbered_chapters
 from saanphaen.workflows.plans.content.objects.codec import clean_content_text, validated_body
 from saanphaen.workflows.plans.content.objects.kinds import Section
@@ -66,6 +80,10 @@ class TextImportChoices:
     # the chapters in which the document replaces manual edits
     overriding: Collection[int] = ()
     targets: Mapping[int, str] = field(default_factory=dict)  # a chapter's uid, or NEW_CHAPTER
+    # the chapter that a changed heading is paired with: its uid, which `KEEP_NAME` may follow, or `DIFFERENT`
+    same: Mapping[int, str] = field(default_factory=dict)
+    # the decisions about paragraphs, by the keys of `ImportedChapter.conflicts`
+    keep: Mapping[str, Keep] = field(default_factory=dict)
 
 
 @dataclass(slots=True, kw_only=True)
@@ -83,7 +101,9 @@ class ImportedChapter:
     number: str = ""  # in the plan
     before: str | None = None  # for a new chapter, the chapter before which it is inserted
     text: RewrittenText = field(default_factory=lambda: RewrittenText(()))
-    old_name: str | None = None  # set if the chapter was renamed in the plan book
+    old_name: str | None = None  # set if the document renames the chapter
+    is_pairable: bool = False  # the heading is paired, or its chapter is new or has no text yet
+    pair: Pair | None = None  # with a chapter that the document lacks
     is_too_long: bool = False
     captions: Mapping[Label, Caption] = field(default_factory=dict)  # by their labels in the document
 
@@ -92,10 +112,25 @@ class ImportedChapter:
         """Whether the text goes into an existing chapter of the same name."""
         return bool(self.item and self.item.revision and heading_key(self.heading) == heading_key(self.item.body.name))
 
+    @property
+    def conflicts(self) -> dict[str, ParagraphConflict]:
+        """The paragraphs that have changed in both the plan and the document, by their keys in forms and commands."""
+        return {conflict.key(self.at): conflict for conflict in self.text.conflicts}
+
     def mentions(self) -> dict[str, Label]:
         """Return the labels of tables and figures in its text and captions, by the words that were typed."""
         texts = (text for passage in self.passages for text in (passage.text, *passage.lines))
         return {text[mention.start : mention.end]: mention.label for text in texts for mention in mentions_in(text)}
+
+
+@dataclass(frozen=True, slots=True)
+class GoneChapter:
+    """A chapter that an earlier version of the document had, and that no heading matches by its name."""
+
+    number: str
+    section: Section
+    subchapters: Sequence[str]
+    has_own_name: bool  # the plan or a person named it, so the user chooses whether a heading renames it
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,6 +144,18 @@ class TextProposal:
     destinations: Sequence[tuple[str, Item[Section]]]
     # the uid of the chosen destination
     into: str | None
+    choices: TextImportChoices
+    gone: Mapping[str, GoneChapter]  # by uid
+
+    @property
+    def open_pairs(self) -> list[ImportedChapter]:
+        """The headings that may be a chapter of the plan. Nothing is imported until the user has decided."""
+        return [chapter for chapter in self.changes if chapter.pair and chapter.pair.is_open]
+
+    @property
+    def open_conflicts(self) -> list[str]:
+        """The keys of the conflicting paragraphs. Nothing is imported until the user has decided."""
+        return [key for chapter in self.chapters for key in chapter.conflicts if key not in self.choices.keep]
 
     @property
     def changes(self) -> list[ImportedChapter]:
@@ -156,9 +203,17 @@ def propose_text(
         below = (item.uid for item in content.subtree(into.uid))
         writable_sections = {uid: writable_sections[uid] for uid in below if uid in writable_sections}
     matcher = _ChapterMatcher(content, text, writable_sections, is_office=share is not None)
-    matcher.reserve(choices.targets if destinations and not into else {})
+    headings = (
+        at for at, passage in enumerate(text.passages, 1) if at in choices.same and matcher.may_start_chapter(passage)
+    )
+    paired = {at: uid for at in headings if (uid := choices.same[at].removesuffix(KEEP_NAME)) in writable_sections}
+    targets = {**(choices.targets if destinations and not into else {}), **paired}
+    matcher.reserve(targets)
     chapters = list(_split_into_chapters(text, matcher, into))
     placed = [(chapter, chapter.item) for chapter in chapters if chapter.item is not None]
+    claimed = {item.uid for chapter, item in placed if paired.get(chapter.at) != item.uid}
+    gone = _gone_chapters(content, writable_sections.keys() - claimed, paired.values(), is_book=text.is_book)
+    _pair_headings(content, placed, gone, replace(choices, targets=targets))
     for chapter, item in placed:
         _fill_chapter(chapter, item, choices, as_printed)
     sections = _arrange(content, chapters)
@@ -170,7 +225,54 @@ def propose_text(
     opening = [] if into else list(takewhile(lambda passage: not matcher.may_start_chapter(passage), text.passages))
     if not into and any(map(has_content, text.leading)):
         opening.insert(0, replace(EMPTY_PASSAGE, attached=text.leading))
-    return TextProposal(text, chapters, opening, destinations, into.uid if into else None)
+    return TextProposal(text, chapters, opening, destinations, into.uid if into else None, choices, gone)
+
+
+def _gone_chapters(
+    content: Content, unmatched: Collection[str], paired: Iterable[str], *, is_book: bool
+) -> dict[str, GoneChapter]:
+    """Return the unmatched chapters that came from a document, or that the user has paired with a heading."""
+    paired_uids = set(paired)
+    return {
+        chapter.uid: GoneChapter(
+            number,
+            chapter.body,
+            [part.body.name for part in content.parts(chapter.uid, Section)],
+            has_own_name=not is_named_by_import(content, chapter),
+        )
+        for number, chapter in numbered_chapters(content)
+        if chapter.uid in unmatched
+        and (chapter.uid in paired_uids or came_from_document(content, chapter, is_book=is_book))
+    }
+
+
+def _pair_headings(
+    content: Content,
+    placed: Sequence[tuple[ImportedChapter, Item[Section]]],
+    gone: Collection[str],
+    choices: TextImportChoices,
+) -> None:
+    """Set the pairs of a document's chapters. A heading for which the user chose a target needs no question."""
+    free = set(gone)
+    new = set()
+    for chapter, item in placed:
+        fills_empty_chapter = not item.body.blocks and any(passage.text for passage in chapter.passages)
+        chapter.is_pairable = bool(chapter.at) and (item.uid in free or not item.revision or fills_empty_chapter)
+        if item.uid in free:
+            chapter.pair = Pair(str(chapter.at), item.uid, item.uid)
+            free.remove(item.uid)
+        elif chapter.is_pairable and choices.targets.get(chapter.at) not in {NEW_CHAPTER, item.uid}:
+            new.add(item.uid)
+    if not (new and free):
+        return
+    document = [
+        replace(item, body=Section(name=chapter.heading, blocks=tuple(blocks_from_passages(chapter.passages))))
+        for chapter, item in placed
+    ]
+    rejected = {item.uid: DIFFERENT for chapter, item in placed if choices.same.get(chapter.at) == DIFFERENT}
+    pairs = pair_chapters(content, document, new=new, gone=free, answers=rejected)
+    for chapter, item in placed:
+        chapter.pair = pairs.get(item.uid, chapter.pair)
 
 
 class _ChapterMatcher:
@@ -327,14 +429,16 @@ def _fill_chapter(
         return
     bookmark = parse_chapter_mark(chapter.mark)
     name = item.body.name
-    if (
+    is_renamed_in_book = (
         bookmark
         and bookmark.uid == digest(item.uid)
         and bookmark.title != make_chapter_bookmark(item, chapter.heading).title
-    ):
+    )
+    if is_renamed_in_book or (chapter.pair and choices.same.get(chapter.at) == item.uid):
         name = clean_content_text(heading_without_number(chapter.heading))
     printed_blocks = as_printed(item, bookmark) if bookmark and item.revision else None
     text = _merge_imported_text(chapter, item.body.blocks, printed_blocks, overrides=chapter.at in choices.overriding)
+    text = with_decisions(item.body.blocks, text, choices.keep, position=chapter.at)
     try:
         body = validated_body(replace(item.body, name=name, blocks=text.blocks))
     except ContentRefused:

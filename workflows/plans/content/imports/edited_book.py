@@ -19,7 +19,6 @@ from urllib.parse import unquote
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.richtext.blocks import (
-    TEXT_KINDS,
     Align,
     Block,
     BlockKind,
@@ -44,7 +43,9 @@ from saanphaen.workflows.imports.readers.formats.docx.runs import merge_pieces
 from saanphaen.workflows.plans.content.document_reader.blocks import chapter_blocks
 from saanphaen.workflows.plans.content.document_reader.heading_clues import heading_without_number
 from saanphaen.workflows.plans.content.imports.paragraphs import (
+    ParagraphConflict,
     RewrittenText,
+    block_family,
     describe_rewrite,
     non_empty_blocks,
     with_ids,
@@ -82,8 +83,8 @@ def merge_book_edits(
 ) -> RewrittenText:
     """Merge into a chapter's text the edits made in a book that was printed from `before`.
 
-    Tables merge by cell. If the plan and the book changed the same text, both versions are kept, unless `overrides`
-    gives the book priority.
+    Tables merge by cell. If the plan and the book changed the same text, that is a conflict, unless `overrides` gives
+    the book priority.
     """
     base = non_empty_blocks(before)
     theirs = non_empty_blocks(present)
@@ -97,6 +98,7 @@ def merge_book_edits(
     merged = merge(base, yours, theirs)
     blocks = merged.kept
     book_version_keys = dict[str, list[str]]()
+    conflicts = []
     for clash in merged.clashes:
         original = base.get(clash.key)
         versions = (
@@ -108,9 +110,12 @@ def merge_book_edits(
             key = clash.key if clash.theirs is None else digest(repr(clash.yours))
             blocks[key] = replace(clash.yours, id=key)
             book_version_keys[clash.key] = [key]
+            if clash.theirs is not None:
+                conflicts.append(ParagraphConflict(clash.theirs, blocks[key]))
     book_order = dict.fromkeys(block_key for key in yours for block_key in (key, *book_version_keys.get(key, ())))
     order = merged_order(list(base), list(book_order), list(theirs))
-    return describe_rewrite(present, tuple(blocks[key] for key in order if key in blocks), plan_edits)
+    text = describe_rewrite(present, tuple(blocks[key] for key in order if key in blocks), plan_edits)
+    return replace(text, conflicts=conflicts)
 
 
 def blocks_of_book(passages: Sequence[Passage], before: Sequence[Block]) -> list[Block]:
@@ -186,7 +191,7 @@ def _as_edited(
         if block.id in unchanged:
             previous_id = unchanged[block.id].id if unchanged[block.id].id in base else previous_id
             yield unchanged[block.id]
-        elif replaced := missing[previous_id, _family(block)]:
+        elif replaced := missing[previous_id, block_family(block)]:
             yield apply_block_edit(replaced.popleft(), block)
         else:
             key = digest(salt + block.id)
@@ -228,13 +233,8 @@ def _group_missing_blocks(base: Mapping[str, Block], used: Collection[str]) -> d
         if key in used:
             previous_id = key
         elif not _is_uneditable(block):
-            missing[previous_id, _family(block)].append(block)
+            missing[previous_id, block_family(block)].append(block)
     return missing
-
-
-def _family(block: Block) -> BlockKind:
-    """Return a block's kind, counting all kinds of text as paragraphs."""
-    return BlockKind.PARAGRAPH if block.kind in TEXT_KINDS else block.kind
 
 
 def _digest(blocks: Sequence[Block]) -> str:

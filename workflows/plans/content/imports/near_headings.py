@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection
-from difflib import SequenceMatcher
 from typing import Final
 
 from saanphaen.engine import fold
+from saanphaen.workflows.imports.pairing import name_likeness
 from saanphaen.workflows.plans.content.document_reader.heading_clues import heading_without_number
 from saanphaen.workflows.plans.content.new_plan.dated_tables import read_applicable_rows
 from saanphaen.workflows.plans.content.objects.tree import PlanFrame
@@ -48,14 +48,10 @@ class NearHeadings:
         return [
             title
             for title, wordings in self._wordings.items()
-            if _is_similar(heading, title) or any(_begins_with(heading, wording) for wording in wordings)
+            if name_likeness(heading, title) >= _MIN_SIMILARITY
+            or any(_begins_with(heading, wording) for wording in wordings)
         ]
 
 
 def _begins_with(heading: str, wording: str) -> bool:
     return heading.startswith(wording) and _GENERIC_SUFFIX.match(heading, len(wording)) is not None
-
-
-def _is_similar(heading: str, title: str) -> bool:
-    matcher = SequenceMatcher(None, heading, title, autojunk=False)
-    return matcher.real_quick_ratio() >= _MIN_SIMILARITY and matcher.ratio() >= _MIN_SIMILARITY

@@ -1,16 +1,19 @@
 """Imports paragraphs into a chapter, replacing those of an earlier import and keeping manual edits.
 
 An imported block's ID begins with the hash of its content, so a block whose content does not match its ID was written
-or edited by hand.
+or edited by hand. A paragraph that has changed in both the plan and the document is a conflict, which the user decides.
 """
 
 from __future__ import annotations
 
 import hashlib
+import re
 from collections import Counter, defaultdict, deque
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from enum import StrEnum
 from functools import partial
+from typing import Final, NamedTuple
 
 import orjson
 
@@ -18,11 +21,33 @@ from saanphaen.workflows.core.richtext.blocks import TEXT_KINDS, Block, BlockKin
 from saanphaen.workflows.core.richtext.numbering import Caption
 from saanphaen.workflows.core.richtext.walk import cell_text, full_text, has_content, images, map_blocks, run_text
 from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.pairing import Record, pair_records, replaced_places
 from saanphaen.workflows.imports.readers.formats.docx.passages import Passage
 from saanphaen.workflows.plans.content.document_reader.blocks import chapter_blocks
 from saanphaen.workflows.plans.content.document_reader.mentions import Label, renumbered
 from saanphaen.workflows.plans.content.objects.codec import dump_bytes, from_plain, to_plain
 from saanphaen.workflows.plans.content.objects.merging import by_id, merged_order
+
+_IMPORTED_ID: Final = re.compile(r"[0-9a-f]{12}-\d+")  # such as 3fa85f64c2b1-1
+
+
+class Keep(StrEnum):
+    """The version of a conflicting paragraph that the user keeps."""
+
+    PLAN = "plan"
+    FILE = "file"
+    BOTH = "both"
+
+
+class ParagraphConflict(NamedTuple):
+    """The two versions of a paragraph that has changed in both the plan and the document."""
+
+    in_plan: Block
+    in_file: Block
+
+    def key(self, position: int) -> str:
+        """Identify the conflict in the chapter at a position. Another edit in the plan voids an answer to this key."""
+        return f"{position}-{hashlib.sha256(dump_bytes(to_plain(self.in_plan))).hexdigest()[:8]}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,6 +58,7 @@ class RewrittenText:
     added: Sequence[Block] = ()
     replaced: Sequence[Block] = ()
     manual_edits: Sequence[Block] = ()  # manual edits that the document lacks; replaced only on request
+    conflicts: Sequence[ParagraphConflict] = ()  # `blocks` has both versions until `with_decisions` is called
 
 
 def blocks_from_passages(passages: Sequence[Passage], captions: Mapping[Label, Caption] | None = None) -> list[Block]:
@@ -73,7 +99,60 @@ def merge_paragraphs(present: Sequence[Block], new: Sequence[Block], *, override
             imported.setdefault(block.id, block)
     merged = imported if overrides else imported | manual_edits
     order = merged_order((), [key for key in existing if key in merged], list(imported))
-    return describe_rewrite(present, tuple(merged[key] for key in order), list(manual_edits.values()))
+    text = describe_rewrite(present, tuple(merged[key] for key in order), list(manual_edits.values()))
+    return (
+        text if overrides or not manual_edits else replace(text, conflicts=_conflicts(existing, imported, manual_edits))
+    )
+
+
+def _conflicts(
+    existing: Mapping[str, Block], imported: Mapping[str, Block], manual_edits: Mapping[str, Block]
+) -> list[ParagraphConflict]:
+    """Return the edited paragraphs of an earlier import that are paired with a new paragraph of the document."""
+    earlier = {key: block for key, block in existing.items() if was_imported(block) or key in imported}
+    start = ""  # Both versions share the chapter's beginning, even if every paragraph has changed.
+    kept = {start} | (earlier.keys() & imported.keys())
+
+    def changed_paragraphs(version: Mapping[str, Block]) -> list[Record]:
+        places = replaced_places([start, *version], kept)
+        return [
+            Record(key, canonical(text_of(block)), anchors=[places[key]] if key in places else ())
+            for key, block in version.items()
+            if key not in kept
+        ]
+
+    def are_of_one_kind(new_key: str, gone_key: str) -> bool:
+        return block_family(imported[new_key]) is block_family(earlier[gone_key])
+
+    pairs = pair_records(changed_paragraphs(earlier), changed_paragraphs(imported), {}, may_pair=are_of_one_kind)
+    return [
+        ParagraphConflict(earlier[pair.gone], imported[pair.new])
+        for pair in pairs.values()
+        if pair.gone in manual_edits
+    ]
+
+
+def with_decisions(
+    present: Sequence[Block], text: RewrittenText, decisions: Mapping[str, Keep], *, position: int
+) -> RewrittenText:
+    """Return a text without the versions that the user rejected. `decisions` are by the keys of its conflicts."""
+    decided = [(conflict, decisions.get(conflict.key(position))) for conflict in text.conflicts]
+    rejected = {conflict.in_file.id for conflict, keep in decided if keep is Keep.PLAN}
+    rejected |= {conflict.in_plan.id for conflict, keep in decided if keep is Keep.FILE}
+    if not rejected:
+        return text
+    blocks = tuple(block for block in text.blocks if block.id not in rejected)
+    return replace(describe_rewrite(present, blocks, text.manual_edits), conflicts=text.conflicts)
+
+
+def was_imported(block: Block) -> bool:
+    """Return whether a document brought a block into the plan, even if somebody has edited it since."""
+    return _IMPORTED_ID.fullmatch(block.id) is not None
+
+
+def block_family(block: Block) -> BlockKind:
+    """Return a block's kind, counting all kinds of text as paragraphs."""
+    return BlockKind.PARAGRAPH if block.kind in TEXT_KINDS else block.kind
 
 
 def describe_rewrite(
