@@ -1,7 +1,8 @@
 """The steps of a file import that change something: upload, correct and apply.
 
 An upload is stored as a preview. The user corrects how it is read with choices, such as the meaning of a column.
-Applying the import remembers these choices for the office's next file.
+Applying the import remembers these choices for the office's next file, and confirms the layout if the form showed the
+whole account of its numbers.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ from saanphaen.web.core.composition import Reading, reading, transact
 from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
 from saanphaen.web.core.error_pages.field_errors import describe_form_refusal, specific_error_message
 from saanphaen.web.core.http.uploads import scan_problem
-from saanphaen.web.core.inputs import Action, Parameter
+from saanphaen.web.core.inputs import Action, Button, Flag, Parameter
 from saanphaen.web.core.text.typed_text import TooMuchText, too_long_message
 from saanphaen.web.imports.importer import IMPORTERS, Importer, TableImporter, current_user_office
 from saanphaen.web.imports.pages import import_page, upload_page
@@ -35,14 +36,11 @@ from saanphaen.workflows.imports.readers.findings import Code
 from saanphaen.workflows.imports.readers.formats.format_detection import load_file
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
 from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice
-from saanphaen.workflows.imports.reading import read_table, with_offer_questions
-from saanphaen.workflows.imports.remembered_choices import remember_choices
+from saanphaen.workflows.imports.reading import prepare_remembering, read_table, with_offer_questions
 from saanphaen.workflows.imports.store import (
     MAX_FILE_NAME_LENGTH,
     ParsedFile,
     add_import,
-    choices_of,
-    interpretation_of,
     options_of,
     recalled_choices_of,
     replace_reading,
@@ -57,9 +55,12 @@ _JSON: Final = re.compile(rb'[\s\[]*\{\s*"')
 
 
 class PreviewAction(Action):
-    """The revision of the preview that the user saw."""
+    """The revision of the preview that the user saw, and whether it showed the whole account."""
 
     revision = Parameter(int)
+    has_account = Flag()
+    confirms_layout = Flag()
+    only_updates = Button(name="refresh")
 
 
 class ReadingRefused(Exception):
@@ -148,6 +149,11 @@ def save_reading(uow: UnitOfWork, importer: Importer, import_id: int, parsed: Pa
     replace_reading(importer.find(uow, import_id, lock=True), parsed, revision=revision, now=uow.now)
 
 
+def seen_revision(importer: Importer) -> int | None:
+    """Return the revision that the form is about, which the user's answers in the account may have renewed."""
+    return importer.answered.revision or PreviewAction().revision
+
+
 def save_draft(importer: TableImporter, import_id: int, revision: int | None = None) -> None:
     """Store the entries of the preview's form. Raises `PreviewOutdated`."""
 
@@ -165,6 +171,10 @@ def apply(importer: Importer, import_id: int, return_url: str = "") -> Response:
 
     A preview that is outdated or has open questions is loaded afresh, because its entries may no longer fit its rows.
     """
+    if PreviewAction().only_updates and not importer.answered.errors:
+        return redirect(importer.url(import_id), code=303)
+    if importer.answered.is_held:
+        return make_response(import_page(importer, import_id), HTTPStatus.UNPROCESSABLE_ENTITY)
     try:
         if not apply_once(importer, import_id):
             flash(_("This file was already imported, so it was not imported again."), "due")
@@ -192,20 +202,11 @@ def apply_once(importer: Importer, import_id: int, revision: int | None = None) 
         stored = importer.find(uow, import_id, lock=True)
         if not stored.is_preview:
             return False, None
-        require_ready(stored, PreviewAction().revision if revision is None else revision)
-        source = stored_cells_of(stored) if choices_of(stored) else None
-        interpretation = interpretation_of(stored)
+        require_ready(stored, seen_revision(importer) if revision is None else revision)
+        remember = prepare_remembering(stored, confirms_layout=PreviewAction().confirms_layout)
         command = importer.apply(uow, stored)
-        if source is not None and (command is not None or stored.applied_at is not None):
-            remember_choices(
-                uow.session,
-                current_user_office(),
-                stored.table_kind,
-                source,
-                interpretation,
-                now=uow.now,
-                import_id=stored.id,
-            )
+        if command is not None or stored.applied_at is not None:
+            remember(uow, current_user_office())
         return True, command
 
     is_applied, command = transact(apply_locked)

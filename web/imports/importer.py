@@ -44,6 +44,31 @@ class ImportPage:
     context: Mapping[str, Any] = field(default_factory=dict)
 
 
+@dataclass(frozen=True, slots=True)
+class Outlook:
+    """What a preview says that an import would do."""
+
+    concerns: object
+    """Whatever the user must see before the import, apart from the figures: warnings, questions and counts of rows."""
+    fingerprint: str = ""
+    """The value with which the preview's form detects that the target has changed."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AccountOutcome:
+    """What became of the answers that a request gave in the account."""
+
+    revision: int | None = None
+    """The revision of the preview, if the answers made a new one."""
+    fingerprints: Mapping[str, str] = field(default_factory=dict)
+    """The fingerprint of the new reading, by that of the reading which the user saw."""
+    is_held: bool = False
+    """Whether the user must see the preview again before anything is imported."""
+    entries: Mapping[str, str] = field(default_factory=dict)
+    errors: Mapping[str, str] = field(default_factory=dict)
+    """The message for each answer that is missing or invalid, by the key of its choice."""
+
+
 class UploadOptions(Action):
     """Whether to read hidden sheets and columns. The upload form asks, because they are otherwise never stored."""
 
@@ -66,6 +91,8 @@ class Importer(ABC):
     scope: str
     only_own_uploads: bool = False
     """Whether the user sees only the files that they have uploaded."""
+    answered = AccountOutcome()
+    """Set by `answer_account`."""
 
     @override
     def __init_subclass__(cls) -> None:
@@ -158,6 +185,10 @@ class TableImporter(Importer):
     """The code of the province or cluster whose areas the preview offers."""
     table_kinds: ClassVar[Mapping[str, LazyString]] = {}
     """The labels of the kinds of table, if the user can choose between several."""
+    has_account: ClassVar[bool] = False
+    """Whether the preview's form holds the account of the file's numbers. The importer then implements `outlook`."""
+    templates: ClassVar[Sequence[Sequence[str]]] = ()
+    """The headings of the sheets that we hand out, whose layout no office has to confirm."""
 
     @abstractmethod
     def reader(self, name: str, options: Mapping[str, Any], /) -> TableReader:
@@ -169,6 +200,14 @@ class TableImporter(Importer):
 
     def save_draft(self, _uow: UnitOfWork, _stored: StoredImport, /) -> None:
         """Store the entries of the preview's form without importing anything."""
+
+    def outlook(self, _read: Reading, _stored: StoredImport, /) -> Outlook:
+        """Return what the preview would say. If an answer in the account changes its concerns, the import waits."""
+        return Outlook(None)
+
+    def sent_fingerprint(self, sent: str) -> str:
+        """Return the fingerprint that the form carries, renewed if only the user's own answers have outdated it."""
+        return self.answered.fingerprints.get(sent, sent)
 
     def carry_over(self, _read: Reading, parsed: ParsedFile, _previous: StoredImport | None, /) -> ParsedFile:
         """Add to a reading whatever remains valid from earlier files, or from this file's previous reading."""

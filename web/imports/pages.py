@@ -16,11 +16,12 @@ from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.text.imports.causes import file_notices
 from saanphaen.web.core.text.imports.spreadsheets import describe_row_location, describe_wrong_list_kind
 from saanphaen.web.core.text.years import export_years
-from saanphaen.web.imports.importer import Importer, ImportPage, TableImporter, UploadOptions
+from saanphaen.web.imports.importer import Importer, ImportPage, TableImporter, UploadOptions, current_user_office
 from saanphaen.web.imports.undo import undo_status
 from saanphaen.workflows.core.files.kinds import XLSX
 from saanphaen.workflows.core.spreadsheets import ExportSheet, as_workbook
 from saanphaen.workflows.imports.codec import build, parse
+from saanphaen.workflows.imports.confirmed_layouts import layout_standing
 from saanphaen.workflows.imports.models import ImportState, StoredImport
 from saanphaen.workflows.imports.readers.findings import ReaderFinding, RowLocation
 from saanphaen.workflows.imports.store import (
@@ -102,6 +103,7 @@ def import_page(
 def build_sheet_preview(read: Reading, importer: Importer, stored: StoredImport) -> SheetPreview | None:
     """Return the sheet of a preview, if its cells and its interpretation are stored."""
     from saanphaen.web.imports.sheet import SheetPreview
+    from saanphaen.web.imports.sheet_fields import SubmittedChoices
 
     if (
         not isinstance(importer, TableImporter)
@@ -109,9 +111,20 @@ def build_sheet_preview(read: Reading, importer: Importer, stored: StoredImport)
         or (source := stored_cells_of(stored)) is None
     ):
         return None
+    interpretation = interpretation_of(stored)
+    standing = None
+    if importer.has_account and stored.content:
+        office = current_user_office()
+        standing = layout_standing(
+            read.session, office, stored.table_kind, source, interpretation, templates=importer.templates
+        )
+    answered = importer.answered
+    submitted = SubmittedChoices(choices={}, next_url="", errors=answered.errors, entries=answered.entries)
     return SheetPreview(
         opened=source,
-        interpretation=interpretation_of(stored),
+        interpretation=interpretation,
+        standing=standing,
+        submitted=submitted if answered.entries or answered.errors else None,
         choices=choices_of(stored),
         kind=stored.table_kind,
         url=importer.url(stored.id),

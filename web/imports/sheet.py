@@ -19,14 +19,16 @@ from flask_babel import gettext as _
 from saanphaen.web.core import inputs
 from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.text.imports.doubts import doubt_lines
+from saanphaen.web.core.text.imports.figures import describe_difference, describe_figures
 from saanphaen.web.core.text.imports.interpretation import question_text, value_label
 from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.imports.account import AccountForm, is_account_question
 from saanphaen.web.imports.sheet_fields import ChoiceField, ChoiceFields, SubmittedChoices
 from saanphaen.web.imports.sheet_grid import SheetGridCell, contains, lay_out_grid
 from saanphaen.web.imports.sheet_measures import MeasureFields, measure_fields
 from saanphaen.web.imports.sheet_owners import OwnerList
-from saanphaen.web.imports.sheet_summary import SheetSummary, describe_figures
 from saanphaen.web.imports.sheet_window import WINDOW_PARAMETERS, Query, Window
+from saanphaen.workflows.imports.confirmed_layouts import LayoutStanding
 from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
@@ -41,15 +43,12 @@ from saanphaen.workflows.imports.readers.sheets import OpenedFile
 from saanphaen.workflows.imports.reading import REMEMBERED
 from saanphaen.workflows.imports.remembered_choices import RecalledChoices, is_name_or_year
 
-_MAX_RADIO_BUTTONS: Final = 8
 _MAX_DESCRIBED_CHOICES: Final = 12
 _MAX_TABS: Final = 12
 _LONG_TEXT: Final = 28
 # Choice values that are not worth showing: no value, or the usual decimal point.
 _DEFAULT_VALUES: Final = ("", "none", "point")
 _SHOWN_IN_GRID: Final = (Aspect.SHEET, Aspect.RANGE, Aspect.HEADER_ROWS, Aspect.RECORD_START)
-# A question about one of these can be the mere consequence of a misread row or column.
-_DEPENDENT_ASPECTS: Final = (Aspect.MISMATCH, Aspect.MONEY_UNIT, Aspect.PERIOD, Aspect.CELL, Aspect.STORED_FIGURES)
 
 
 class SheetQuery(inputs.Query):
@@ -61,6 +60,7 @@ class SheetQuery(inputs.Query):
     sheet_columns = inputs.Parameter(str)
     sheet_cell = inputs.Parameter(str)
     sheet_edit = inputs.Button()
+    shows_account = inputs.Button(name="account")
 
     def window(self) -> dict[str, str]:
         """Return the arguments that select the window."""
@@ -99,15 +99,34 @@ class SheetPreview:
     submitted: SubmittedChoices | None = None
     """The form that was refused, to show again with its errors."""
 
+    standing: LayoutStanding | None = None
+    """What the office has confirmed of the file, if its preview has an account."""
+
     @cached_property
-    def summary(self) -> SheetSummary:
-        """The comparison of the file's stated figures with the rows that were read."""
-        return SheetSummary(self.interpretation, self.kind)
+    def account(self) -> AccountForm | None:
+        """The account of the file's numbers, unless another question or a correction comes first."""
+        if self.standing is None or self.question or self.is_editing:
+            return None
+        return AccountForm(self.fields, self.standing, is_requested=SheetQuery().shows_account)
+
+    @property
+    def figures(self) -> str:
+        """The number of records, and their money unless its unit is in question."""
+        outcome = self.interpretation.outcome
+        is_unit_open = any(question.choice.aspect is Aspect.MONEY_UNIT for question in self.interpretation.questions)
+        return describe_figures(self.kind, outcome.count, None if is_unit_open else outcome.baht or None)
+
+    @cached_property
+    def differences(self) -> list[tuple[CellRef, str]]:
+        """The counts and totals of the file that differ from what was read, unless the account asks about them."""
+        asked = {question.choice.source for question in self.interpretation.questions} if self.account else ()
+        failed = (check for check in self.interpretation.checks if not check.agrees and check.source not in asked)
+        return [(check.source, describe_difference(check)) for check in failed]
 
     @cached_property
     def owners(self) -> OwnerList:
         """The provinces and budget units whose rows can be taken."""
-        return OwnerList(self.interpretation, self.kind)
+        return OwnerList(self.interpretation, self.kind, self.question)
 
     @cached_property
     def window(self) -> Window:
@@ -124,14 +143,16 @@ class SheetPreview:
     def is_editing(self) -> bool:
         """Whether the sheet shows its controls."""
         if self.submitted:
-            return "question" not in self.entries
+            return self.submitted.is_correction
         return SheetQuery().sheet_edit or self.is_unrecognised
 
     @property
-    def is_folded(self) -> bool:
-        """Whether the file was read without doubt or correction, and the user has not asked to see its cells."""
-        has_doubts = self.question or self.rejected or self.summary.differences
-        return not (has_doubts or self.choices or self.submitted or self.is_editing or SheetQuery().window())
+    def shows_cells(self) -> bool:
+        """Whether the sheet is unfolded. An account stands in for it, but other previews show it after any doubt."""
+        if self.account:
+            return any(name != SheetQuery.shows_account.name for name in request.args)
+        has_doubts = self.question or self.rejected or self.differences
+        return bool(has_doubts or self.choices or self.submitted or self.is_editing or SheetQuery().window())
 
     @property
     def shows_rows(self) -> bool:
@@ -155,13 +176,13 @@ class SheetPreview:
 
     @property
     def assumed(self) -> list[str]:
-        """The areas and units of money that no cell states, once no question is open."""
-        choices = (
-            []
-            if self.question
-            else [choice for choice in self.interpretation.choices if choice.origin is ChoiceOrigin.ASSUMED]
+        """The areas and units of money that no cell states, once no question is open. An account has its own unit."""
+        aspects = () if self.question else (Aspect.AREA,) if self.account else (Aspect.AREA, Aspect.MONEY_UNIT)
+        areas_and_units = (
+            choice
+            for choice in self.interpretation.choices
+            if choice.aspect in aspects and choice.origin is ChoiceOrigin.ASSUMED
         )
-        areas_and_units = (choice for choice in choices if choice.aspect in (Aspect.AREA, Aspect.MONEY_UNIT))
         return list(dict.fromkeys(self.fields.describe(choice.aspect, choice.value) for choice in areas_and_units))
 
     @cached_property
@@ -196,75 +217,66 @@ class SheetPreview:
     @property
     def errors(self) -> list[FormError]:
         """The entries of the error summary."""
+        if self.account:
+            return self.account.errors
         errors = self.submitted.errors if self.submitted else {}
         return [FormError(ChoiceField.id_of(key) if self.is_editing else "answer", errors[key]) for key in errors]
 
     @property
     def remembered(self) -> Choices:
         """The remembered choices that are in use."""
-        known = {**self._reusable, **self.recalled.applied}
-        return {key: value for key, value in known.items() if self.choices.get(key) == value}
+        known = {**self.recalled.offered, **self.recalled.applied}
+        return {
+            key: value
+            for key, value in known.items()
+            if self.choices.get(key) == value and not is_name_or_year(key, value)
+        }
 
     @property
     def offered(self) -> Choices:
         """The remembered choices that await the user's confirmation, unless a question already offers them."""
-        questions = self.interpretation.questions
         asked_keys = (
-            question.choice.key
-            for question in questions
-            if question.choice.aspect is Aspect.MONEY_UNIT or question.reason == REMEMBERED
+            question.choice.key for question in self.interpretation.questions if question.reason == REMEMBERED
         )
         excluded = {*self.choices, *asked_keys}
-        return {key: value for key, value in self._reusable.items() if key not in excluded}
-
-    @property
-    def _reusable(self) -> Choices:
-        return {key: value for key, value in self.recalled.offered.items() if not is_name_or_year(key, value)}
-
-    @property
-    def preselected(self) -> str | None:
-        """The remembered unit, if the next question asks for it."""
-        choice = self.interpretation.questions[0].choice
-        return self.recalled.offered.get(choice.key) if choice.aspect is Aspect.MONEY_UNIT else None
+        offers = self.recalled.offered.items()
+        return {key: value for key, value in offers if key not in excluded and not is_name_or_year(key, value)}
 
     def describe(self, choices: Choices) -> str:
         """Return some choices in one line."""
         texts = list(dict.fromkeys(self.fields.describe(key, value) for key, value in choices.items()))
         return " · ".join(texts[:_MAX_DESCRIBED_CHOICES]) + (" …" if texts[_MAX_DESCRIBED_CHOICES:] else "")
 
+    @cached_property
+    def questions(self) -> list[InterpretationQuestion]:
+        """The open questions that the account does not ask."""
+        interpretation = self.interpretation
+        return [
+            question
+            for question in interpretation.questions
+            if self.standing is None or not is_account_question(question, interpretation)
+        ]
+
     @property
     def question(self) -> InterpretationQuestion | None:
-        """The next open question. Its answer may settle the others."""
-        return next(iter(self.interpretation.questions), None)
+        """The next of these questions. Its answer may settle the others."""
+        return next(iter(self.questions), None)
 
     @property
     def question_text(self) -> str:
         """The wording of the next question."""
-        return question_text(self.interpretation.questions[0], self.kind)
+        return question_text(self.questions[0], self.kind)
 
-    @property
-    def doubt_lines(self) -> list[str]:
-        """The doubtful rows that the next question covers, with their figures."""
-        return doubt_lines(self.interpretation.questions[0].findings)
+    @staticmethod
+    def doubt_lines(question: InterpretationQuestion) -> list[str]:
+        """Return the doubtful rows that a question covers, with their figures."""
+        return doubt_lines(question.findings)
 
     @cached_property
     def answer_field(self) -> ChoiceField:
         """The field of the next question."""
-        answer = self.fields.field_for(self.interpretation.questions[0].choice)
+        answer = self.fields.field_for(self.questions[0].choice)
         return replace(answer, id="answer", error="" if self.is_editing else answer.error)
-
-    @property
-    def answers(self) -> list[tuple[str, str, str]]:
-        """The value, the label and the result of each likely answer."""
-        question = self.interpretation.questions[0]
-        choice = question.choice
-        values = list(choice.options) if len(choice.options) <= _MAX_RADIO_BUTTONS else []
-        values = values or [*filter(None, dict.fromkeys([choice.value, *question.outcomes]))][:_MAX_RADIO_BUTTONS]
-        results = {
-            value: describe_figures(self.kind, outcome.count, outcome.baht)
-            for value, outcome in question.differing_outcomes.items()
-        }
-        return [(value, value_label(choice.aspect, value, self.kind), results.get(value, "")) for value in values]
 
     @property
     def tabs(self) -> list[tuple[int, str | None, bool]]:
@@ -298,23 +310,6 @@ class SheetPreview:
                 or setting.choice.value not in _DEFAULT_VALUES
             )
         ]
-
-    @cached_property
-    def premises(self) -> list[ChoiceField]:
-        """The decisions on which the next question rests: the layout, a later header, and its cell's column and row."""
-        choice = self.interpretation.questions[0].choice
-        cell = choice.source
-        if choice.aspect not in _DEPENDENT_ASPECTS or cell is None or cell.row is None:
-            return []
-        query = {"sheet": str(self._sheet_number(cell.sheet)), "sheet_cell": cell.address}
-        window = Window(self.opened, self.interpretation, query)
-        fields = [self.fields.find(Aspect.LAYOUT, "", cell.sheet)]
-        if cell.column is not None and cell.column in window.columns:
-            fields.append(self.fields.column(window, cell.column))
-        if window.table:
-            numbers = {cell.row, *window.table.header_rows[:1]}.difference(window.tables[0].header_rows)
-            fields += [self.fields.row(window, number) for number in sorted(numbers & window.roles.keys())]
-        return [premise for premise in fields if premise.choice.value]
 
     def edit_url(self, setting: ChoiceField) -> str:
         """Return the URL of the control that changes a choice."""
@@ -375,6 +370,7 @@ class SheetPreview:
         }
         return {
             "class": " ".join(name for name, applies in styles.items() if applies) or None,
+            "translate": "no",
             "rowspan": cell.rowspan if cell.rowspan > 1 else None,
             "colspan": cell.colspan if cell.colspan > 1 else None,
             **({"id": "sheet-cell", "tabindex": -1} if _covers_any(cell, [self.window.target]) else {}),

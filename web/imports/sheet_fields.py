@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from saanphaen.web.core.text.imports.figures import describe_figures
 from saanphaen.web.core.text.imports.interpretation import choice_label, origin_label, value_label
 from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.interpretation.choices import (
@@ -25,7 +26,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import (
     InterpretationChoice,
     split_key,
 )
-from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
 from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, NONE
 from saanphaen.workflows.imports.readers.sheets import column_to_letters
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
@@ -44,6 +45,7 @@ OWN_PANEL_ASPECTS: Final = (
 )
 """The aspects whose controls are in the grid or in a panel of their own, and not in the list of settings."""
 _MAX_DISTANT_SETTINGS: Final = 30
+_MAX_LIKELY_ANSWERS: Final = 8
 _YEARS: Final = {"projects": range(-5, 9), "indicators": range(-20, 9)}  # Offsets from the current year.
 _HINTS: Final = {
     Aspect.RANGE: _l("Enter the first and last cell, such as A3:K120."),
@@ -67,6 +69,8 @@ class SubmittedChoices:
     entries: Mapping[str, str] = field(default_factory=dict)
     # The query parameters that select the visible part of the sheet.
     window: Mapping[str, str] = field(default_factory=dict)
+    is_correction: bool = False
+    """Whether the form was that of the sheet, rather than a question or the account."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -239,6 +243,17 @@ class ChoiceFields:
             )
             for name, (label, hint) in texts.items()
         ]
+
+    def likely_answers(self, question: InterpretationQuestion) -> list[tuple[str, str, str]]:
+        """Return the value, the label and the result of each likely answer to a question."""
+        choice = question.choice
+        values = list(choice.options) if len(choice.options) <= _MAX_LIKELY_ANSWERS else []
+        values = values or [*filter(None, dict.fromkeys([choice.value, *question.outcomes]))][:_MAX_LIKELY_ANSWERS]
+        results = {
+            value: describe_figures(self.kind, outcome.count, outcome.baht)
+            for value, outcome in question.differing_outcomes.items()
+        }
+        return [(value, value_label(choice.aspect, value, self.kind), results.get(value, "")) for value in values]
 
     def describe(self, key: str, value: str) -> str:
         """Return a choice as `label: value`."""

@@ -76,12 +76,12 @@ def parse_submitted_choices(sheet: SheetPreview, form: Mapping[str, str]) -> Sub
         case "reset":
             return SubmittedChoices(choices={}, next_url=sheet.url)
         case "reuse":
-            return SubmittedChoices(choices=_merge_choices(sheet, sheet.offered), next_url=sheet.url)
+            return SubmittedChoices(choices=merge_choices(sheet, sheet.offered), next_url=sheet.url)
         case "all_owners":
             ticks = {owner.choice.key: "read" for owner in sheet.interpretation.owners}
-            return SubmittedChoices(choices=_merge_choices(sheet, ticks), next_url=sheet.url)
+            return SubmittedChoices(choices=merge_choices(sheet, ticks), next_url=sheet.url)
         case "forget":
-            choices = _merge_choices(sheet, dict.fromkeys(sheet.remembered, ""))
+            choices = merge_choices(sheet, dict.fromkeys(sheet.remembered, ""))
             return SubmittedChoices(choices=choices, next_url=sheet.url, forget=True)
     entries = {name: form[name] for name in form}
     texts = {
@@ -105,11 +105,12 @@ def parse_submitted_choices(sheet: SheetPreview, form: Mapping[str, str]) -> Sub
     window = dict(parse_qsl(entries.get("window", "")))
     added, refused = _read_additions(sheet, window, entries)
     return SubmittedChoices(
-        choices=_merge_choices(sheet, changes | added),
+        choices=merge_choices(sheet, changes | added),
         next_url=_next_url(sheet, window, entries),
         errors=errors | refused,
         entries=entries,
         window=window,
+        is_correction=question_key is None,
     )
 
 
@@ -153,7 +154,7 @@ def _field(sheet: SheetPreview, key: str) -> ChoiceField:
     return sheet.fields.find(aspect, subject, name)
 
 
-def _merge_choices(sheet: SheetPreview, changes: Mapping[str, str]) -> dict[str, str]:
+def merge_choices(sheet: SheetPreview, changes: Mapping[str, str]) -> dict[str, str]:
     """Return the sheet's choices with the changes applied. An empty value removes a choice.
 
     If the user had accepted a wrong total on a sheet, correcting that sheet withdraws the acceptance.

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from saanphaen.web.core.text.imports.figures import describe_figures
 from saanphaen.web.core.text.imports.owners import owner_label
-from saanphaen.web.imports.sheet_summary import describe_figures
-from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowOwner
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion, RowOwner
 from saanphaen.workflows.imports.readers.owners.report import OWNERS_QUESTION
 
 
@@ -16,12 +16,12 @@ class OwnerList:
 
     interpretation: Interpretation
     kind: str
+    next_question: InterpretationQuestion | None
 
     @property
     def is_question(self) -> bool:
         """Whether the list is the next question. A preview of an earlier release has the question without a list."""
-        questions = self.interpretation.questions
-        return bool(self.interpretation.owners and questions) and questions[0].reason == OWNERS_QUESTION
+        return bool(self.interpretation.owners and self.next_question and self.next_question.reason == OWNERS_QUESTION)
 
     @property
     def entries(self) -> list[tuple[RowOwner, str, str]]:

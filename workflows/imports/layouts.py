@@ -6,11 +6,13 @@ Only hashes are stored, because a row that was mistaken for a header can hold pe
 from __future__ import annotations
 
 import hashlib
+import re
 from collections import Counter, defaultdict
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Final
 
+from saanphaen.workflows.core.thai import MONTHS, SHORT_MONTHS, canonical
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, TableLayout
 from saanphaen.workflows.imports.readers.merged_cells import horizontal_merges
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, Value, column_to_letters, format_cell_value
@@ -19,6 +21,8 @@ from saanphaen.workflows.imports.readers.values.years import split_years
 
 _MAX_HEADING_LENGTH: Final = 200
 _SEARCHED_ROWS: Final = 50
+# The parts of a heading that change from one month's file to the next, as in "เบิกจ่าย ณ 31 ธ.ค. 69".
+_DATE_PART: Final = re.compile("|".join([r"\d+", *MONTHS, *(re.escape(name.rstrip(".")) for name in SHORT_MONTHS)]))
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,19 +35,32 @@ class HeaderLayout:
     """A hash of the headings that includes their years."""
     headings: Mapping[str, str]
     """The hash of each heading, by the letters of its column."""
+    undated: HeaderLayout | None = field(default=None, kw_only=True)
+    """The same layout without the dates and numbers in its headings."""
 
 
 def header_layouts(opened: OpenedFile, interpretation: Interpretation) -> dict[str | None, HeaderLayout]:
     """Return the layouts by sheet. A sheet whose tables differ has none, as a choice would affect them all."""
     layouts = {}
-    tables: defaultdict[str | None, list[TableLayout]] = defaultdict(list)
-    for table in interpretation.tables:
-        tables[table.sheet].append(table)
+    tables = _tables_by_sheet(interpretation)
     for sheet in opened.sheets:
         table_headings = _headings(sheet, tables[sheet.name])
         if table_headings and table_headings[0] and all(other == table_headings[0] for other in table_headings):
-            layouts[sheet.name] = _layout(table_headings[0])
+            layouts[sheet.name] = replace(_layout(table_headings[0]), undated=_undated_layout(table_headings[0]))
     return layouts
+
+
+def undated_layouts(opened: OpenedFile, interpretation: Interpretation) -> Iterator[tuple[TableLayout, HeaderLayout]]:
+    """Yield every table with its layout, which ignores the dates and numbers in its headings."""
+    tables = _tables_by_sheet(interpretation)
+    for sheet in opened.sheets:
+        if sheet.name in tables:
+            yield from zip(tables[sheet.name], map(_undated_layout, _headings(sheet, tables[sheet.name])), strict=True)
+
+
+def layout_of_headings(headings: Sequence[str]) -> HeaderLayout:
+    """Return the undated layout of a table with one row of headings."""
+    return _undated_layout(dict(enumerate(headings)))
 
 
 def header_candidates(sheet: Sheet, height: int) -> dict[int, str]:
@@ -51,6 +68,13 @@ def header_candidates(sheet: Sheet, height: int) -> dict[int, str]:
     texts = {row.number: _row_text(row.values) for row in sheet.rows[:_SEARCHED_ROWS]}
     blocks = {first: [text for number, text in texts.items() if first <= number < first + height] for first in texts}
     return {first: _hash("\n".join(block)) for first, block in blocks.items() if any(block)}
+
+
+def _tables_by_sheet(interpretation: Interpretation) -> defaultdict[str | None, list[TableLayout]]:
+    tables: defaultdict[str | None, list[TableLayout]] = defaultdict(list)
+    for table in interpretation.tables:
+        tables[table.sheet].append(table)
+    return tables
 
 
 def _row_text(values: Sequence[Value]) -> str:
@@ -82,6 +106,10 @@ def _first_full_row(sheet: Sheet, table: TableLayout) -> list[int]:
     """
     rows = (row for row in sheet.rows if row.number >= table.range.first_row)
     return next(([row.number] for row in rows if sum(map(bool, row.values)) > 1), [])
+
+
+def _undated_layout(texts: Mapping[int, str]) -> HeaderLayout:
+    return _layout({column: _DATE_PART.sub("", canonical(text)) for column, text in texts.items()})
 
 
 def _layout(texts: Mapping[int, str]) -> HeaderLayout:

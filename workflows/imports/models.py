@@ -86,7 +86,7 @@ class RememberedChoice(Base):
     office: Mapped[Txt] = mapped_column(primary_key=True)  # the code of a unit
     kind: Mapped[Txt] = mapped_column(primary_key=True)  # projects, indicators, staff, opinions or holidays
     layout: Mapped[Txt] = mapped_column(primary_key=True)  # a hash of the headings; empty for any layout
-    # What the choice is about, as an `Aspect`.
+    # What the choice is about, as an `Aspect`, or "confirmed" for a part of a confirmed layout.
     aspect: Mapped[Txt] = mapped_column(primary_key=True)
     heading: Mapped[Txt] = mapped_column(primary_key=True)  # a hash of the column's heading; empty for the table
     value: Mapped[Txt]

@@ -10,24 +10,41 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import lru_cache, partial
 from types import MappingProxyType
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.imports.confirmed_layouts import confirm_layout
+from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, Choices
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
 from saanphaen.workflows.imports.readers.masking import mask_cells
 from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice
 from saanphaen.workflows.imports.readers.sheets import OpenedFile
-from saanphaen.workflows.imports.remembered_choices import RecalledChoices, is_name_or_year, recall_choices
-from saanphaen.workflows.imports.store import ParsedFile
+from saanphaen.workflows.imports.remembered_choices import (
+    RecalledChoices,
+    is_name_or_year,
+    recall_choices,
+    remember_choices,
+)
+from saanphaen.workflows.imports.store import (
+    ParsedFile,
+    choices_of,
+    interpretation_of,
+    recalled_choices_of,
+    stored_cells_of,
+)
+
+if TYPE_CHECKING:
+    from saanphaen.engine import UnitOfWork
 
 REMEMBERED: Final = "remembered"
 """The reason of a question that offers an earlier choice."""
 _CORRECTED_BEFORE: Final = "corrected_before"
+_OTHER_MAGNITUDE: Final = "other_magnitude"
 
 
 class TableReader(ABC):
@@ -65,7 +82,7 @@ def read_table(
     reader = reader.with_session(session)
     attempts: list[ParsedFile] = []
     for kind in reader.kinds:
-        attempt = partial(_attempt, reader, opened, kind)
+        attempt = _reusing_last(partial(_attempt, reader, opened, kind))
         recalled = (
             recall_choices(session, office, kind, opened, partial(_interpret, attempt)) if office else RecalledChoices()
         )
@@ -91,15 +108,21 @@ def read_table(
 def with_offer_questions(parsed: ParsedFile) -> ParsedFile:
     """Ask for each name and year that the office corrected in an earlier file, and whether to reuse a unit of measure.
 
-    These need an answer because they decide which series and years receive the values.
+    These need an answer because they decide which series and years receive the values. Ask too for a confirmed unit of
+    money that does not fit the amounts.
     """
     interpretation = parsed.interpretation
     offered = parsed.recalled.offered
     questions = [
-        question for question in interpretation.questions if question.reason not in (REMEMBERED, _CORRECTED_BEFORE)
+        question
+        for question in interpretation.questions
+        if question.reason not in (REMEMBERED, _CORRECTED_BEFORE, _OTHER_MAGNITUDE)
     ]
     asked_keys = {question.choice.key for question in questions}
     for choice in interpretation.choices:
+        is_doubted = choice.key in parsed.recalled.doubted_units and choice.origin is ChoiceOrigin.ASSUMED
+        if is_doubted and choice.key not in asked_keys:
+            questions.append(InterpretationQuestion(choice=choice, reason=_OTHER_MAGNITUDE))
         earlier = offered.get(choice.key, choice.value)
         if choice.origin is ChoiceOrigin.USER or earlier == choice.value:
             continue
@@ -111,6 +134,25 @@ def with_offer_questions(parsed: ParsedFile) -> ParsedFile:
     return replace(parsed, interpretation=replace(interpretation, questions=questions))
 
 
+def prepare_remembering(stored: StoredImport, *, confirms_layout: bool) -> Callable[[UnitOfWork, str], None]:
+    """Return a function that remembers a preview's choices for an office, after the import has deleted its cells.
+
+    `confirms_layout` says that a person was shown the whole account of the file's numbers.
+    """
+    has_news = confirms_layout or choices_of(stored) or recalled_choices_of(stored).applied
+    source = stored_cells_of(stored) if has_news else None
+    if source is None:
+        return lambda _uow, _office: None
+    kind, interpretation = stored.table_kind, interpretation_of(stored)
+
+    def remember(uow: UnitOfWork, office: str) -> None:
+        remember_choices(uow.session, office, kind, source, interpretation, now=uow.now, import_id=stored.id)
+        if confirms_layout:
+            confirm_layout(uow.session, office, kind, source, interpretation, now=uow.now, import_id=stored.id)
+
+    return remember
+
+
 def _is_covered_by_user_choice(key: str, choices: Choices) -> bool:
     """Return whether the user's choice for all sheets or subjects covers a remembered key.
 
@@ -118,6 +160,12 @@ def _is_covered_by_user_choice(key: str, choices: Choices) -> bool:
     """
     general = key.partition("@")[0]
     return general in choices or general.partition(":")[0] in choices
+
+
+def _reusing_last(attempt: Callable[[Choices], ParsedFile]) -> Callable[[Choices], ParsedFile]:
+    """Return a function that does not read the file again for the choices that it was last given."""
+    cached = lru_cache(maxsize=1)(lambda pairs: attempt(dict(pairs)))
+    return lambda choices: cached(tuple(choices.items()))
 
 
 def _attempt(reader: TableReader, opened: OpenedFile, kind: str, choices: Choices) -> ParsedFile:

@@ -4,7 +4,8 @@ A choice is one such correction, and its aspect is its kind, such as a column's 
 of the table's headings (its layout), or of its title if the choice has a `basis` in that title.
 
 A choice that describes the layout is applied, unless the new file contradicts it. A choice that can differ between two
-files with one layout, such as the area or the unit of money, is only offered for confirmation.
+files with one layout, such as the area, is only offered. A unit of money is applied once the office has confirmed the
+layout (see `confirmed_layouts`), as long as the amounts keep their magnitude.
 
 Names and years belong to one file, so they are neither applied nor suggested. An earlier correction of one only makes
 the import ask again. Whose rows were taken is not stored.
@@ -23,7 +24,8 @@ from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.imports.layouts import HeaderLayout, header_candidates, header_layouts
+from saanphaen.workflows.imports.confirmed_layouts import CONFIRMED, confirmed_units, has_similar_amounts, magnitude_of
+from saanphaen.workflows.imports.layouts import HeaderLayout, header_candidates, header_layouts, undated_layouts
 from saanphaen.workflows.imports.models import RememberedChoice
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
@@ -37,11 +39,12 @@ from saanphaen.workflows.imports.readers.interpretation.model import Interpretat
 from saanphaen.workflows.imports.readers.pipeline.validation import NONE, parse_rows
 from saanphaen.workflows.imports.readers.sheets import OpenedFile
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
+from saanphaen.workflows.imports.readers.values.scales import MONEY_UNITS
 
 Interpret = Callable[[Choices], Interpretation]
 _Layouts = Mapping[str | None, HeaderLayout]
 
-_APPLIED_ASPECTS: Final = (Aspect.RECORD_START, Aspect.DATE_ORDER)
+_APPLIED_ASPECTS: Final = (Aspect.RECORD_START, Aspect.DATE_ORDER, Aspect.MONEY_COLUMNS)
 _OFFERED_ASPECTS: Final = (Aspect.AREA, Aspect.DECIMAL_MARK, Aspect.MONEY_UNIT, Aspect.SUBJECT, Aspect.UNIT)
 _STATED_ASPECTS: Final = (Aspect.AREA, Aspect.MONEY_UNIT, Aspect.PERIOD)
 _ANY_LAYOUT: Final = ""
@@ -55,6 +58,8 @@ class RecalledChoices:
     applied: Choices = field(default_factory=dict)
     offered: Choices = field(default_factory=dict)
     """These take effect only if the user confirms them. A name or year among them only causes a question."""
+    doubted_units: Choices = field(default_factory=dict)
+    """The confirmed units of money that do not fit the file's amounts. Each causes a question."""
 
 
 def is_name_or_year(key: str, value: str) -> bool:
@@ -85,11 +90,13 @@ def remember_choices(
         (row.layout, row.aspect, row.heading, row.value): row.import_id
         for row in _load_remembered(session, office, kind)
     }
-    delete_for_office = delete(RememberedChoice).filter_by(office=office, kind=kind)
+    delete_for_office = (
+        delete(RememberedChoice).filter_by(office=office, kind=kind).where(RememberedChoice.aspect != CONFIRMED)
+    )
     session.execute(
         delete_for_office.where(RememberedChoice.layout.in_(_layout_keys(layouts) | _title_keys(interpretation)))
     )
-    shared = {"office": office, "kind": kind, "magnitude": _magnitude(interpretation), "changed_at": now}
+    shared = {"office": office, "kind": kind, "magnitude": magnitude_of(interpretation), "changed_at": now}
     rows = [
         {
             "layout": key,
@@ -111,10 +118,11 @@ def remember_choices(
 def forget_choices(
     session: Session, office: str, kind: str, opened: OpenedFile, interpretation: Interpretation
 ) -> None:
-    """Delete the choices that an office would be given for a file."""
+    """Delete the choices that an office would be given for a file, and its confirmation of the layout."""
     layouts = header_layouts(opened, interpretation)
     headers = _find_remembered_headers(_load_remembered(session, office, kind), opened)
     keys = _layout_keys(layouts).union(*map(_recalled_title_keys, interpretation.choices))
+    keys |= {layout.key for _table, layout in undated_layouts(opened, interpretation)}
     same_layout = RememberedChoice.layout.in_(keys | {row.layout for _first, row in headers.values()})
     same_heading = RememberedChoice.heading.in_(
         {key for layout in layouts.values() for key in layout.headings.values()}
@@ -128,8 +136,29 @@ def recall_choices(
 ) -> RecalledChoices:
     """Return the remembered choices for a file. `interpret` reads the file with the given choices."""
     rows = _load_remembered(session, office, kind)
-    if not rows:
-        return RecalledChoices()
+    recalled = _recall_corrections(rows, opened, interpret) if rows else RecalledChoices()
+    current = interpret(recalled.applied)
+    confirmed = [
+        (choice, row)
+        for choice, row in confirmed_units(session, office, kind, opened, current)
+        if row.value in MONEY_UNITS
+    ]
+    units = {choice.key: row.value for choice, row in confirmed}
+    asked_keys = {question.choice.key for question in current.questions}
+    # Where the reader assumes the confirmed unit anyway, the file need not be read again.
+    changes = {
+        choice.key: row.value for choice, row in confirmed if choice.value != row.value or choice.key in asked_keys
+    }
+    trial = interpret({**recalled.applied, **changes}) if changes else current
+    if all(has_similar_amounts(trial, row) for _choice, row in confirmed) and not (
+        changes and _is_worse(trial, current)
+    ):
+        return replace(recalled, applied={**recalled.applied, **changes})
+    offered = {key: value for key, value in recalled.offered.items() if key not in units}
+    return replace(recalled, offered=offered, doubted_units=units)
+
+
+def _recall_corrections(rows: Sequence[RememberedChoice], opened: OpenedFile, interpret: Interpret) -> RecalledChoices:
     proposal = interpret({})
     switched = _recall_flat_or_printed(rows, opened, proposal, interpret)
     trial = interpret(switched) if switched else proposal
@@ -205,19 +234,20 @@ def _recall_within_tables(
         choices = {key: row.value for key, row in remembered.items()}
         if remembered and aspect is Aspect.MONEY_UNIT:
             trial = interpret(applied | choices)
-            if _is_worse(trial, current) or not all(_has_similar_amounts(trial, row) for row in remembered.values()):
+            if _is_worse(trial, current) or not all(has_similar_amounts(trial, row) for row in remembered.values()):
                 continue
         offered |= choices
     return RecalledChoices(applied, offered)
 
 
 def _load_remembered(session: Session, office: str, kind: str) -> Sequence[RememberedChoice]:
-    query = select(RememberedChoice).filter_by(office=office, kind=kind).order_by(RememberedChoice.changed_at.desc())
-    return session.scalars(query.limit(_MAX_RECALLED)).all()
+    query = select(RememberedChoice).filter_by(office=office, kind=kind).where(RememberedChoice.aspect != CONFIRMED)
+    return session.scalars(query.order_by(RememberedChoice.changed_at.desc()).limit(_MAX_RECALLED)).all()
 
 
 def _layout_keys(layouts: _Layouts) -> set[str]:
-    return {key for layout in layouts.values() for key in (layout.key, layout.exact_key)}
+    undated = {layout.undated.key for layout in layouts.values() if layout.undated}
+    return {key for layout in layouts.values() for key in (layout.key, layout.exact_key)} | undated
 
 
 def _title_key(choice: InterpretationChoice) -> str:
@@ -269,6 +299,8 @@ def _entries(choice: InterpretationChoice, opened: OpenedFile, layouts: _Layouts
             *_OFFERED_ASPECTS,
         ):
             yield layout.key, heading, choice.value
+            if choice.aspect is Aspect.COLUMN and layout.undated and not is_name_or_year(choice.key, choice.value):
+                yield layout.undated.key, layout.undated.headings.get(choice.subject, heading), choice.value
             if choice.aspect is Aspect.COLUMN:
                 yield layout.exact_key, heading, choice.value
 
@@ -305,6 +337,8 @@ def _recall_column_meanings(
             key = choice_key(Aspect.COLUMN, column, sheet)
             exact = known.get((layout.exact_key, heading)) or known.get((_ANY_LAYOUT, heading))
             value = known.get((layout.exact_key, heading)) or known.get((layout.key, heading)) or exact
+            if value is None and layout.undated and not is_name_or_year(key, proposed.get(key, "")):
+                value = known.get((layout.undated.key, layout.undated.headings[column]))
             if value is None and not proposal.outcome.count and heading in latest:
                 # An unreadable file may be a variant of a known form.
                 value = latest[heading]
@@ -348,18 +382,3 @@ def _is_worse(trial: Interpretation, before: Interpretation) -> bool:
     """Return whether a trial reads nothing, or fails a check that passed before."""
     matched = {check.source for check in trial.checks if check.agrees}
     return not trial.outcome.count or any(check.agrees and check.source not in matched for check in before.checks)
-
-
-def _magnitude(interpretation: Interpretation) -> int | None:
-    """Return the order of magnitude of the average amount per record."""
-    outcome = interpretation.outcome
-    return (outcome.baht / outcome.count).adjusted() if outcome.baht and outcome.count else None
-
-
-def _has_similar_amounts(trial: Interpretation, row: RememberedChoice) -> bool:
-    """Return whether the amounts have about the same magnitude as those of the last file.
-
-    Units differ by three powers of ten, so amounts in another unit would be far off.
-    """
-    magnitude = _magnitude(trial)
-    return magnitude is not None and row.magnitude is not None and abs(magnitude - row.magnitude) <= 1

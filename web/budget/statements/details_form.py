@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 from dataclasses import replace
-from typing import Final
+from typing import Any, Final
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -26,6 +26,8 @@ from saanphaen.workflows.budget.ledger.typed.letter_questions import FileChange,
 from saanphaen.workflows.budget.ledger.typed.manual_entry import is_number_taken
 from saanphaen.workflows.core.letter_numbers import letter_number_key
 from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.imports.codec import dump, parse
+from saanphaen.workflows.imports.drafts import draft_of
 from saanphaen.workflows.imports.models import StoredImport
 
 NO_LETTER: Final = "unknown"
@@ -46,6 +48,11 @@ def sent_day() -> dt.date | None:
     return form.as_of if form.validate() else None
 
 
+def drafted_day(stored: StoredImport) -> dt.date | None:
+    """Return the date that the user entered before the file was read again."""
+    return _drafted_values(stored).get("as_of")
+
+
 class DetailsForm(_DayForm):
     """The details of the document that a file holds. `day` is the date for which the form asks about the totals."""
 
@@ -54,7 +61,7 @@ class DetailsForm(_DayForm):
 
     def __init__(self, read: Reading, stored: StoredImport, day: dt.date) -> None:
         today = bangkok_date(read.now)
-        super().__init__({"as_of": today})
+        super().__init__({"as_of": today} | _drafted_values(stored))
         kind = imports.stage_of(stored)
         self._year_id = int(stored.scope)
         year = read.session.get_one(BudgetYear, self._year_id).fiscal_year
@@ -75,6 +82,10 @@ class DetailsForm(_DayForm):
         """Return a text that changes with the import's effect, and with the amounts that the form asks about."""
         amounts = repr([(key, change.line.amount) for key, change in self._changes.items()])
         return f"{effect}:{_digest(amounts)}" if self._changes else effect
+
+    def draft(self) -> str:
+        """Return the valid entries, from which the form starts after the file is read again."""
+        return dump({key: value for key, value in self.values.items() if value})
 
     def was_shown(self, effect: str) -> bool:
         """Return whether the user has seen this effect and these amounts."""
@@ -133,6 +144,10 @@ class DetailsForm(_DayForm):
             self._changes[key] = change
             options = {str(value): text for value, text in choices.items()}
             self.add(key, Choice(label, options, required=False, one_of=change.needs_answer, radio=True, group=_LETTER))
+
+
+def _drafted_values(stored: StoredImport) -> dict[str, Any]:
+    return dict(parse(draft_of(stored).get("details", "{}")))
 
 
 def _digest(text: str) -> str:

@@ -20,7 +20,7 @@ from saanphaen.web.budget.layout import load_writable_year
 from saanphaen.web.budget.monitoring.withdrawal_figures import year_figures
 from saanphaen.web.budget.statements import labels
 from saanphaen.web.budget.statements.comparison import StatementComparison, statement_label
-from saanphaen.web.budget.statements.details_form import DetailsForm, sent_day
+from saanphaen.web.budget.statements.details_form import DetailsForm, drafted_day, sent_day
 from saanphaen.web.budget.withdrawal_dependents import year_dependents
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.inputs import Parameter, QueryOrAction
@@ -28,11 +28,12 @@ from saanphaen.web.core.text.formatting import bangkok_date
 from saanphaen.web.core.text.imports.causes import notices, visible_warnings
 from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding
 from saanphaen.web.imports.flow import ReadingRefused
-from saanphaen.web.imports.importer import ImportPage, TableImporter
+from saanphaen.web.imports.importer import ImportPage, Outlook, TableImporter
 from saanphaen.web.imports.pages import reasons_workbook
 from saanphaen.workflows.budget.ledger import imports
 from saanphaen.workflows.budget.ledger.command_support import writable_year
 from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.imports.drafts import update_draft
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.readers.findings import Code
 from saanphaen.workflows.imports.store import outcome_of
@@ -52,6 +53,7 @@ class BudgetImporter(TableImporter):
 
     kind = ImportKind.BUDGET
     title = _l("Import a budget file")
+    has_account = True
 
     def __init__(self, read: Reading, year_id: int) -> None:
         frame = load_writable_year(read, year_id)
@@ -96,6 +98,17 @@ class BudgetImporter(TableImporter):
         return imports.BudgetReader(self.province, self.fiscal_year, options["stage"])
 
     @override
+    def save_draft(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        form = DetailsForm(uow, stored, sent_day() or bangkok_date(uow.now))
+        form.validate()
+        update_draft(stored, details=form.draft())
+
+    @override
+    def outlook(self, _read: Reading, stored: StoredImport, /) -> Outlook:
+        """Return the warnings. The form's own fingerprint covers the amounts that it asks about."""
+        return Outlook(_findings_context(stored)["warnings"])
+
+    @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         stage = imports.stage_of(stored)
         related = imports.related_statements(read.session, self.year_id, stage)
@@ -104,16 +117,18 @@ class BudgetImporter(TableImporter):
             None,
         )
         replaces = base is not None and base.kind == stage
+        lines = imports.paired_lines(read.session, stored, related)
         compared = StatementComparison(
             imports.total_lines(read.session, base) if base else [],
-            imports.paired_lines(read.session, stored, related),
+            lines,
             is_instalment=stage is StatementKind.ALLOTMENT and not replaces,
         )
-        form = self._details or DetailsForm(read, stored, bangkok_date(read.now))
+        form = self._details or DetailsForm(read, stored, drafted_day(stored) or bangkok_date(read.now))
         effect = self._effect(read, stored)
         latest = imports.latest_totals(read.session, self.year_id, stage)
         context = {
             "compared": compared,
+            "first": next(iter(lines), None),
             "base_label": statement_label(base) if base else "",
             "replaces": replaces,
             "effect": effect,
@@ -125,7 +140,7 @@ class BudgetImporter(TableImporter):
 
     def _effect(self, read: Reading, stored: StoredImport) -> str:
         """Return "history" for a file that would not count under the entered date, and otherwise "current"."""
-        day = self._details.values.get("as_of") if self._details else None
+        day = self._details.values.get("as_of") if self._details else drafted_day(stored)
         return "history" if day and imports.is_kept_as_history(read.session, stored, day) else "current"
 
     def accepts_details(self, read: Reading, stored: StoredImport) -> bool:

@@ -38,6 +38,7 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.record_forms import Form, Text
 from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
 from saanphaen.web.imports import flow, pages
+from saanphaen.web.imports.account_answers import answer_account
 from saanphaen.workflows.budget.ledger.command_support import MAX_TEXT
 from saanphaen.workflows.budget.ledger.errors import BudgetChanged
 from saanphaen.workflows.budget.ledger.imports import latest_totals, stage_of, stage_statements, total_lines
@@ -178,10 +179,11 @@ def read_file(year_id: int) -> Response | tuple[str, int]:
 def apply(year_id: int, import_id: int) -> Response | tuple[str, int]:
     """Record a previewed file in the ledger, and redirect to its unmatched lines."""
     importer = _importer(year_id)
+    answer_account(importer, import_id)
     with reading() as read:
         stored = importer.find(read, import_id)
         was_preview = stored.is_preview
-        is_valid = not was_preview or importer.accepts_details(read, stored)
+        is_valid = not (was_preview and stored.content) or importer.accepts_details(read, stored)
     if not is_valid:
         return pages.import_page(importer, import_id), 422
     result = flow.apply(importer, import_id)

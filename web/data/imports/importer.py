@@ -27,8 +27,8 @@ from saanphaen.web.data import labels
 from saanphaen.web.data.imports.inputs import PreviewAction
 from saanphaen.web.data.releases.labels import release_dependents
 from saanphaen.web.data.uses import CITING_USES
-from saanphaen.web.imports import pages
-from saanphaen.web.imports.importer import ImportPage, TableImporter, current_user_office, open_upload
+from saanphaen.web.imports import flow, pages
+from saanphaen.web.imports.importer import ImportPage, Outlook, TableImporter, current_user_office, open_upload
 from saanphaen.workflows.data.imports.applying import may_import
 from saanphaen.workflows.data.imports.jobs import ImportRunner, job_key, start_import
 from saanphaen.workflows.data.imports.reading import DataReader
@@ -57,6 +57,7 @@ class DataImporter(TableImporter):
     title = _l("Import data")
     outdated_message = _l("Somebody has changed some of this in the meantime. Review it again, then save.")
     max_rows = MAX_ROWS
+    has_account = True
 
     def __init__(self, catalogue: str) -> None:
         access = current_access(DataAccess)
@@ -93,6 +94,15 @@ class DataImporter(TableImporter):
     def read(self, read: Reading, name: str, file: bytes, /) -> ParsedFile:
         """Ignore the form's fields, so that an upload cannot pose as a subscription."""
         return read_table(read.session, self.reader(name, {}), open_upload(file), {}, office=current_user_office())
+
+    @override
+    def outlook(self, read: Reading, stored: StoredImport, /) -> Outlook:
+        from saanphaen.web.data.imports.review import review_import
+
+        review = review_import(read, stored)
+        found = review.comparison
+        concerns = review.refusal, review.measures, review.warnings, found and found.counts
+        return Outlook(concerns, found.fingerprint if found else "")
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
@@ -132,9 +142,10 @@ class DataImporter(TableImporter):
         start_import(
             uow,
             stored,
-            preview_fingerprint=action.fingerprint,
+            preview_fingerprint=self.sent_fingerprint(action.fingerprint),
             confirmed=action.accepts_jumps,
             office=current_user_office(),
+            confirms_layout=flow.PreviewAction().confirms_layout,
         )
 
     @override

@@ -22,8 +22,6 @@ class FilesAction(Action):
 class PreviewAction(Action):
     """The corrections and buttons of a preview. An option that the page did not offer is None."""
 
-    revision = Parameter(int)
-    refresh = Button()
     fingerprint = Code(name="seen")
     accepts_jumps = Button(name="confirmed")
     corrections = ByKey(CHOICE_FIELD_PREFIX)

@@ -15,6 +15,7 @@ from flask_babel import gettext as _
 from saanphaen.engine import NotAuthorized
 from saanphaen.web.core.composition import Reading, present_user
 from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.text.imports.causes import visible_warnings
 from saanphaen.web.core.text.imports.data_imports import COUNT_LABELS, import_notices
 from saanphaen.web.imports.sheet import SheetPreview
 from saanphaen.web.imports.sheet_fields import ChoiceField
@@ -23,7 +24,6 @@ from saanphaen.workflows.data.imports.applying import ImportComparison, compare
 from saanphaen.workflows.data.imports.table import DataTable, TableExamples
 from saanphaen.workflows.data.observations import ObservationChange
 from saanphaen.workflows.imports.models import StoredImport
-from saanphaen.workflows.imports.readers.findings import AMOUNT_DOUBTS
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, split_key
 
 _FIELD_ORDER: Final = (Aspect.SUBJECT, Aspect.CONTEXT, Aspect.AREA, Aspect.PERIOD, Aspect.UNIT)
@@ -52,10 +52,9 @@ class DataImportReview:
     examples: Sequence[TableExamples] = ()
 
     @property
-    def has_amount_doubts(self) -> bool:
-        """Whether a notice puts a value in doubt."""
-        findings = self.comparison.table.findings if self.comparison else ()
-        return any(finding.code in AMOUNT_DOUBTS for finding in findings)
+    def warnings(self) -> list[str]:
+        """The notices that put a value in doubt."""
+        return visible_warnings(self.comparison.table.findings if self.comparison else ())
 
     @property
     def only_adds(self) -> bool:

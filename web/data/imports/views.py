@@ -27,6 +27,7 @@ from saanphaen.web.data.catalogues import current_catalogue
 from saanphaen.web.data.imports.importer import MAX_FILES, DataImporter
 from saanphaen.web.data.imports.inputs import FilesAction, FilesQuery, PreviewAction
 from saanphaen.web.imports import flow, pages
+from saanphaen.web.imports.account_answers import answer_account
 from saanphaen.web.imports.sheet_fields import CHOICE_FIELD_PREFIX, SubmittedChoices
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.data.imports.jobs import ImportRunner, is_large, job_key
@@ -118,10 +119,11 @@ def apply(import_id: int) -> Response | tuple[str, int]:
     """Import a file. If the user has changed its source or typed a correction, preview it again instead."""
     importer = _importer_of(import_id)
     try:
+        answer_account(importer, import_id)
         sheet = _corrected_sheet(importer, import_id)
         if sheet and sheet.errors:
             return pages.import_page(importer, import_id, sheet=sheet), 422
-        if _update_preview(importer, import_id, sheet.submitted if sheet else None) or PreviewAction().refresh:
+        if _update_preview(importer, import_id, sheet.submitted if sheet else None):
             return redirect(importer.url(import_id), code=303)
         return flow.apply(importer, import_id)
     except flow.ReadingRefused as refused:
@@ -169,7 +171,7 @@ def _corrected_sheet(importer: DataImporter, import_id: int) -> SheetPreview | N
     with reading() as read:
         stored = importer.find(read, import_id)
         is_corrected = entries and (any(entries.values()) or choices_of(stored))
-        if not is_corrected or not stored.is_preview or stored.revision != action.revision:
+        if not is_corrected or not stored.is_preview or stored.revision != flow.seen_revision(importer):
             return None  # An outdated form is refused afterwards.
         sheet = pages.build_sheet_preview(read, importer, stored)
         return replace(sheet, submitted=parse_submitted_choices(sheet, entries)) if sheet else None
@@ -186,7 +188,7 @@ def _update_preview(importer: DataImporter, import_id: int, corrections: Submitt
         choices = corrections.choices if corrections else choices_of(stored)
         if (not changed and choices == choices_of(stored)) or not stored.is_preview:
             return False
-        require_preview(stored, action.revision)
+        require_preview(stored, flow.seen_revision(importer))
         if "measure" in changed:
             # A name for the whole file replaces the names that were entered for single sheets.
             choices = {key: value for key, value in choices.items() if not key.startswith("context:measure")}
@@ -198,13 +200,16 @@ def _update_preview(importer: DataImporter, import_id: int, corrections: Submitt
 
 def _files_page(importer: DataImporter, ids: list[int], errors: list[str]) -> str:
     with reading() as read:
-        reviews = [(stored, _summary(read, stored)) for stored in (importer.find(read, import_id) for import_id in ids)]
+        reviews = [
+            (stored, _summary(read, importer, stored))
+            for stored in (importer.find(read, import_id) for import_id in ids)
+        ]
         reviews.sort(key=lambda entry: (not entry[0].is_preview, entry[1].only_adds))
         context = {"files": reviews, "errors": errors, "action": importer.files_url(ids), "count_labels": COUNT_LABELS}
         return render_template("data/imports/files.html", importer=importer, **context)
 
 
-def _summary(read: Reading, stored: StoredImport) -> DataImportReview:
+def _summary(read: Reading, importer: DataImporter, stored: StoredImport) -> DataImportReview:
     """Return the review of a file for the overview, or the reason why it needs its own page."""
     from saanphaen.web.data.imports.review import DataImportReview, review_import
 
@@ -216,4 +221,7 @@ def _summary(read: Reading, stored: StoredImport) -> DataImportReview:
         return DataImportReview(refusal=question_text(questions[0], stored.table_kind))
     if is_large(stored):
         return DataImportReview(refusal=_("This file is large. Import it on its own page."))
+    sheet = pages.build_sheet_preview(read, importer, stored)
+    if sheet and sheet.standing and sheet.interpretation.account and not sheet.standing.is_known:
+        return DataImportReview(refusal=_("This layout is new to your office. Check its columns once."))
     return review_import(read, stored)

@@ -15,14 +15,8 @@ from saanphaen.workflows.data.imports.progress import shared_progress
 from saanphaen.workflows.data.imports.table import DataTable
 from saanphaen.workflows.data.versions import lock_catalogue
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
-from saanphaen.workflows.imports.remembered_choices import remember_choices
-from saanphaen.workflows.imports.store import (
-    choices_of,
-    find_import,
-    interpretation_of,
-    require_preview,
-    stored_cells_of,
-)
+from saanphaen.workflows.imports.reading import prepare_remembering
+from saanphaen.workflows.imports.store import find_import, require_preview
 
 MAX_VALUES_IN_REQUEST: Final = 20_000
 
@@ -43,6 +37,8 @@ class ApplyImport:
     seen: str
     # Whether the person accepted values that changed more than tenfold.
     confirmed: bool
+    # Whether the person was shown the whole account of the file's numbers.
+    confirms_layout: bool = False
 
 
 class ImportRunner(QueueRunner[ApplyImport]):
@@ -60,11 +56,7 @@ class ImportRunner(QueueRunner[ApplyImport]):
             if stored is None or not stored.is_preview:
                 return
             require_preview(stored, job.revision)
-            if choices_of(stored) and (source := stored_cells_of(stored)):
-                interpretation = interpretation_of(stored)
-                remember_choices(
-                    uow.session, job.office, stored.table_kind, source, interpretation, now=uow.now, import_id=stored.id
-                )
+            prepare_remembering(stored, confirms_layout=job.confirms_layout)(uow, job.office)
             with shared_progress(uow.session, job_key(stored), progress) as report:
                 apply_import(uow, stored, preview_fingerprint=job.seen, confirmed=job.confirmed, progress=report)
 
@@ -81,11 +73,17 @@ def is_large(stored: StoredImport) -> bool:
 
 
 def start_import(
-    uow: UnitOfWork, stored: StoredImport, *, preview_fingerprint: str, confirmed: bool, office: str = ""
+    uow: UnitOfWork,
+    stored: StoredImport,
+    *,
+    preview_fingerprint: str,
+    confirmed: bool,
+    office: str = "",
+    confirms_layout: bool = False,
 ) -> None:
     """Apply a small import now, or queue a large one.
 
-    A queued import saves the choices with which the file was read for `office`.
+    A queued import saves the choices with which the file was read for `office`, and its confirmation of the layout.
     """
     if is_large(stored):
         actor = uow.actor
@@ -98,6 +96,7 @@ def start_import(
             office=office,
             seen=preview_fingerprint,
             confirmed=confirmed,
+            confirms_layout=confirms_layout,
         )
         ImportRunner.enqueue(uow, job, key=job_key(stored))
     else:

@@ -37,7 +37,8 @@ from saanphaen.web.core.text.imports.causes import notices, visible_warnings
 from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
 from saanphaen.web.core.withdrawals.kinds import RepeatQuestion
 from saanphaen.web.imports import flow, pages
-from saanphaen.web.imports.importer import ImportPage, TableImporter
+from saanphaen.web.imports.account_answers import answer_account
+from saanphaen.web.imports.importer import ImportPage, Outlook, TableImporter
 from saanphaen.web.imports.pages import reasons_workbook
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.models import YearEnd
@@ -45,7 +46,7 @@ from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
 from saanphaen.workflows.budget.ledger.years import FISCAL_YEARS, find_year
 from saanphaen.workflows.budget.monitoring.progress_sheet import imports
 from saanphaen.workflows.budget.monitoring.progress_sheet.imports import SheetRecord
-from saanphaen.workflows.budget.monitoring.progress_sheet.prefilled import prefilled_sheet
+from saanphaen.workflows.budget.monitoring.progress_sheet.prefilled import PREFILLED_HEADINGS, prefilled_sheet
 from saanphaen.workflows.budget.monitoring.progress_sheet.preview import (
     PreviewAnswers,
     SheetPreview,
@@ -110,6 +111,8 @@ class SheetImporter(TableImporter):
     kind = ImportKind.PROGRESS
     title = _l("Import a progress sheet")
     outdated_message = _l("Nothing was imported. Check the rows below and try again.")
+    has_account = True
+    templates = (PREFILLED_HEADINGS,)
     table_kinds: ClassVar[Mapping[str, LazyString]] = {
         "progress": _l("Read it as a progress sheet"),
         "projects": _l("Read it as a project list without spending"),
@@ -231,6 +234,11 @@ class SheetImporter(TableImporter):
         return not (form.errors or is_unconfirmed or review.is_unseen)
 
     @override
+    def outlook(self, _read: Reading, stored: StoredImport, /) -> Outlook:
+        """Return the warnings. The form's own fingerprints cover the matching of rows and the unusual figures."""
+        return Outlook(_findings_context(stored)["warnings"])
+
+    @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         form, review, is_unconfirmed = self._review(read, stored)
         lines = [(received_budget(line), line.unpaid, line.paid) for line in review.lines.values()]
@@ -319,10 +327,13 @@ def apply(import_id: int) -> Response | tuple[str, int]:
         importer, stored = flow.open_import(read, import_id)
         if not isinstance(importer, SheetImporter):
             abort(404)
+    answer_account(importer, import_id)
+    with reading() as read:
+        stored = importer.find(read, import_id)
         is_valid = not (stored.is_preview and stored.content) or importer.accepts(read, stored)
     if not is_valid:
         with suppress(PreviewOutdated):
-            flow.save_draft(importer, import_id, flow.PreviewAction().revision)
+            flow.save_draft(importer, import_id, flow.seen_revision(importer))
         return pages.import_page(importer, import_id), 422
     return flow.apply(importer, import_id)
 

@@ -155,6 +155,10 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "one_amount_several_years": _l(
         "The project at %(cell)s has one amount for several years. What does that amount mean?"
     ),
+    "other_magnitude": _l(
+        "The file states no unit, and its amounts are of another size than those that your office confirmed. "
+        "In which unit are they?"
+    ),
     "other_provinces": _l(
         "Whose rows should be taken? Rows that name another province or unit, or none: %(count)s. Should they be read?"
     ),

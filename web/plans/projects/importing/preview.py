@@ -58,6 +58,7 @@ from saanphaen.workflows.plans.states import is_action_key
 
 NEEDS_CHECKING: Final = "odd"
 """The filter for rows with a warning other than an unmatched name, which most rows of a first list have."""
+_MAX_QUOTED_LENGTH: Final = 80
 EDITED: Final = "edited"
 ROW_FILTERS: Final = (
     EDITED,
@@ -389,6 +390,20 @@ class ListReview:
         return "\n".join(
             [describe_row_location(line.at), *(warning for cell in self.cells(line) for warning in cell.doubts)]
         )
+
+    def first_record(self) -> list[str]:
+        """Return the name and the other values of the file's first row."""
+        line = next(iter(self.proposal.lines), None)
+        if line is None:
+            return []
+        cells = (cell for cell in self.cells(line) if cell.new and cell.new != line.name)
+        return [line.name, *(f"{cell.title}: {shortened(cell.new, _MAX_QUOTED_LENGTH)}" for cell in cells)]
+
+    def concerns(self) -> object:
+        """Return what the preview warns and asks about, and what becomes of each row."""
+        states = [(line.at, line.state, self.is_edited(line)) for line in self.proposal.lines]
+        warnings = self.warnings_affecting_total(), self.amount_warnings(), self.other_years(), self.incomplete_years()
+        return states, warnings, self.guesses(), self.unanswered(), len(self.totals_without_year())
 
     def fingerprint(self) -> str:
         """Return a hash that detects whether the import would still do what the preview showed.

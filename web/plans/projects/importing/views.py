@@ -36,7 +36,8 @@ from saanphaen.web.core.stored_files import open_stored
 from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
 from saanphaen.web.core.text.plan_content import STATES, describe_missing_kinds
 from saanphaen.web.imports import flow, pages
-from saanphaen.web.imports.importer import ImportPage, TableImporter
+from saanphaen.web.imports.account_answers import answer_account
+from saanphaen.web.imports.importer import ImportPage, Outlook, TableImporter
 from saanphaen.web.plans.attachments.files import log_file_access
 from saanphaen.web.plans.checks.display import kinds_among, unresolved_findings
 from saanphaen.web.plans.documents.printed_downloads import download_print
@@ -120,6 +121,7 @@ class ListImporter(PlanImporter, TableImporter):
     kind = ImportKind.CONTENT
     title = _l("Import a list")
     outdated_message = _l("The plan has changed in the meantime. Review the list again, then import it.")
+    has_account = True
     table_kinds: ClassVar[Mapping[str, LazyString]] = {
         ListKind.PROJECTS: _l("Read this file as projects"),
         ListKind.INDICATORS: _l("Read this file as indicators"),
@@ -161,6 +163,11 @@ class ListImporter(PlanImporter, TableImporter):
         _save_preview_answers(uow, stored, listed, self._review(uow, listed))
 
     @override
+    def outlook(self, read: Reading, stored: StoredImport, /) -> Outlook:
+        review = self._review(read, load_list(stored.content))
+        return Outlook(review.concerns(), review.fingerprint())
+
+    @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         review = self._review(read, load_list(stored.content))
         proposal = review.proposal
@@ -197,7 +204,7 @@ class ListImporter(PlanImporter, TableImporter):
         saved = load_list(stored.content)
         action = PreviewAnswers().act
         previewed = self._review(uow, saved)
-        if previewed.fingerprint() != PreviewAnswers().seen:
+        if previewed.fingerprint() != self.sent_fingerprint(PreviewAnswers().seen):
             raise PreviewOutdated(target=True)
         answered = replace(_with_pair_answers(saved, previewed), confirmed=_confirmed_guesses(previewed))
         only_saves = action in ("answer", "others")
@@ -306,7 +313,9 @@ def list_show(cycle: str, unit: str, sent_id: int) -> str:
 @describe_route(_l("Import into the plan"), expect.DRAFT_EDITORS.not_found)
 def list_take(cycle: str, unit: str, sent_id: int) -> Response:
     """Import a list as it was shown, or only its rows without warnings."""
-    return flow.apply(ListImporter.at(cycle, unit), sent_id)
+    importer = ListImporter.at(cycle, unit)
+    answer_account(importer, sent_id)
+    return flow.apply(importer, sent_id)
 
 
 @blueprint.get("/import/<int:sent_id>/returned")

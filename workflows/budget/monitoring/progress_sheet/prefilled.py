@@ -15,7 +15,7 @@ from saanphaen.workflows.core.money import to_baht
 from saanphaen.workflows.core.spreadsheets import ExportSheet
 
 # Code, project, activity, office, budget, committed, paid, per cent done, expected end, obstacles and matching key.
-_HEADINGS: Final = (
+PREFILLED_HEADINGS: Final = (
     "รหัสโครงการ",
     "โครงการ",
     "กิจกรรม",
@@ -58,5 +58,5 @@ def prefilled_sheet(session: Session, year: BudgetYear, today: dt.date) -> Expor
             line = remainder.line.line
             baht = [to_baht(satang) for satang in (line.amount, remainder.committed, remainder.paid)]
             rows.append((line.code, line.text, None, None, *baht))
-    padded = [(*row, *[None] * (len(_HEADINGS) - len(row))) for row in rows]
-    return ExportSheet(f"ผลการดำเนินงาน ปี {year.fiscal_year}", _HEADINGS, padded)
+    padded = [(*row, *[None] * (len(PREFILLED_HEADINGS) - len(row))) for row in rows]
+    return ExportSheet(f"ผลการดำเนินงาน ปี {year.fiscal_year}", PREFILLED_HEADINGS, padded)

@@ -48,6 +48,7 @@ class TableAccount:
                 sum=_sum(column),
                 fate=(fate := self._fate(column)),
                 formula=str(self._formulas[column]) if fate is Fate.DERIVED else "",
+                meanings=self._rules.figures,
             )
             for column in self._listed
         ]

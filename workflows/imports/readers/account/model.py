@@ -37,3 +37,5 @@ class AccountColumn:
     fate: Fate
     formula: str = ""
     """The columns that give a derived column, such as `D - F`."""
+    meanings: tuple[str, ...] = ()
+    """The meanings that suit a column of numbers in this kind of list, besides a year."""
