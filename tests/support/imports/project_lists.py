@@ -63,7 +63,7 @@ def answer_sheet_question(browser, page, value):
 
 
 def sentence(page):
-    return texts_at(page, "//*[@data-sheet-summary]/p")[0]
+    return texts_at(page, "//*[@data-sheet-summary]")[0]
 
 
 def upload(browser, file: bytes):

@@ -1,0 +1,41 @@
+"""Reads and submits the account, which is a part of an import preview's own form."""
+
+from __future__ import annotations
+
+from werkzeug.datastructures import MultiDict
+
+from tests.support.pages.page_text import find_elements, texts_at
+
+ACCOUNT = "//form[input[@name='has_account']]"
+OPEN = "//*[@data-account-question]"
+
+
+def open_reasons(page):
+    return find_elements(page, f"{OPEN}/@data-account-question")
+
+
+def is_known(page):
+    return bool(find_elements(page, "//dl[contains(@class, 'account-sums')]"))
+
+
+def import_button(page):
+    return texts_at(page, f"{ACCOUNT}//button[contains(@class, 'btn-primary')]")[0]
+
+
+def selected(page):
+    """Return the selected value of each list in the account, by its key without the sheet."""
+    lists = find_elements(page, f"{ACCOUNT}//select[starts-with(@name, 'account:')]")
+    return {control.name.removeprefix("account:").partition("@")[0]: control.value for control in lists}
+
+
+def send_account(browser, page, answers=None, *, imports=True, **entries):
+    """Submit the drawn form with answers, whose keys begin those of their controls, and return the next page."""
+    (form,) = find_elements(page, ACCOUNT)
+    sent = MultiDict(form.form_values())
+    names = form.xpath(".//@name[starts-with(., 'account:')]")
+    for key, value in (answers or {}).items():
+        sent[next(name for name in names if name.startswith(f"account:{key}"))] = value
+    for name, value in {**entries, **({} if imports else {"refresh": ""})}.items():
+        sent[name] = value
+    answer = browser.client.post(form.action, data=sent)
+    return browser.get(answer.location) if answer.status_code == 303 else answer
