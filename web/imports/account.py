@@ -126,6 +126,16 @@ class AccountForm:
         return bool(self._questions)
 
     @property
+    def is_unit_open(self) -> bool:
+        """Whether a unit of money is in question, so that totals and warnings about amounts mean nothing yet."""
+        return any(unit.question for unit in self.units)
+
+    @property
+    def proposes_budget(self) -> bool:
+        """Whether another column is selected as the budget than the one from which the records were read."""
+        return bool(self._proposed_budgets)
+
+    @property
     def records(self) -> str:
         """The number of records, such as `12 projects`."""
         return describe_figures(self.fields.kind, self.fields.interpretation.outcome.count, None)
@@ -219,15 +229,11 @@ class AccountForm:
         field = self.fields.field_for(choice)
         entries = self.fields.submitted.entries if self.fields.submitted else {}
         entry = entries.get(ANSWER_PREFIX + choice.key, self._proposal(choice))
-        note = ""
-        if question:
-            is_unexplained = question.reason == UNEXPLAINED_COLUMN
-            note = _("We do not know this heading.") if is_unexplained else question_text(question, self.fields.kind)
         return AccountControl(
             field=replace(field, id=f"account-{field.id}", entry=entry),
             keys=list(dict.fromkeys(choice.key for choice in choices)),
             question=question,
-            note=note,
+            note=_note(question, self.fields.kind) if question else "",
             answers=self._answers(choice, meanings),
         )
 
@@ -253,6 +259,15 @@ class AccountForm:
         else:
             values = [*(choice.options or ALLOWED_VALUES[choice.aspect]), choice.value]
         return [(value, value_label(choice.aspect, value, self.fields.kind), "") for value in dict.fromkeys(values)]
+
+
+def _note(question: InterpretationQuestion, kind: str) -> str:
+    """Return the wording of a question. One about a column need not repeat what its row shows."""
+    if question.reason == UNEXPLAINED_COLUMN:
+        return str(_("We do not know this heading."))
+    if question.reason == OTHER_BUDGET:
+        return str(_("Your balance in column %(balance)s starts from this column.", balance=question.facts["balance"]))
+    return question_text(question, kind)
 
 
 def _is_proven(unit: InterpretationChoice) -> bool:

@@ -22,6 +22,7 @@ from saanphaen.workflows.imports.errors import PreviewOutdated
 from saanphaen.workflows.imports.readers.account.model import Fate
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, Choices
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
+from saanphaen.workflows.imports.store import require_preview
 
 if TYPE_CHECKING:
     from saanphaen.web.imports.account import AccountControl
@@ -64,6 +65,7 @@ def _answer(importer: TableImporter, import_id: int, sheet: SheetPreview, entrie
     try:
         with reading() as read:
             stored = importer.find(read, import_id)
+            require_preview(stored, revision)
             seen, seen_revision = importer.outlook(read, stored), stored.revision
             choices = merge_choices(sheet, meanings)
             parsed = flow.read_again(read, importer, stored, choices) if meanings else None
@@ -74,8 +76,6 @@ def _answer(importer: TableImporter, import_id: int, sheet: SheetPreview, entrie
                 parsed = flow.read_again(read, importer, stored, choices)
     except flow.ReadingRefused as refused:
         return AccountOutcome(is_held=True, entries=entries, errors={next(iter(meanings | verdicts)): refused.args[0]})
-    if seen_revision != revision:
-        raise PreviewOutdated
 
     def save(uow: UnitOfWork) -> None:
         flow.save_reading(uow, importer, import_id, parsed, seen_revision)
@@ -85,7 +85,8 @@ def _answer(importer: TableImporter, import_id: int, sheet: SheetPreview, entrie
         outlook = importer.outlook(read, importer.find(read, import_id)) if parsed.content else None
     is_foreseen = (
         outlook is not None
-        and outlook.concerns == seen.concerns
+        and set(outlook.effects) <= set(seen.effects)
+        and set(outlook.warnings) <= set(() if account.is_unit_open else seen.warnings)
         and not parsed.interpretation.questions
         and _reads_as_chosen(sheet.interpretation, parsed.interpretation, meanings)
     )

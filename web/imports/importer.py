@@ -6,7 +6,7 @@ See docs/recipes/add-an-import.md.
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Hashable, Mapping, Sequence
+from collections.abc import Collection, Hashable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, ClassVar, Final, Self
 
@@ -48,8 +48,10 @@ class ImportPage:
 class Outlook:
     """What a preview says that an import would do."""
 
-    concerns: object
-    """Whatever the user must see before the import, apart from the figures: warnings, questions and counts of rows."""
+    warnings: Collection[Hashable] = ()
+    """The doubts about amounts, which a preview withholds while their unit is in question."""
+    effects: Collection[Hashable] = ()
+    """Whatever else the user must see before the import, apart from the figures, such as the rows that it changes."""
     fingerprint: str = ""
     """The value with which the preview's form detects that the target has changed."""
 
@@ -202,8 +204,8 @@ class TableImporter(Importer):
         """Store the entries of the preview's form without importing anything."""
 
     def outlook(self, _read: Reading, _stored: StoredImport, /) -> Outlook:
-        """Return what the preview would say. If an answer in the account changes its concerns, the import waits."""
-        return Outlook(None)
+        """Return what the preview would say. If an answer in the account adds a warning or an effect, the import waits."""
+        return Outlook()
 
     def sent_fingerprint(self, sent: str) -> str:
         """Return the fingerprint that the form carries, renewed if only the user's own answers have outdated it."""

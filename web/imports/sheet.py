@@ -110,11 +110,17 @@ class SheetPreview:
         return AccountForm(self.fields, self.standing, is_requested=SheetQuery().shows_account)
 
     @property
+    def withholds_amounts(self) -> bool:
+        """Whether the preview omits its totals and its warnings about amounts, because their unit is in question."""
+        return self.account is not None and self.account.is_unit_open
+
+    @property
     def figures(self) -> str:
-        """The number of records, and their money unless its unit is in question."""
+        """The number of records, and their money unless a column or the unit is in question."""
         outcome = self.interpretation.outcome
-        is_unit_open = any(question.choice.aspect is Aspect.MONEY_UNIT for question in self.interpretation.questions)
-        return describe_figures(self.kind, outcome.count, None if is_unit_open else outcome.baht or None)
+        asked = {question.choice.aspect for question in self.interpretation.questions}
+        is_settled = asked.isdisjoint({Aspect.MONEY_UNIT, Aspect.COLUMN})
+        return describe_figures(self.kind, outcome.count, outcome.baht if is_settled and outcome.baht else None)
 
     @cached_property
     def differences(self) -> list[tuple[CellRef, str]]:

@@ -28,6 +28,7 @@ from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 
 CONFIRMED: Final = "confirmed"
 """The aspect of the remembered choices that make up a confirmation."""
+_KEY_COLUMNS: Final = ("office", "kind", "layout", "aspect", "heading")
 _UNIT_PREFIX: Final = "unit/"
 _PROVEN_ORIGINS: Final = (ChoiceOrigin.FILE, ChoiceOrigin.CHECKED)
 
@@ -71,7 +72,7 @@ def confirm_layout(
     insert = (sqlite if session.connection().dialect.name == "sqlite" else postgresql).insert(RememberedChoice)
     replaced = {name: insert.excluded[name] for name in ("value", *shared)}
     session.execute(
-        insert.on_conflict_do_update(["office", "kind", "layout", "aspect", "heading"], set_=replaced), rows
+        insert.on_conflict_do_update(index_elements=_KEY_COLUMNS, set_=replaced), rows
     )
 
 

@@ -101,8 +101,11 @@ class DataImporter(TableImporter):
 
         review = review_import(read, stored)
         found = review.comparison
-        concerns = review.refusal, review.measures, review.warnings, found and found.counts
-        return Outlook(concerns, found.fingerprint if found else "")
+        if found is None:
+            return Outlook(effects=[review.refusal])
+        measures = [(measure.name, measure.unit, *sorted(measure.periods)) for measure in review.measures]
+        counts = [(outcome, count) for outcome, count in found.counts.items() if count]
+        return Outlook(review.warnings, [*measures, *counts], found.fingerprint)
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
@@ -117,7 +120,6 @@ class DataImporter(TableImporter):
         context = {
             "review": review,
             "new_measures": {measure.name for measure in review.measures if measure.is_new},
-            "import_form": "data-import",
             "preview_action": PreviewAction(),
             "count_labels": COUNT_LABELS,
             "page": page,

@@ -10,7 +10,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections import Counter, defaultdict
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Hashable, Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from operator import itemgetter
 from typing import Final, cast
@@ -399,13 +399,18 @@ class ListReview:
         cells = (cell for cell in self.cells(line) if cell.new and cell.new != line.name)
         return [line.name, *(f"{cell.title}: {shortened(cell.new, _MAX_QUOTED_LENGTH)}" for cell in cells)]
 
-    def concerns(self) -> object:
-        """Return what the preview warns and asks about, and what becomes of each row."""
-        states = [(line.at, line.state, self.is_edited(line)) for line in self.proposal.lines]
-        warnings = self.warnings_affecting_total(), self.amount_warnings(), self.other_years(), self.incomplete_years()
-        return states, warnings, self.guesses(), self.unanswered(), len(self.totals_without_year())
+    def effects(self) -> list[Hashable]:
+        """Return an entry for each row that is added, changed or held back, and for each notice and question."""
+        plain_states = (ImportOutcomeState.NEW, ImportOutcomeState.UNCHANGED)
+        rows = [
+            (line.at, line.state, self.is_edited(line), bool(line.namesakes))
+            for line in self.proposal.lines
+            if line.state not in plain_states or line.namesakes
+        ]
+        notices = [self.other_years(), self.incomplete_years(), len(self.totals_without_year())]
+        return [*self.new_row_locations(), *rows, *self.guesses(), *filter(None, notices)]
 
-    def fingerprint(self) -> str:
+    def fingerprint(    def fingerprint(self) -> str:
         """Return a hash that detects whether the import would still do what the preview showed.
 
         If the list adds projects, the hash also covers the names of all projects in the plan.

@@ -165,7 +165,8 @@ class ListImporter(PlanImporter, TableImporter):
     @override
     def outlook(self, read: Reading, stored: StoredImport, /) -> Outlook:
         review = self._review(read, load_list(stored.content))
-        return Outlook(review.concerns(), review.fingerprint())
+        on_total = [(warning, place) for warning, places in review.warnings_affecting_total() for place in places]
+        return Outlook([*on_total, *review.amount_warnings()], review.effects(), review.fingerprint())
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
