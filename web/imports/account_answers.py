@@ -57,6 +57,10 @@ def _answer(importer: TableImporter, import_id: int, sheet: SheetPreview, entrie
     if not (meanings or verdicts or errors or check_errors or account.is_open):
         return AccountOutcome()
     revision = flow.PreviewAction().revision
+    with reading() as read:
+        stored = importer.find(read, import_id)
+        require_preview(stored, revision)
+        seen, seen_revision = importer.outlook(read, stored), stored.revision
     flow.save_draft(importer, import_id, revision)
     if errors or check_errors:
         return AccountOutcome(is_held=True, entries=entries, errors=errors | check_errors)
@@ -66,7 +70,6 @@ def _answer(importer: TableImporter, import_id: int, sheet: SheetPreview, entrie
         with reading() as read:
             stored = importer.find(read, import_id)
             require_preview(stored, revision)
-            seen, seen_revision = importer.outlook(read, stored), stored.revision
             choices = merge_choices(sheet, meanings)
             parsed = flow.read_again(read, importer, stored, choices) if meanings else None
             if parsed:  # A verdict on a figure holds only while the question is the one that the user saw.

@@ -204,7 +204,7 @@ class TableImporter(Importer):
         """Store the entries of the preview's form without importing anything."""
 
     def outlook(self, _read: Reading, _stored: StoredImport, /) -> Outlook:
-        """Return what the preview would say. If an answer in the account adds a warning or an effect, the import waits."""
+        """Return what the preview would say. The import waits if an answer in the account adds to this."""
         return Outlook()
 
     def sent_fingerprint(self, sent: str) -> str:

@@ -71,9 +71,7 @@ def confirm_layout(
     ]
     insert = (sqlite if session.connection().dialect.name == "sqlite" else postgresql).insert(RememberedChoice)
     replaced = {name: insert.excluded[name] for name in ("value", *shared)}
-    session.execute(
-        insert.on_conflict_do_update(index_elements=_KEY_COLUMNS, set_=replaced), rows
-    )
+    session.execute(insert.on_conflict_do_update(index_elements=_KEY_COLUMNS, set_=replaced), rows)
 
 
 def layout_standing(

@@ -15,6 +15,7 @@ from saanphaen.workflows.imports.store import add_import
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.plans.content import commands
 from saanphaen.workflows.plans.content.imports.applying import frame_for_list
+from tests.support.imports.account import OPEN, send_account
 from tests.support.imports.list_files import workbook
 from tests.support.pages.page_text import find_elements, texts_at
 from tests.support.participation.opinions import round_transaction
@@ -29,6 +30,7 @@ UNITLESS_HEADS = ("ที่", "ชื่อโครงการ", "เจ้�
 UNITLESS_ROWS = ((1, "สร้างฝาย <b>", "ชลประทาน", 2.5), (2, "ขุดสระ", "เกษตร", 4))
 UNITLESS = workbook(UNITLESS_HEADS, *UNITLESS_ROWS, sheet="S")
 QUESTION = "//form[@data-sheet-question]"
+_HIDDEN = ("seen", "revision", "has_account", "confirms_layout")
 HEADS = ("ชื่อโครงการ", "หน่วยงาน", "พื้นที่ดำเนินการ", "ปี 2571 (บาท)", "ปี 2572 (บาท)", "รวม (บาท)")
 
 
@@ -57,9 +59,11 @@ def send_sheet_form(browser, page, form, entries):
 
 
 def answer_sheet_question(browser, page, value):
-    return send_sheet_form(
-        browser, page, QUESTION, {find_elements(page, f"{QUESTION}//input[@type='radio']/@name")[0]: value}
-    )
+    """Answer the first question, on its own form or in the account, and import nothing."""
+    if keys := find_elements(page, f"{QUESTION}//input[@name='question']/@value"):
+        return send_sheet_form(browser, page, QUESTION, {f"choice:{keys[0]}": value})
+    name = find_elements(page, f"{OPEN}//@name")[0]
+    return send_account(browser, page, imports=False, **{name: value})
 
 
 def sentence(page):
@@ -72,14 +76,17 @@ def upload(browser, file: bytes):
 
 
 def take(browser, address: str, act: str = "all", shown=None, **ticks):
-    (seen,) = html.fromstring((shown or browser.get(address)).text).xpath("//input[@name='seen']/@value")
-    return browser.get(browser.post(address, {"seen": seen, "act": act, **ticks}).location)
+    """Press a button of the import form as the page drew it."""
+    page = shown or browser.get(address)
+    (form,) = find_elements(page, "//form[@id='take']")
+    drawn = {name: value for name, value in form.form_values() if name.startswith("account:") or name in _HIDDEN}
+    answer = browser.post(address, {**drawn, "act": act, **ticks})
+    return browser.get(answer.location) if answer.location else answer
 
 
 def answer_questions(browser, address: str, *answers: str):
     for answer in answers:
-        (form,) = html.fromstring(browser.get(address).text).xpath("//form[.//input[@name='question']]")
-        browser.post(form.action, dict(form.form_values()) | {f"choice:{form.fields['question']}": answer})
+        answer_sheet_question(browser, browser.get(address), answer)
     return browser.get(address)
 
 

@@ -12,7 +12,7 @@ from sqlalchemy import select, update
 
 from saanphaen.web.administration.privacy.exports import export
 from saanphaen.web.administration.privacy.person import find_subject
-from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.models import RememberedChoice, StoredImport
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.organization.models import PositionAppointment
 from saanphaen.workflows.organization.positions.appointments import ProposedAppointment, appoint_all
@@ -69,7 +69,11 @@ def test_garbled_headings_are_plain_to_see(product, case):
 @every_kind
 def test_a_question_blocks_the_import_until_it_is_answered(product, case):
     browser, before = product.browser(case.person), count(product, case.table)
-    assert import_form(upload(browser, case, case.doubtful()), case) is None
+    page = upload(browser, case, case.doubtful())
+    if case is CASES["projects"]:  # Its account asks the question in the import form.
+        assert send(browser, case, page).status_code == 422
+    else:
+        assert import_form(page, case) is None
 
     browser.post(case.url if case.act == "confirm" else f"{case.url}/1", {"act": case.act, "import_id": "1"})
     assert (states(product), count(product, case.table)) == (["preview"], before)
@@ -102,7 +106,9 @@ def test_unknown_headings_are_corrected_in_the_preview_and_remembered(product, k
     send(browser, case, correct(browser, columns))
 
     assert states(product) == ["applied"]
-    assert count(product, "import_remembered_choice") == len(columns)
+    with product.engine.reading() as read:
+        meanings = read.session.scalars(select(RememberedChoice.value).filter_by(aspect="column"))
+        assert set(meanings) == set(columns.values())
 
 
 def statuses(browser, number=1):

@@ -13,7 +13,7 @@ def test_guesses_and_running_numbers_are_not_quoted_as_statements(product):
     case = CASES["staff"]
     page = upload(product.browser(case.person), case, workbook(*STAFF, sheet="ประมง")).text
 
-    assert [text for text in ("ครบทุกเลขลำดับ", "ระบบอนุมานจากไฟล์", "ระบบเสนอ รอคำตอบ") if text not in page] == []
+    assert [text for text in ("ระบบอ่านได้", "ระบบอนุมานจากไฟล์", "ระบบเสนอ รอคำตอบ") if text not in page] == []
     assert [text for text in ("ไฟล์ระบุ", "ข้อรอคำตอบ") if text in page] == []
 
 

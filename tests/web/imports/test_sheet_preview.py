@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.support.imports.account import import_button, is_known, open_reasons, selected, send_account
 from tests.support.imports.list_files import workbook
 from tests.support.imports.project_lists import (
     QUESTION,
@@ -39,7 +40,7 @@ def correct(browser, url, **values):
 def test_a_clean_file_is_compared_and_marked_without_any_control(planner):
     page = planner.get(upload(planner, CLEAN).location)
 
-    assert sentence(page).startswith("The file says 6,500,000 baht; we read 2 projects and 6,500,000")
+    assert sentence(page).startswith("We read 2 projects and 6,500,000 baht.")
     assert find_elements(page, "//tr/@data-role") == ["heading", "heading", "data", "data", "total"]
     assert find_elements(page, "//@data-column")[1:] == ["name", "ignore", "year:2028"]
     assert "สร้างฝาย <b>" in texts_at(page, f"{SHEET}//td")
@@ -48,33 +49,18 @@ def test_a_clean_file_is_compared_and_marked_without_any_control(planner):
     assert texts_at(source, "//td[@id='sheet-cell'][@colspan='4']") == ["หน่วย : ล้านบาท"]
 
 
-def test_a_file_without_figures_is_not_said_to_match(planner):
-    page = planner.get(upload(planner, workbook(UNITLESS_HEADS[1:], ("สร้างฝาย", "ชลประทาน", 900_000))).location)
-
-    assert (
-        sentence(page) == "We read 1 project and 900,000 baht. We found no count or total in the file to compare with."
-    )
-
-
 def test_an_answer_is_required_then_remembered_and_can_be_forgotten(planner):
     url = upload(planner, UNITLESS).location
     page = planner.get(url)
-    assert "6,500,000 baht" in texts_at(page, QUESTION)[0]
-    assert not find_elements(page, "//form[@id='take']")
-    assert send_sheet_form(planner, page, QUESTION, {}).status_code == 422
-    assert "6,500,000" in sentence(answer_sheet_question(planner, page, "million"))
-    assert not find_elements(take(planner, url), SHEET)
+    assert "Million baht → 2 projects and 6,500,000 baht" in texts_at(page, "//option")
+    assert (take(planner, url).status_code, selected(page)["money_unit"]) == (422, "")
+    assert not find_elements(send_account(planner, page, {"money_unit": "million"}, act="all"), SHEET)
 
     again = planner.get(upload(planner, UNITLESS).location)
-    assert (find_elements(again, f"{QUESTION}//*[@checked]/@value"), find_elements(again, "//form[@id='take']")) == (
-        ["million"],
-        [],
-    )
-    again = send_sheet_form(planner, again, QUESTION, {})
+    assert is_known(again)
     assert "million" in texts_at(again, REMEMBERED)[0].lower()
-    assert not find_elements(again, QUESTION)
-    assert find_elements(send_sheet_form(planner, again, REMEMBERED, {"act": "forget"}), QUESTION)
-    assert not find_elements(planner.get(upload(planner, UNITLESS).location), f"{REMEMBERED} | {QUESTION}//*[@checked]")
+    assert open_reasons(send_sheet_form(planner, again, REMEMBERED, {"act": "forget"})) == ["amounts_too_small"]
+    assert not find_elements(planner.get(upload(planner, UNITLESS).location), REMEMBERED)
 
 
 def test_corrections_change_the_result_and_can_be_reset(planner):
@@ -82,16 +68,16 @@ def test_corrections_change_the_result_and_can_be_reset(planner):
     assert not find_elements(correct(planner, url), "//button[@value='reset']"), "an unchanged form chooses nothing"
 
     page = correct(planner, url, row__4="note", column__C="unit")
-    assert "we read 1 project and 2,500,000 baht. Differs" in sentence(page)
+    assert ("We read 1 project and 2,500,000 baht." in sentence(page), len(open_reasons(page))) == (True, 1)
     assert find_elements(page, "//@data-column")[2] == "unit"
-    assert "Matches the file" in sentence(send_sheet_form(planner, page, SHEET, {"act": "reset"}))
+    assert "2 projects and 6,500,000" in sentence(send_sheet_form(planner, page, SHEET, {"act": "reset"}))
 
 
 def test_an_accepted_difference_is_asked_again_after_a_correction(planner):
     url = upload(planner, CLEAN).location
-    assert not find_elements(answer_sheet_question(planner, correct(planner, url, row__4="note"), "accept"), QUESTION)
+    assert not open_reasons(answer_sheet_question(planner, correct(planner, url, row__4="note"), "accept"))
 
-    assert find_elements(correct(planner, url, row__4="", row__3="note"), QUESTION)
+    assert open_reasons(correct(planner, url, row__4="", row__3="note"))
 
 
 def test_a_bad_value_is_refused_at_its_field_and_nothing_is_lost(planner):
@@ -143,15 +129,15 @@ def test_a_large_sheet_is_paged_and_paging_keeps_corrections(planner):
 
 
 def test_an_undo_forgets_only_the_choices_first_made_in_its_import(planner):
-    for file in (UNITLESS, workbook(UNITLESS_HEADS, (1, "ถนน", "แขวง", 3), sheet="S")):
-        url = upload(planner, file).location
-        answer_sheet_question(planner, planner.get(url), "million")
-        take(planner, url)
+    send_account(planner, planner.get(upload(planner, UNITLESS).location), {"money_unit": "million"}, act="all")
+    page = planner.get(upload(planner, workbook(UNITLESS_HEADS, (1, "ถนน", "แขวง", 3), sheet="S")).location)
+    assert import_button(page) == "Import into the plan, in million baht"
+    send_account(planner, page, act="all")
 
-    for number, selected in ((2, ["million"]), (1, [])):
+    for number, reasons in ((2, []), (1, ["amounts_too_small"])):
         assert planner.post(f"/imports/{number}/undo", {}).status_code == 303
         page = planner.get(upload(planner, UNITLESS).location)
-        assert find_elements(page, f"{QUESTION}//*[@checked]/@value") == selected
+        assert (open_reasons(page), is_known(page)) == (reasons, not reasons)
 
 
 def test_the_rows_of_other_provinces_are_taken_only_when_ticked(planner):
@@ -180,10 +166,10 @@ def test_one_button_switches_the_layout_and_a_continued_row_can_become_a_record(
     assert "3 projects" in sentence(correct(planner, url, row__3="record"))
 
 
-def test_every_decision_and_every_premise_of_a_question_links_to_its_control(planner):
+def test_every_decision_links_to_its_control(planner):
     page = planner.get(upload(planner, UNITLESS).location)
 
-    assert any(text.startswith("Column D") for text in texts_at(page, "//*[@data-premises]/li"))
+    assert find_elements(page, "//a[@class='sheet-change']")
     for link in set(find_elements(page, "//a[@class='sheet-change']/@href")):
         address, anchor = link.split("#")
         assert find_elements(planner.get(address), f"{SHEET}//*[@id='{anchor}'][@name]"), link
@@ -200,7 +186,7 @@ def test_a_cell_and_a_range_of_rows_are_corrected_and_restored(planner):
     page = send_sheet_form(planner, form, SHEET, entries)
     assert "1 project and 7,000,000 baht" in sentence(page)
     assert "→ 7" in texts_at(page, f"{SHEET}//td/small")
-    assert "Matches the file" in sentence(correct(planner, url, **{"cell__D3": "", "row__4-5": ""}))
+    assert "2 projects and 6,500,000" in sentence(correct(planner, url, **{"cell__D3": "", "row__4-5": ""}))
 
 
 def test_the_next_file_keeps_the_columns_but_is_asked_for_its_year(planner):
@@ -212,7 +198,7 @@ def test_the_next_file_keeps_the_columns_but_is_asked_for_its_year(planner):
     page = planner.get(upload(planner, file).location)
     assert find_elements(page, "//@data-column") == ["name", "ignore"]
     assert not find_elements(page, "//button[@value='reuse']")
-    page = send_sheet_form(planner, page, QUESTION, {"other": "year:2029"})
+    page = answer_sheet_question(planner, page, "year:2029")
     assert (find_elements(page, "//@data-column"), find_elements(page, QUESTION)) == (["name", "year:2029"], [])
 
 
@@ -223,5 +209,5 @@ def test_a_wrong_subtotal_does_not_dispute_an_equal_total(planner):
 
     page = planner.get(upload(planner, file).location)
 
-    assert sentence(page).endswith("A subtotal differs")
+    assert sentence(page).startswith("We read 4 projects and 820,000 baht.")
     assert "This subtotal is 360,000, but its parts add up to 350,000." in page.text

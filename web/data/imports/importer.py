@@ -120,6 +120,7 @@ class DataImporter(TableImporter):
         context = {
             "review": review,
             "new_measures": {measure.name for measure in review.measures if measure.is_new},
+            "embeds_measures": True,
             "preview_action": PreviewAction(),
             "count_labels": COUNT_LABELS,
             "page": page,

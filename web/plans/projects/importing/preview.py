@@ -10,7 +10,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections import Counter, defaultdict
-from collections.abc import Hashable, Collection, Mapping, Sequence
+from collections.abc import Collection, Hashable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from operator import itemgetter
 from typing import Final, cast
@@ -402,15 +402,13 @@ class ListReview:
     def effects(self) -> list[Hashable]:
         """Return an entry for each row that is added, changed or held back, and for each notice and question."""
         plain_states = (ImportOutcomeState.NEW, ImportOutcomeState.UNCHANGED)
-        rows = [
-            (line.at, line.state, self.is_edited(line), bool(line.namesakes))
-            for line in self.proposal.lines
-            if line.state not in plain_states or line.namesakes
-        ]
+        rows = [(line.at, line.state) for line in self.proposal.lines if line.state not in plain_states]
+        edits = [(line.at, cell.field) for line in self.proposal.lines if self.is_edited(line) for cell in line.cells]
+        pairs = [(line.at, line.pair.gone) for _number, line in self.questions() if line.pair]
         notices = [self.other_years(), self.incomplete_years(), len(self.totals_without_year())]
-        return [*self.new_row_locations(), *rows, *self.guesses(), *filter(None, notices)]
+        return [*self.new_row_locations(), *rows, *edits, *pairs, *self.guesses(), *filter(None, notices)]
 
-    def fingerprint(    def fingerprint(self) -> str:
+    def fingerprint(self) -> str:
         """Return a hash that detects whether the import would still do what the preview showed.
 
         If the list adds projects, the hash also covers the names of all projects in the plan.
