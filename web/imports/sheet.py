@@ -19,7 +19,7 @@ from flask_babel import gettext as _
 from saanphaen.web.core import inputs
 from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.text.imports.doubts import doubt_lines
-from saanphaen.web.core.text.imports.figures import describe_difference, describe_figures
+from saanphaen.web.core.text.imports.figures import describe_difference, describe_reading
 from saanphaen.web.core.text.imports.interpretation import question_text, value_label
 from saanphaen.web.core.text.template_texts import language
 from saanphaen.web.imports.account import AccountForm, is_account_question
@@ -115,12 +115,9 @@ class SheetPreview:
         return self.account is not None and self.account.is_unit_open
 
     @property
-    def figures(self) -> str:
-        """The number of records, and their money unless a column or the unit is in question."""
-        outcome = self.interpretation.outcome
-        asked = {question.choice.aspect for question in self.interpretation.questions}
-        is_settled = asked.isdisjoint({Aspect.MONEY_UNIT, Aspect.COLUMN})
-        return describe_figures(self.kind, outcome.count, outcome.baht if is_settled and outcome.baht else None)
+    def sentence(self) -> str:
+        """How many records and how much money were read."""
+        return describe_reading(self.interpretation, self.kind)
 
     @cached_property
     def differences(self) -> list[tuple[CellRef, str]]:

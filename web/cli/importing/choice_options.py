@@ -100,8 +100,8 @@ def question_lines(question: InterpretationQuestion, kind: str) -> list[str]:
     from flask_babel import gettext as _
 
     from saanphaen.web.core.text.imports.doubts import MAX_DESCRIBED_ROWS, doubt_lines
+    from saanphaen.web.core.text.imports.figures import describe_figures
     from saanphaen.web.core.text.imports.interpretation import question_text, value_label
-    from saanphaen.web.imports.sheet_summary import describe_figures
     from saanphaen.workflows.imports.readers.pipeline.doubts import correction_of
 
     choice = question.choice

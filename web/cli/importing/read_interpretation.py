@@ -17,9 +17,9 @@ from saanphaen.web.cli.output import print_line, print_table
 from saanphaen.web.core.text.formatting import short_date
 from saanphaen.web.core.text.imports.dates import describe_dates
 from saanphaen.web.core.text.imports.doubts import describe_doubt
+from saanphaen.web.core.text.imports.figures import describe_difference, describe_figures, describe_reading
 from saanphaen.web.core.text.imports.interpretation import choice_label, origin_label, question_text, value_label
 from saanphaen.web.core.text.imports.owners import owner_label
-from saanphaen.web.imports.sheet_summary import SheetSummary, describe_figures
 from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
 from saanphaen.workflows.imports.readers.interpretation.model import (
@@ -61,10 +61,10 @@ def show_interpretation(interpretation: Interpretation, kind: str) -> None:
     print_line(
         _("Change a setting with --choose KEY=VALUE, rows with --row 10-40=ROLE and a cell with --cell D7=TEXT.")
     )
-    summary = SheetSummary(interpretation, kind)
-    print_line(summary.sentence)
-    for check in summary.other_differences:
-        print_line(f"{_cell_label(check.source)}: {summary.difference(check)}")
+    print_line(describe_reading(interpretation, kind))
+    for check in interpretation.checks:
+        if not check.agrees:
+            print_line(f"{_cell_label(check.source)}: {describe_difference(check)}")
     for question in interpretation.questions:
         for line in question_lines(question, kind):
             print_line(line)

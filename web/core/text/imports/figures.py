@@ -8,7 +8,25 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from saanphaen.web.core.text.formatting import number
-from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
+from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, Interpretation
+
+
+def describe_reading(interpretation: Interpretation, kind: str) -> str:
+    """Return how many records were read, with their money unless a column or the unit is in question."""
+    outcome = interpretation.outcome
+    asked = {question.choice.aspect for question in interpretation.questions}
+    baht = outcome.baht or None if asked.isdisjoint({Aspect.MONEY_UNIT, Aspect.COLUMN}) else None
+    sentence = str(_("We read %(read)s.", read=describe_figures(kind, outcome.count, baht)))
+    if not (baht and outcome.unreadable_amounts):
+        return sentence
+    omitted = ngettext(
+        "%(count)s amount is unreadable and is missing from the total that we read.",
+        "%(count)s amounts are unreadable and are missing from the total that we read.",
+        outcome.unreadable_amounts,
+        count=number(outcome.unreadable_amounts),
+    )
+    return f"{sentence} {omitted}"
 
 
 def describe_figures(kind: str, count: int, baht: Decimal | None) -> str:
