@@ -223,7 +223,9 @@ class SheetPreview:
         if self.account:
             return self.account.errors
         errors = self.submitted.errors if self.submitted else {}
-        return [FormError(ChoiceField.id_of(key) if self.is_editing else "answer", errors[key]) for key in errors]
+        if self.is_editing:
+            return [FormError(ChoiceField.id_of(key), error) for key, error in errors.items()]
+        return [FormError("answer", error) for error in errors.values() if "question" in self.entries]
 
     @property
     def remembered(self) -> Choices:

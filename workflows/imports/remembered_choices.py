@@ -144,6 +144,7 @@ def recall_choices(
         if row.value in MONEY_UNITS
     ]
     units = {choice.key: row.value for choice, row in confirmed}
+    recalled = replace(recalled, offered={key: value for key, value in recalled.offered.items() if key not in units})
     asked_keys = {question.choice.key for question in current.questions}
     # Where the reader assumes the confirmed unit anyway, the file need not be read again.
     changes = {
@@ -154,8 +155,7 @@ def recall_choices(
         changes and _is_worse(trial, current)
     ):
         return replace(recalled, applied={**recalled.applied, **changes})
-    offered = {key: value for key, value in recalled.offered.items() if key not in units}
-    return replace(recalled, offered=offered, doubted_units=units)
+    return replace(recalled, doubted_units=units)
 
 
 def _recall_corrections(rows: Sequence[RememberedChoice], opened: OpenedFile, interpret: Interpret) -> RecalledChoices:
