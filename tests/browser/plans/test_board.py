@@ -54,7 +54,7 @@ def test_a_phone_lists_the_board_and_every_page_is_accessible(product: Product, 
     phone.goto(f"{address}/cycles/{CYCLE}")
     look("the board")
     row = phone.locator(".stage-board-unit").filter(has_text="เชียงใหม่")
-    expect(row).to_contain_text("วางแผนงาน")
+    expect(row).to_contain_text("เตรียมการ", use_inner_text=True)
     expect(row).to_contain_text("เกินกำหนด 2 วันทำการ")
     expect(row.get_by_role("link")).to_have_attribute("href", re.compile(rf"/plans/{CYCLE}/TH-50"))
 
@@ -94,12 +94,12 @@ def test_a_phone_lists_the_board_and_every_page_is_accessible(product: Product, 
     assert complaints.serious() == []
 
 
-def test_a_cluster_names_its_late_units_and_opens_by_keyboard(product: Product, address: str, desk: Page) -> None:
+def test_a_cluster_names_its_late_unit_and_opens_by_keyboard(product: Product, address: str, desk: Page) -> None:
     cycle = product.open_cycle(["TH-52", "TH-55"], fiscal_year=2576)
     product.clock.advance(days=9)
     sign_in(desk, address, person=DESK)
     desk.goto(f"{address}/cycles/{cycle}")
-    expect(desk.locator("a.stage-board-late")).to_have_text([re.compile(r"ลำปาง \d"), re.compile(r"น่าน \d")])
+    expect(desk.locator("td.stage-board-status")).to_have_text(["เกินกำหนด 2 แผน", "ลำปางเกินกำหนด", "น่านเกินกำหนด"])
 
     desk.locator("#cluster-NU2").press("Enter")
 

@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from pathlib import Path
 
 import pytest
 from playwright.sync_api import Page, expect
 
+from saanphaen.web.plans.cycles import stage_board
+from saanphaen.workflows.core.money import MILLION_BAHT
+from saanphaen.workflows.organization import geography
+from saanphaen.workflows.plans.content.objects.funders import Funder
 from tests.support.pages.browser import assert_accessible, flaws, sign_in
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product
@@ -26,6 +31,34 @@ BROKEN = """([selector, term]) => {
   getSelection().selectAllChildren(place);
   return [widths, getSelection().toString()];
 }"""
+
+GAPS_BETWEEN_HEADINGS = """() => {
+  const texts = [...document.querySelectorAll(".stage-board thead th")].map((heading) => {
+    const range = document.createRange();
+    range.selectNodeContents(heading);
+    return range.getBoundingClientRect();
+  });
+  return texts.slice(1).map((text, index) => text.left - texts[index].right);
+}"""
+
+
+def test_the_headings_stay_apart_with_all_units_and_their_amounts(product, address, desk, monkeypatch):
+    units = [*geography.clusters(), *geography.provinces()]
+    money = Counter(dict.fromkeys(Funder, 1234 * MILLION_BAHT))
+    monkeypatch.setattr(stage_board, "money_by_unit", lambda *_: dict.fromkeys(units, money))
+    cycle = product.open_cycle(units)
+    product.clock.advance(days=9)
+    sign_in(desk, address, person="demo-th-nesdc")
+
+    for language, switch in (("th", "English"), ("en", "ไทย")):
+        desk.goto(f"{address}/cycles/{cycle}?open=NU1")
+        for width in (1120, 1280):
+            desk.set_viewport_size({"width": width, "height": 800})
+            assert min(desk.evaluate(GAPS_BETWEEN_HEADINGS)) >= 12
+            assert desk.locator(".stage-board").evaluate("table => table.offsetWidth <= table.parentNode.clientWidth")
+        assert_accessible(desk, f"national-board-{language}")
+        with desk.expect_navigation():
+            desk.get_by_role("button", name=switch).click()
 
 
 def test_the_board_opens_at_the_present_step_and_terms_stay_whole(

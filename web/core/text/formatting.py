@@ -91,7 +91,12 @@ def near_date(value: dt.datetime | dt.date, now: dt.datetime) -> str:
         return str(_("today"))
     if (day - today).days == 1:
         return str(_("tomorrow"))
-    return _format_date(day, "d MMM", language()) if day.year == today.year else short_date(day)
+    return day_and_month(day) if day.year == today.year else short_date(day)
+
+
+def day_and_month(value: dt.datetime | dt.date) -> str:
+    """Return "22 Nov"."""
+    return _format_date(bangkok_date(value), "d MMM", language())
 
 
 def long_date(value: dt.datetime | dt.date | None) -> str:
@@ -332,7 +337,7 @@ def install_formatting(app: Flask) -> None:
     install_years(app)
     app.jinja_env.filters.update(
         bangkok_date=bangkok_date,
-        near_date=near_date,
+        day_and_month=day_and_month,
         short_date=short_date,
         long_date=long_date,
         weekday_date=weekday_date,

@@ -19,6 +19,7 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.permissions.visibility import sight
 from saanphaen.web.core.text.funders import FUNDER_LABELS
 from saanphaen.web.plans.cycles.board import MAX_COLLAPSED_GROUPS, ClusterGroup
+from saanphaen.web.plans.cycles.board_status import describe_group, describe_unit
 from saanphaen.web.plans.cycles.views import blueprint, board_context, read_board
 from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.projects.project_search import get_search_scope, money_by_unit
@@ -73,6 +74,8 @@ def show(code: str) -> str:
             **context,
             columns=board_columns(cycle_board),
             stage_labels=STAGE_LABELS,
+            describe_unit=describe_unit,
+            describe_group=describe_group,
             clusters=clusters,
             units=[unit for cluster in clusters for unit in cluster.units],
             opened=sorted(opened),

@@ -88,7 +88,7 @@ def test_an_odd_address_is_met_calmly(product: Product, query: str) -> None:
     page = desk(product).get(f"/cycles/{CYCLE}?{query}")
 
     assert page.status_code == 200
-    assert "<b>" not in page.text.split("filter-bar")[1].split("</form>")[0]
+    assert "<b>" not in page.text.split('class="toolbar"')[1].split('class="page-body"')[0]
 
 
 def test_the_board_of_the_nation_fits_a_weak_line(product: Product) -> None:
@@ -125,7 +125,7 @@ def test_a_unit_has_one_mark_in_its_stage_and_the_late_ones_are_named(product: P
         return [" ".join(cell.xpath(".//@aria-label") or cell.text_content().split()) for cell in cells]
 
     assert marks("TH-50") == ["เชียงใหม่: เกินกำหนด", *[""] * 7, "เกินกำหนด 2 วันทำการ"]
-    assert marks("TH-52") == ["เสร็จ", "ลำปาง: ตามกำหนด", *[""] * 7]
+    assert marks("TH-52") == ["เสร็จ", "ลำปาง: ตามกำหนด", *[""] * 6, "ตามกำหนด"]
     assert marks("NU1")[:3] == ["", "แผนกลุ่มจังหวัด: ตามกำหนด", ""]
 
 
