@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from flask_babel import gettext as _
 
@@ -14,8 +14,6 @@ from saanphaen.web.core.display.stages import role_label, stage_label
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.workflows.install import CONTRACTS
 from saanphaen.workflows.processes.whole_process import Column, ShownStep, derive_whole_process
-
-MAX_COLUMNS_IN_ROW: Final = 10
 
 
 class Note(NamedTuple):
@@ -81,11 +79,6 @@ class ProcessMap:
     def main_columns(self) -> list[StageColumn]:
         """The stages of the main path."""
         return [column for column in self.columns if not column.is_alongside]
-
-    @property
-    def fits_one_row(self) -> bool:
-        """Whether the main stages fit side by side, which the arrows of returns need."""
-        return len(self.main_columns) <= MAX_COLUMNS_IN_ROW
 
     @property
     def returns(self) -> list[tuple[int, int]]:

@@ -60,9 +60,11 @@ class WholePage:
 
 
 def _count_notes(count: StepCount) -> list[Note]:
+    """Return a step's numbers of cases. The number of all cases is left out if they are all late or all stuck."""
+    runs = 0 if count.runs in {count.late, count.stuck} else count.runs
     notes = (
-        (count.runs, Note(ngettext("%(num)d running", "%(num)d running", count.runs), "active")),
-        (count.late, Note(ngettext("%(num)d late", "%(num)d late", count.late), "late")),
-        (count.stuck, Note(ngettext("%(num)d stuck", "%(num)d stuck", count.stuck), "late")),
+        (runs, Note(ngettext("%(num)d case", "%(num)d cases", runs), "active")),
+        (count.late, Note(ngettext("%(num)d case late", "%(num)d cases late", count.late), "late")),
+        (count.stuck, Note(ngettext("%(num)d case stuck", "%(num)d cases stuck", count.stuck), "late")),
     )
     return [note for number, note in notes if number]

@@ -72,7 +72,7 @@ def test_a_step_is_described_by_names_before_and_after_it_is_saved(dialog):
 
     assert " ".join(reopened.xpath("//*[@data-step-sentences]/p/text()")) == preview
     editor = html.fromstring(dialog.admin.get(f"{dialog.url}/edit").text)
-    (condition,) = editor.xpath("//*[@data-map-step=$step]/*[@class='map-note']/text()", step=step)
+    (condition,) = editor.xpath("//*[@data-map-step=$step]//*[@class='map-note']/text()", step=step)
     assert condition.partition(": ")[2] in preview
     assert "100,000,000 บาท" in condition
     for text in (preview, dialog.changes_since(PLAN)):
