@@ -118,7 +118,7 @@ def whole_process(page):
     start_at(page, PROCESS_STOP)
     page.wait_for_selector("[data-map-step]")
     page.mouse.move(0, 0)
-    end_window_below(page, "main")
+    end_window_below(page, ".process-map")
 
 
 def deadline_impact(page):
@@ -136,7 +136,8 @@ def slow_steps(page):
 def mailbox(page):
     click(page, "Watch a deadline escalate")
     click(page, "Advance to the next escalation")
-    expect(page.locator(".demo-email[open]")).to_be_visible()
+    page.mouse.move(0, 0)
+    end_window_below(page, ".demo-email")
 
 
 def open_demo(browser, address, language):

@@ -72,8 +72,8 @@ def test_change_a_diagram(visitor):
 def test_watch_a_deadline_escalate(visitor):
     start_at(visitor, "Watch a deadline escalate")
     visitor.follow("Advance to the next escalation")
-    visitor.find(".demo-email[open]", "Escalated to a superior")
-    visitor.follow(selector=".demo-email[open] button")
+    visitor.find(".demo-emails [aria-current]", "Escalated to a superior")
+    visitor.follow(selector=".demo-email button")
     visitor.follow("Give the time")
 
     assert visitor.find(DONE)

@@ -72,6 +72,8 @@ def follow_the_process(page):
     click(page, "Follow the process")
     expect(page.locator("h1")).to_contain_text("provincial development plan")
     expect(page.locator("main")).to_contain_text("Sign the invitation")
+    expect(page.locator(".process-map")).to_be_in_viewport(ratio=1)
+    expect(page.locator("#all-late")).to_have_text("1 case late")
 
 
 def change_a_diagram(page, engine):
@@ -101,9 +103,12 @@ def watch_a_deadline_escalate(page):
     expect(page.locator("main")).to_contain_text("Which year should the baseline")
     page.go_back()
     click(page, "Advance to the next escalation")
-    email = page.locator(".demo-email[open]")
-    expect(email).to_contain_text("Escalated to a superior")
+    email = page.locator(".demo-email")
+    expect(page.locator(".demo-emails [aria-current]")).to_contain_text("Escalated to a superior")
     expect(email).to_contain_text("surveying the flood damage")
+    expect(email.get_by_text("1 working day late", exact=True)).to_have_css("color", "rgb(161, 33, 27)")
+    assert not has_thai(page.locator("main").inner_text())
+    assert page.locator(".demo-toolbar").bounding_box()["height"] <= 40
     assert_accessible(page, "demo-mailbox")
     email.get_by_role("button").first.click()
     expect(page.locator(".capacity")).to_contain_text("Governor of Mae Hong Son")
@@ -148,11 +153,17 @@ def see_the_country(page):
     expect(page.get_by_role("row").filter(has_text="Songkhla").first).to_contain_text("%")
 
 
+def read_the_board(page):
+    expect(page.get_by_role("button", name="Start the tour")).to_be_in_viewport(ratio=1)
+    click(page, "Read the national board")
+    expect(page.get_by_role("row").filter(has_text="Mae Hong Son")).to_contain_text("working days late")
+
+
 def test_a_visitor_takes_the_tour_in_english(desk, tmp_path_factory):
     with demo_app(tmp_path_factory) as app, served(app) as address:
         engine = app.extensions["saanphaen"].engine
         open_start_page(desk, address)
-        expect(desk.locator("main button:visible")).to_have_count(10)
+        expect(desk.locator("main button:visible")).to_have_count(13)
         assert flaws(desk) == []
         read_a_draft(desk)
         click(desk, "Demo start", "link")
@@ -174,3 +185,5 @@ def test_a_visitor_takes_the_tour_in_english(desk, tmp_path_factory):
         monitor_the_budget(desk)
         click(desk, "Demo start", "link")
         see_the_country(desk)
+        click(desk, "Demo start", "link")
+        read_the_board(desk)

@@ -18,6 +18,7 @@ FORBIDDEN_IN_POLICY = (
 )
 OF_A_DOWNLOAD = {"default-src": "'none'", "frame-ancestors": "'none'", "sandbox": ""}
 FEATURES = ("camera=()", "geolocation=()", "microphone=()")
+STYLED_BY_ATTRIBUTES = r"/processes/drafts/\d+/edit|/demo/mailbox"
 
 
 def _policy(answer: TestResponse) -> dict[str, str]:
@@ -34,8 +35,8 @@ def check_headers(answer: TestResponse, *, secure: bool) -> None:
     if policy != OF_A_DOWNLOAD:
         assert policy.get("base-uri") in {"'self'", "'none'"}, what
         assert policy.get("form-action") in {"'self'", "'none'"}, what
-    loosened = policy.pop("style-src-attr", "")  # the editor of diagrams aligns its menus so; never a style sheet
-    assert not loosened or (loosened == "'unsafe-inline'" and re.search(r"/processes/drafts/\d+/edit", what)), what
+    loosened = policy.pop("style-src-attr", "")  # for the diagram editor's menus and the demo's emails
+    assert not loosened or (loosened == "'unsafe-inline'" and re.search(STYLED_BY_ATTRIBUTES, what)), what
     assert not [word for value in policy.values() for word in value.split() if word in FORBIDDEN_IN_POLICY], what
     assert headers["X-Content-Type-Options"] == "nosniff", what
     assert headers["Referrer-Policy"] in {"same-origin", "no-referrer"}, what

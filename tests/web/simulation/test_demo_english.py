@@ -41,6 +41,8 @@ def test_every_text_of_the_invented_plans_has_a_translation():
         (f" 1. {PROJECT} &lt;b&gt; ", f" 1. {ENGLISH} &lt;b&gt; "),
         (f"{PROJECT[:-1]}…", ENGLISH),
         ("<whole-word>ต.ก้อ</whole-word> อ.ลี้", "Ko, Li District"),
+        ("เรียน กลุ่มผู้ใช้น้ำ (สมมติ)", "To Water users' group (invented)"),
+        ("วันจันทร์ที่ 16 มีนาคม 2569 เวลา 09.30 น.", "16 March 2026, 09:30"),
     ],
 )
 def test_invented_text_is_translated(thai, english):

@@ -47,7 +47,17 @@ def visitor(app):
 
 
 def emails(browser, page=1):
-    return lxml.html.fromstring(browser.get(f"/demo/mailbox?page={page}").text).find_class("demo-email")
+    return lxml.html.fromstring(browser.get(f"/demo/mailbox?page={page}").text).xpath("//*[@class='demo-emails']//a")
+
+
+def open_email(browser, listed):
+    (email,) = lxml.html.fromstring(browser.get(listed.get("href")).text).find_class("demo-email")
+    return email
+
+
+def follow_first_link(browser, email):
+    link = {**dict(email.forms[0].fields), "next": email.xpath(".//button/@value")[0]}
+    return browser.post("/demo/switch", link, follow_redirects=True)
 
 
 def test_the_sample_import_asks_for_its_unit_of_money(app, parts):
@@ -63,8 +73,9 @@ def test_the_sample_import_asks_for_its_unit_of_money(app, parts):
 def test_the_manual_and_the_start_page_have_the_same_tour(visitor):
     manual = (Path(__file__).parents[3] / "docs/simulation/demo.md").read_text("utf-8")
     titles = lxml.html.fromstring(visitor.get("/sign-in").text).xpath("//button[@data-tour-stop]/text()")
+    table = manual.partition("| Stop |")[2].partition("\n\n")[0]
 
-    assert [title for title in titles if title.strip() not in manual] == []
+    assert [title.strip() for title in titles[3:]] == re.findall(r"(?m)^\| (\w.*?) \|", table)
     assert [title.strip() for title in titles[:3]] == re.findall(r"(?m)^### \d+\. (.+)$", manual)
 
 
@@ -107,8 +118,7 @@ def test_one_click_delivers_an_escalation_whose_link_opens_the_deadline(app, par
         assert len(set(read.session.scalars(select(Delivery.parcel).filter_by(state="sent")))) == len(shown)
     assert browser.get("/tasks").status_code == 303, "rendering emails signs nobody in"
     for email in [email for email in shown if email.find_class("chip-late")]:
-        link = {**dict(email.forms[0].fields), "next": email.xpath(".//button/@value")[0]}
-        assert browser.post("/demo/switch", link, follow_redirects=True).request.path.startswith("/deadlines/")
+        assert follow_first_link(browser, open_email(browser, email)).request.path.startswith("/deadlines/")
 
 
 def test_an_escalation_of_work_outside_a_plan_opens_the_late_work(app, parts):
@@ -118,10 +128,8 @@ def test_an_escalation_of_work_outside_a_plan_opens_the_late_work(app, parts):
         )
     browser = new_browser(app)
     browser.post("/demo/clock", {"to": "escalation", "language": "en"})
-    email = emails(browser)[0]
 
-    link = {**dict(email.forms[0].fields), "next": email.xpath(".//button/@value")[0]}
-    page = browser.post("/demo/switch", link, follow_redirects=True)
+    page = follow_first_link(browser, open_email(browser, emails(browser)[0]))
 
     assert page.request.path.startswith("/deadlines/")
     assert "Issue the notice" in page.text
@@ -174,10 +182,12 @@ def test_the_mailbox_shows_emails_as_text_a_page_at_a_time(visitor, parts, monke
     for _ in range(PAGE_SIZE + 1):
         send(server, sender="a@demo.example", receivers=["b@demo.example"], subject="<b>ก</b>", text=text)
 
-    (oldest,) = emails(visitor, page=2)
+    (listed,) = emails(visitor, page=2)
+    oldest = open_email(visitor, listed)
     assert "<b>ก</b>" in oldest.text_content()
     assert not oldest.xpath(".//b")
     assert oldest.xpath(".//a/@href") == ["/p/TH-50"]
+    assert "Read the conversation" in visitor.get("/demo/mailbox?email=gone").text, "the tour's story comes first"
 
 
 def test_the_tools_refuse_bad_requests_and_other_machines(visitor):

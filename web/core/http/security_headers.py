@@ -17,9 +17,10 @@ POLICY = {
     "frame-ancestors": "'none'",
 }
 SERVER_ERROR_PAGE = "server_error"  # fixed text with style attributes, sent before any view runs
-# The diagram editor positions its menus with style attributes. Style sheets and scripts remain same-origin only.
+# The diagram editor positions its menus with style attributes, and the emails in the demo's mailbox have no other
+# styles. Style sheets and scripts remain same-origin only.
 POLICY_EXCEPTIONS = {
-    page: {"style-src-attr": "'unsafe-inline'"} for page in ("processes.edit_draft", SERVER_ERROR_PAGE)
+    page: {"style-src-attr": "'unsafe-inline'"} for page in ("processes.edit_draft", "demo.mailbox", SERVER_ERROR_PAGE)
 }
 HEADERS = {
     "X-Content-Type-Options": "nosniff",

@@ -17,6 +17,7 @@ from saanphaen.workflows.simulation.replay.people import people
 PLANNER: Final = "demo-th52-planner"
 GOVERNOR: Final = "demo-th52-governor"
 LATE_OFFICER: Final = "demo-th58-agency"
+REQUEST_APPROVER: Final = "demo-th58-governor"
 CLUSTER_PLANNER: Final = "demo-nu1-office"
 MINISTRY: Final = "demo-th-nesdc"
 ADMINISTRATOR: Final = "demo-th-system-admin"

@@ -50,14 +50,13 @@ _ENGLISH: Final = {
 _PEOPLE: Final = {"province_strategy": "planner", "deputy_governor": "deputy", "governor": "governor"}
 _AGREED: Final = {"outcome": "approve"}
 _LAPTOPS: Final = {"item": "คอมพิวเตอร์พกพา 2 เครื่อง", "need": "ใช้บันทึกเวทีรับฟังความคิดเห็นระดับอำเภอ"}
-# Saanphaen does not translate what users write, so the subjects are in both languages.
 _ANSWERS_BY_SUBJECT: Final[Mapping[str, tuple[Mapping[str, object], ...]]] = {
-    "หมึกพิมพ์ (Toner)": ({"item": "หมึกพิมพ์ 6 ตลับ", "amount": 14_400}, _AGREED, _AGREED),
-    "จอภาพห้องประชุม (Meeting room screen)": (
+    "หมึกพิมพ์": ({"item": "หมึกพิมพ์ 6 ตลับ", "amount": 14_400}, _AGREED, _AGREED),
+    "จอภาพห้องประชุม": (
         {"item": "จอภาพ 86 นิ้ว", "amount": 120_000},
         {"outcome": "reject", "comment": "งบประมาณไตรมาสนี้ไม่เพียงพอ"},
     ),
-    "คอมพิวเตอร์พกพา (Two laptops)": (
+    "คอมพิวเตอร์พกพา": (
         {**_LAPTOPS, "amount": 64_000},
         {"outcome": "return", "comment": "ขอให้สืบราคาเพิ่มอีกหนึ่งราย"},
         {**_LAPTOPS, "amount": 58_000},

@@ -18,6 +18,7 @@ from saanphaen.web.simulation.demo.people import (
     LATE_OFFICER,
     MINISTRY,
     PLANNER,
+    REQUEST_APPROVER,
 )
 from saanphaen.workflows.deadlines.conversation.models import CaseNote, NoteKind
 from saanphaen.workflows.plans.models import Document
@@ -38,7 +39,7 @@ class Stop(NamedTuple):
 def tour() -> list[Stop]:
     """Return the stops in the reader's language. The start page gives the first three a card each."""
     with reading() as read:
-        return [*_planning_stops(read), *_budget_stops(read)]
+        return [*_planning_stops(read), *_budget_stops(read), *_oversight_stops()]
 
 
 def statutory_process() -> ProcessMap:
@@ -99,6 +100,21 @@ def _planning_stops(read: Reading) -> Iterator[Stop]:
     )
 
 
+def _oversight_stops() -> Iterator[Stop]:
+    yield Stop(
+        _("Read the national board"),
+        _("See which stage each plan has reached, and who is late."),
+        MINISTRY,
+        url_for("cycles.cycle", code=CYCLE),
+    )
+    yield Stop(
+        _("Decide on a request"),
+        _("As a governor, agree to the purchase of two laptops, or return it."),
+        REQUEST_APPROVER,
+        url_for("tasks.inbox"),
+    )
+
+
 def _budget_stops(read: Reading) -> Iterator[Stop]:
     document_id = read.session.scalar(select(Document.id).filter_by(plan_key=action_plan.ACTION_PLAN_KEY))
     if document_id is None:  # Demo data from an earlier release has neither an action plan nor a budget year.
@@ -116,8 +132,8 @@ def _budget_stops(read: Reading) -> Iterator[Stop]:
         url_for("monitoring.index"),
     )
     yield Stop(
-        _("See the whole country"),
-        _("Compare invented spending figures of all provinces and clusters as the national planning office."),
+        _("See the whole country's spending"),
+        _("Compare the invented figures of all provinces and clusters."),
         MINISTRY,
         url_for("monitoring.index"),
     )

@@ -345,8 +345,10 @@ def _consultation_scenes(today: dt.date) -> Iterator[Scene]:
             unit,
             "plan_meeting",
             meeting_date=_workday(today, meeting_offset),
-            place="หอประชุมศาลากลาง (Provincial Hall)",
+            meeting_time="09:30",
+            place="หอประชุมศาลากลาง",
             channel="hybrid",
+            joining="https://meet.demo.example/plan",
             invitations=[
                 {"sector": "civil", "name": "กลุ่มผู้ใช้น้ำ (สมมติ)"},
                 {"sector": "business", "name": "สภาอุตสาหกรรมจังหวัด (สมมติ)"},
@@ -358,7 +360,7 @@ def _consultation_scenes(today: dt.date) -> Iterator[Scene]:
                 key=f"{CYCLE}/{unit}",
                 element="sign_invitation",
                 outcome="return",
-                comment="โปรดตรวจสอบสถานที่แล้วเสนออีกครั้ง / Please check the venue and submit again.",
+                comment="โปรดตรวจสอบสถานที่แล้วเสนออีกครั้ง",
             )
             continue
         number = f"{_LETTER_PREFIXES[unit]} 0017.2/ว 812"

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import calendar
 import csv
 import re
 from functools import cache, lru_cache
 from pathlib import Path
 from typing import Final
 
-from saanphaen.workflows.core.thai import to_arabic_digits
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.core.thai import MONTHS, to_arabic_digits
 from saanphaen.workflows.organization.translations.catalogue import SHIPPED_CATALOGUE, has_thai, source_key
 from saanphaen.workflows.simulation.replay.people import PROVINCES
 
@@ -21,6 +23,10 @@ _MAX_PHRASE_LENGTH: Final = 300
 _MIN_EXCERPT_LENGTH: Final = 15
 # "in order to"
 _PURPOSE: Final = "เพื่อ"
+# Emails to invitees are always Thai. These are the openings of their lines that go on with a name.
+_OPENINGS: Final = {"ขอเชิญประชุมปรึกษาหารือเกี่ยวกับร่าง": "Invitation to the consultation on the draft of", "เรียน ": "To"}
+# For example "วันจันทร์ที่ 16 มีนาคม 2569 เวลา 09.30 น."
+_MEETING_TIME: Final = re.compile(rf"วัน\S+ที่ (\d+) ({'|'.join(MONTHS)}) (\d{{4}})(?: เวลา (\d\d)\.(\d\d) น\.)?")
 _SEPARATOR: Final = " · "
 
 
@@ -32,9 +38,22 @@ def translate_text(text: str) -> str:
 def _translate_line(line: str) -> str:
     if english := in_english(line):
         return line.replace(line.strip(), english)
+    if english := _translate_invitation_line(line):
+        return english
     if _SEPARATOR in line:
         return _SEPARATOR.join(map(_translate_line, line.split(_SEPARATOR)))
     return line
+
+
+def _translate_invitation_line(line: str) -> str | None:
+    if meeting := _MEETING_TIME.fullmatch(line):
+        day, month, year, hour, minute = meeting.groups()
+        date = f"{day} {calendar.month_name[MONTHS.index(month) + 1]} {to_common_year(int(year))}"
+        return f"{date}, {hour}:{minute}" if hour else date
+    for thai, english in _OPENINGS.items():
+        if line.startswith(thai) and (name := in_english(line.removeprefix(thai))):
+            return f"{english} {name}"
+    return None
 
 
 @lru_cache(maxsize=8_192)
