@@ -146,10 +146,11 @@ def test_an_office_that_was_renamed_and_a_move_by_hand_outlive_the_next_list(ses
     before = rows(session)
 
     again = taken(session)
-    (question,) = again.proposal.questions
+    office_name, question = again.proposal.questions
     kept = holders_of(session, f"agency@{health.code}", NOW), rows(session)
     taken(session, answers={question.key: question.options[1]})
 
+    assert office_name.answer == f"keep:{health.name_th}" == "keep:สำนักงานสุขภาพจังหวัดลำปาง"
     assert ([holder.person for holder in kept[0]], kept[1]) == ([here.person_id], before)
     assert [holder.person for holder in holders_of(session, "province_strategy@TH-52", NOW)] == [here.person_id]
     assert not holders_of(session, f"agency@{health.code}", NOW)
@@ -318,7 +319,9 @@ def test_many_people_take_as_many_questions_as_few(session):
         asked.clear()
         numbers = range(first, last)
         done = taken(
-            session, staff_list_of(*(staff_line(f"นายที่{each} สมมติ", email=f"n{each}@lp.example") for each in numbers))
+            session,
+            staff_list_of(*(staff_line(f"นายที่{each} สมมติ", email=f"n{each}@lp.example") for each in numbers)),
+            answers={f"person:{line}": "other" for line in range(len(numbers))},
         )
         assert done.new == len(numbers)
         return len([statement for statement in asked if statement.startswith("SELECT")])

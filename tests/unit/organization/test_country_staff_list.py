@@ -121,7 +121,8 @@ def test_a_list_asks_before_it_promotes_an_account_that_a_unit_invited(email) ->
 
     question = open_question_of(proposal, QuestionKind.PERSON)
     assert (positions(proposal), question.unchecked_emails) == ([None], (person.email,))
-    assert positions(proposed(deputy, known=known, answers={question.key: "person:p"})) == ["deputy_governor@TH-52"]
+    answers = {question.key: "person:p", "move:0": f"instead:{STRATEGY}"}
+    assert positions(proposed(deputy, known=known, answers=answers)) == ["deputy_governor@TH-52"]
     assert proposed(planner, known=known).people[0].person == person
 
 

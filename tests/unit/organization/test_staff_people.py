@@ -33,7 +33,7 @@ def test_the_same_person_is_found_by_address_or_by_name_and_office():
 
     assert [one.person.id for one in found.people] == ["p1", "p2"]
     assert [term.changes for term in found.terms] == [(AppointmentChangeKind.NEW,), ()]
-    assert [term.id for term in found.gone] == [1]  # at the office that the person has left
+    assert (found.terms[0].gives_up.id, found.gone) == (1, [])  # at the office that the person has left
 
 
 def test_two_people_of_one_name_in_two_offices_stay_two():
@@ -101,7 +101,7 @@ def test_two_lines_that_are_called_the_same_person_are_one():
     fisheries = [staff_line("นายก้อง สมมติ", job, "สำนักงานประมงจังหวัด", email=f"{job}@lp.example") for job in ("a", "b")]
     answers = {one.key: "person:p1" for one in proposed(*fisheries, known=known).questions} | grant_role_answer(0)
 
-    found = proposed(*fisheries, known=known, answers=answers)
+    found = proposed(*fisheries, known=known, answers=answers | {"move:0": "both"})
 
     assert [(term.lines, term.title) for term in found.terms] == [([0, 1], "a, b")]
 

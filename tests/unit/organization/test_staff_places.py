@@ -23,10 +23,10 @@ def test_an_office_with_a_slip_of_the_hand_is_asked_about():
     found = proposed(staff_line("นายก้อง สมมติ", unit="สำนักงานเกษตจังหวัดลำปาง"))
     question = open_question_of(found, QuestionKind.OFFICE)
     same = proposed(
-        staff_line("นายก้อง สมมติ", unit="สำนักงานเกษตจังหวัดลำปาง"), answers={question.key: question.options[0]}
+        staff_line("นายก้อง สมมติ", unit="สำนักงานเกษตจังหวัดลำปาง"), answers={question.key: question.options[1]}
     )
 
-    assert question.options[0] == "same:สำนักงานเกษตรจังหวัดลำปาง"
+    assert question.options[:2] == ["rename:TH-52-A1", "same:สำนักงานเกษตรจังหวัดลำปาง"]
     assert same.terms[0].position == AGRICULTURE
 
 

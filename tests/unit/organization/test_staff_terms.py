@@ -59,7 +59,7 @@ def test_two_governors_are_asked_about_once():
 
 def test_a_successor_from_october_takes_over_when_somebody_says_so():
     known = register([KnownPerson("p1", "นายก้อง สมมติ")], [known_term(1, "p1", GOVERNOR, title="")])
-    comes = staff_line("นายกล้า สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด", start=dt.date(2027, 10, 1))
+    comes = staff_line("นายวิบูลย์ สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด", start=dt.date(2027, 10, 1))
 
     question = open_question_of(proposed(comes, known=known), QuestionKind.HOLDER)
     found = proposed(comes, known=known, answers={question.key: "in_turn"})
@@ -197,7 +197,7 @@ def test_who_has_not_begun_is_never_called_gone_nor_called_off():
 def test_a_list_of_a_few_says_nothing_of_the_others_unless_it_is_the_whole_one():
     colleagues = [KnownPerson(f"p{each}", f"นายที่{each} สมมติ") for each in range(10)]
     known = register(colleagues, [known_term(each, f"p{each}") for each in range(10)])
-    few = [staff_line("นายที่0 สมมติ"), staff_line("นายใหม่ สมมติ")]
+    few = [staff_line("นายที่0 สมมติ"), staff_line("นายใหม่ มาถึง", start=None)]
     returned = [replace(one, cells={"ชื่อ": one.name, "เหตุที่ยังไม่ได้นำเข้า": "-"}) for one in few]
 
     found = proposed(*few, known=known)

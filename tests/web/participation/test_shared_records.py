@@ -10,7 +10,7 @@ from saanphaen.workflows.budget.ledger.models import YearProject
 from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
 from saanphaen.workflows.data.models import Measure
 from saanphaen.workflows.organization.models import Person
-from saanphaen.workflows.organization.staff_import.applying import load_register_snapshot
+from saanphaen.workflows.organization.staff_import.register_loading import load_register_snapshot
 from saanphaen.workflows.organization.structure.office_names import office_name_key
 from saanphaen.workflows.participation.committees.models import Seat
 from saanphaen.workflows.participation.committees.quorum_and_votes import Rules

@@ -49,6 +49,18 @@ def command() -> None:
 @click.option(
     "--secretary", metavar="NAME", help="Appoint this person as secretary of the unit's committee, if it has none."
 )
+@click.option(
+    "--answer",
+    multiple=True,
+    metavar="KEY=VALUE",
+    help="Answer a question about the register, as the command prints it.",
+)
+@click.option(
+    "--same",
+    multiple=True,
+    metavar="NEW=OLD",
+    help="The person or office named NEW in the list is the one named OLD in the register.",
+)
 @choice_options
 @click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 @language_option
@@ -64,6 +76,8 @@ def import_(
     planner: tuple[str, ...],
     leave_out: tuple[str, ...],
     secretary: str | None,
+    answer: tuple[str, ...],
+    same: tuple[str, ...],
     language: str | None,
     choices: Choices,
 ) -> None:
@@ -72,13 +86,22 @@ def import_(
     People who already exist are updated where the list differs. People missing from the list keep their positions. If
     some rows are rejected, the others are imported and the exit status is 1.
 
+    If a new person or office is similar to a registered one that the list lacks, nothing is imported. The command
+    prints both with the options that answer, and exits with 1.
+
     People whose job title shows no planning duties are skipped. In a terminal, the command asks you to choose a planner
     for each office that would have none, and the committee's secretary. NAME is a full name or an email address from
     the list.
     """
-    from saanphaen.web.cli.importing.people_choices import StaffImportFlags, at_terminal
+    from flask_babel import gettext as _
 
-    flags = StaffImportFlags(planner, leave_out, secretary, prompts=at_terminal() and not (dry_run or as_json))
+    from saanphaen.web.cli.importing.people_choices import StaffImportFlags, at_terminal
+    from saanphaen.web.cli.importing.people_questions import question_lines
+    from saanphaen.workflows.organization.staff_import.applying import StaffPairsOpen
+
+    flags = StaffImportFlags(
+        planner, leave_out, secretary, answer, same, prompts=at_terminal() and not (dry_run or as_json)
+    )
     with use_language(language):
         proposal, applied, province_code = _import_staff(file, province, flags, choices, dry_run=dry_run)
         if returned is not None and proposal.whys:
@@ -87,13 +110,17 @@ def import_(
             print_as_json(_as_json(proposal, province_code, is_applied=applied is not None))
         else:
             _print_proposal(proposal, applied)
+        for line in question_lines(proposal):
+            click.echo(line, err=True)
+        if proposal.open_pairs and not dry_run:
+            raise click.ClickException(f"{_(StaffPairsOpen.user_message)} [{StaffPairsOpen.code}]")
     ctx.exit(1 if proposal.whys else 0)
 
 
 def _import_staff(
     file: Path, province: str | None, flags: StaffImportFlags, choices: Choices, *, dry_run: bool
 ) -> tuple[StaffImportProposal, StaffImportResult | None, str]:
-    """Import a staff list. Return the proposal, the applied changes (None in a dry run) and the province."""
+    """Import a staff list. Return the proposal, the applied changes (None if nothing is stored) and the province."""
     from saanphaen.web.cli.context import open_installation, read_settings
     from saanphaen.web.cli.importing.common import begin_import
     from saanphaen.web.core.text.imports.causes import file_notices
@@ -129,8 +156,9 @@ def _import_staff(
         if not dry_run and (elsewhere := preview(earlier).elsewhere) is not None:
             raise click.ClickException(f"Expected a list of {province_code}, but it seems to be about {elsewhere}.")
         choice = flags.choose(earlier, staff_list.lines, preview)  # no transaction is open while it prompts
-        if dry_run:
-            return preview(choice), None, province_code
+        proposal = preview(choice)
+        if dry_run or proposal.open_pairs:
+            return proposal, None, province_code
         connect_accounts(engine, StoredAccounts(read_settings()))
         with engine.unit_of_work() as uow:
             stored = begin_import(uow, ImportKind.STAFF, province_code, file, parsed)
@@ -145,8 +173,8 @@ def _import_staff(
                     actor=uow.actor,
                     now=uow.now,
                 )
-            announce_offices(uow, province_code, *(office.province for office in applied.proposal.offices))
-            if applied.new or applied.changed or applied.ended:
+            announce_offices(uow, province_code, *applied.proposal.changed_units)
+            if applied.new or applied.changed or applied.ended or proposal.renamed_offices or flags.answers:
                 finish_import(stored, choice, applied, now=uow.now)
                 uow.session.add(stored)
                 record_import_operator(uow.session, province_code, operator_name(), actor=uow.actor, now=uow.now)
@@ -220,6 +248,8 @@ def _print_proposal(proposal: StaffImportProposal, applied: StaffImportResult | 
         )
     for office in proposal.offices:
         print_line(f"+ {office.name}")
+    for renamed in proposal.renamed_offices:
+        print_line(f"{proposal.names[renamed.code]} → {renamed.name}")
     for term in proposal.appointed:
         print_line(f"+ {proposed_position_title(term.position, proposal)}: {term.who.name}")
     for question in proposal.vacancies:
@@ -231,6 +261,7 @@ def _print_proposal(proposal: StaffImportProposal, applied: StaffImportResult | 
 
 
 def _as_json(proposal: StaffImportProposal, province: str, *, is_applied: bool) -> Mapping[str, object]:
+    from saanphaen.web.cli.importing.people_questions import questions_as_json
     from saanphaen.workflows.organization.roles import split_group
 
     positions = {number: split_group(term.position) for term in proposal.terms for number in term.lines}
@@ -249,6 +280,8 @@ def _as_json(proposal: StaffImportProposal, province: str, *, is_applied: bool) 
             for number, line in enumerate(proposal.lines)
         ],
         "offices": [{"name": office.name, "kind": str(office.kind)} for office in proposal.offices],
+        "renamed_offices": [{"code": office.code, "name": office.name} for office in proposal.renamed_offices],
+        "questions": questions_as_json(proposal),
         "gone": [{"person": appointment.person, "position": appointment.position} for appointment in proposal.gone],
         "appointed": [{"name": term.who.name, "position": term.position} for term in proposal.appointed],
         "vacant": [

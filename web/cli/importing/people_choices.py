@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 import click
@@ -13,11 +13,18 @@ from saanphaen.web.organization.staffing.staff_import.labels import (
     describe_question,
     describe_rejected_line,
 )
+from saanphaen.workflows.organization.staff_import.answers import choice_from_keys, line_keys
 from saanphaen.workflows.organization.staff_import.names import name_key
+from saanphaen.workflows.organization.staff_import.office_matching import RENAME
 from saanphaen.workflows.organization.staff_import.preview import LineState, StaffImportChoices, StaffImportProposal
-from saanphaen.workflows.organization.staff_import.questions import grant_role_answer, secretary_only_answer
+from saanphaen.workflows.organization.staff_import.questions import (
+    QuestionKind,
+    grant_role_answer,
+    secretary_only_answer,
+)
 from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.secretary import SECRETARY
+from saanphaen.workflows.organization.structure.office_names import tidy
 
 
 def at_terminal() -> bool:
@@ -32,6 +39,10 @@ class StaffImportFlags:
     planners: Sequence[str]
     skipped_people: Sequence[str]
     secretary: str | None
+    answers: Sequence[str]
+    """The values of `--answer`."""
+    pairs: Sequence[str]
+    """The values of `--same`."""
     prompts: bool
 
     def choose(
@@ -43,10 +54,16 @@ class StaffImportFlags:
         """Return the earlier `choice` with the flags and the answers to prompts added."""
         granted = {number for name in self.planners for number in _rows_of_person(name, lines, "--planner")}
         left_out = {number for name in self.skipped_people for number in _rows_of_person(name, lines, "--leave-out")}
-        answers = dict(choice.answers)
+        given = choice_from_keys(dict(_split(text, "--answer") for text in self.answers), line_keys(lines)).answers
+        answers = {**choice.answers, **given}
         for number in granted:
             answers |= grant_role_answer(number)
         choice = replace(choice, answers=answers, left_out=({*choice.left_out} - granted) | left_out)
+        # Offices come first, because the people at an unknown office are not compared.
+        for find_answers in (_office_pair_answers, _person_pair_answers) if self.pairs else ():
+            answers |= find_answers([_split(text, "--same") for text in self.pairs], compare(choice))
+        if given:
+            _check_answers(given, compare(choice))
         if self.secretary is not None:
             answers |= _secretary_answers(self.secretary, choice, compare)
         while self.prompts:
@@ -54,7 +71,7 @@ class StaffImportFlags:
             question = next(
                 (vacancy for vacancy in proposal.vacancies if not vacancy.answer and len(vacancy.options) > 1), None
             )
-            if question is None:
+            if question is None or proposal.open_pairs:
                 break
             click.echo(describe_question(question, proposal))
             for number, option in enumerate(question.options, 1):
@@ -62,6 +79,68 @@ class StaffImportFlags:
             last = len(question.options)
             answers[question.key] = question.options[click.prompt("#", type=click.IntRange(1, last), default=last) - 1]
         return choice
+
+
+def _split(text: str, flag: str) -> tuple[str, str]:
+    left, _equals, right = text.rpartition("=")
+    if not (left and right):
+        raise click.BadParameter(f"Expected two values with = between them, but got {text!r}.", param_hint=flag)
+    return left, right
+
+
+def _check_answers(given: Mapping[str, str], proposal: StaffImportProposal) -> None:
+    """Refuse a value that its question does not offer. A question that is no longer asked needs no answer."""
+    for question in proposal.questions:
+        if question.key in given and given[question.key] not in question.options:
+            raise click.BadParameter(
+                f"Expected one of the answers that the command prints, but got {given[question.key]!r} for:"
+                f" {describe_question(question, proposal)}",
+                param_hint="--answer",
+            )
+
+
+def _office_pair_answers(pairs: Sequence[tuple[str, str]], proposal: StaffImportProposal) -> dict[str, str]:
+    """Return the answers for the pairs whose first name is an unknown office in the list."""
+    unknown = {
+        tidy(name): question.key
+        for question in proposal.questions
+        if question.asked is QuestionKind.OFFICE
+        for name in (question.words, *(proposal.lines[number].unit or "" for number in question.lines))
+    }
+    answers = {}
+    for new, old in pairs:
+        if tidy(new) in unknown:
+            codes = [code for code in proposal.gone_offices if tidy(old) in {code, tidy(proposal.names[code])}]
+            answers[unknown[tidy(new)]] = f"{RENAME}{_only_gone(codes, old)}"
+    return answers
+
+
+def _person_pair_answers(pairs: Sequence[tuple[str, str]], proposal: StaffImportProposal) -> dict[str, str]:
+    """Return the answers for the pairs whose first name is not an office. A repeated import needs none."""
+    offices = {tidy(name) for name in (*proposal.names.values(), *(line.unit or "" for line in proposal.lines))}
+    offices.update(tidy(office.name) for office in proposal.renamed_offices)
+    answers = {}
+    for new, old in pairs:
+        numbers = () if tidy(new) in offices else _rows_of_person(new, proposal.lines, "--same")
+        for listed in proposal.unmatched_people:
+            if not set(numbers).isdisjoint(listed.lines):
+                people = [
+                    person_id
+                    for person_id, gone in proposal.gone_people.items()
+                    if gone.person.key == name_key(old) or old.strip().casefold() == gone.person.email
+                ]
+                answers[f"person:{listed.lines[0]}"] = f"person:{_only_gone(people, old)}"
+    return answers
+
+
+def _only_gone(keys: Sequence[str], name: str) -> str:
+    if len(keys) != 1:
+        raise click.BadParameter(
+            f"Expected one registered person or office that the list lacks, but {name!r} matches {len(keys)}."
+            " Give the full name, the email address or the office's code.",
+            param_hint="--same",
+        )
+    return keys[0]
 
 
 def _matching_rows(name: str, lines: Sequence[StaffLine]) -> list[int]:

@@ -240,11 +240,11 @@ def _import_title(_read: Reading, command: ImportStaffList) -> str:
 
 def _refusal(error: DomainError) -> str:
     """Return the message for an approver, who has filled in no form."""
-    from saanphaen.workflows.organization.staff_import.applying import ListChanged
+    from saanphaen.workflows.organization.staff_import.applying import ListChanged, StaffPairsOpen
 
     if isinstance(error, ChangedMeanwhile) and "closed_at" not in error.changed_values:
         return changed_since_request(error)
-    if isinstance(error, ChangedMeanwhile | ListChanged | PeriodRefused | AbsenceRefused):
+    if isinstance(error, ChangedMeanwhile | ListChanged | StaffPairsOpen | PeriodRefused | AbsenceRefused):
         return str(_("Someone has changed this item since the request was made."))
     has_message = AdministratorNeeded | OfficeRefused | OrderRefused | PositionTaken | StaffingRefused
     return staffing_field_error(error)[1] if isinstance(error, has_message) else ""

@@ -48,30 +48,47 @@ def apply_corrections(
 
     `from_staff_import` distinguishes imported values from a manual correction.
     """
+    changed = [column for column, value in values.items() if getattr(row, column) != value]
+    for column in changed:
+        value = values[column]
+        log_correction(
+            session, row, column, value, reason=reason, actor=actor, now=now, from_staff_import=from_staff_import
+        )
+        setattr(row, column, value)
+    session.flush()
+    return changed
+
+
+def log_correction(
+    session: Session,
+    row: Unit | Person | PositionAppointment,
+    column: str,
+    value: object,
+    *,
+    reason: str,
+    actor: Actor,
+    now: dt.datetime,
+    from_staff_import: bool,
+) -> None:
+    """Record that a column is about to get a new value."""
     person: str | None = None
     if isinstance(row, PositionAppointment):
         person = row.person_id
     elif isinstance(row, Person):
         person = row.id
-    changed = [column for column, value in values.items() if getattr(row, column) != value]
-    for column in changed:
-        before = getattr(row, column)
-        session.add(
-            RegisterCorrection(
-                unit=row.code if isinstance(row, Unit) else None,
-                person_id=person,
-                what=column,
-                before=_logged_value(before),
-                after=_logged_value(values[column]),
-                reason=reason.strip(),
-                recorded_at=now,
-                recorded_by=actor.id,
-                by_list=from_staff_import,
-            )
+    session.add(
+        RegisterCorrection(
+            unit=row.code if isinstance(row, Unit) else None,
+            person_id=person,
+            what=column,
+            before=_logged_value(getattr(row, column)),
+            after=_logged_value(value),
+            reason=reason.strip(),
+            recorded_at=now,
+            recorded_by=actor.id,
+            by_list=from_staff_import,
         )
-        setattr(row, column, values[column])
-    session.flush()
-    return changed
+    )
 
 
 def _logged_value(value: object) -> str:

@@ -68,11 +68,7 @@ def correct_appointment(
     if (start, end) != (appointment.valid_from, appointment.valid_to):
         predecessor = direct_predecessor(session, appointment)
         if predecessor is not None and appointment.valid_from != start:
-            if start <= predecessor.valid_from:
-                raise _position_taken_error(predecessor)
-            handover = min(start, get_person(session, predecessor.person_id).left_at or start)
-            with logging_term_change(predecessor, TermChangeKind.DAYS, **attribution):
-                _set_end(session, predecessor, handover, **attribution)
+            move_handover(session, predecessor, start, **attribution)
         proposal = ProposedAppointment(appointment.person_id, appointment.position, start, end)
         check_position_free(session, proposal, appointment_id=appointment.id, now=now)
         with logging_term_change(appointment, TermChangeKind.DAYS, **attribution):
@@ -81,6 +77,27 @@ def correct_appointment(
         clear_departures(session, [proposal], actor, now)
     apply_corrections(session, appointment, {"title": " ".join(title.split())}, **attribution)
     return appointment
+
+
+def move_handover(
+    session: Session,
+    predecessor: PositionAppointment,
+    start: dt.datetime,
+    *,
+    reason: str,
+    actor: Actor,
+    now: dt.datetime,
+) -> None:
+    """Let a predecessor hold the position until the successor's new start, or until they leave the service.
+
+    Raises:
+        PositionTaken: The successor would start before the predecessor.
+    """
+    if start <= predecessor.valid_from:
+        raise _position_taken_error(predecessor)
+    handover = min(start, get_person(session, predecessor.person_id).left_at or start)
+    with logging_term_change(predecessor, TermChangeKind.DAYS, reason=reason, actor=actor, now=now):
+        _set_end(session, predecessor, handover, reason=reason, actor=actor, now=now)
 
 
 def direct_predecessor(session: Session, appointment: PositionAppointment) -> PositionAppointment | None:

@@ -8,18 +8,25 @@ from __future__ import annotations
 
 import hashlib
 import re
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.organization.staff_import.missing_staff import COMPLETE_LIST
+from saanphaen.workflows.organization.staff_import.people_matching import DIFFERENT_PERSON
 from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices
 from saanphaen.workflows.organization.staff_import.questions import SKIP_LINES
 from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.rejected_rows import is_rejected_rows_file
+from saanphaen.workflows.organization.staff_import.spellings import KEEP
+from saanphaen.workflows.organization.staff_import.start_dates import START_PREFIX
 
 _LINE_PREFIX: Final = "line:"
-_LINE_REFERENCE: Final = re.compile(rf"((?:person|duty|remark|return:[\d-]*|spelling:\w+):|{_LINE_PREFIX})(\w+)")
+_SHORT_KEY_LENGTH: Final = 9
+_LINE_REFERENCE: Final = re.compile(
+    rf"((?:person|duty|remark|move|(?:return|start):[\d-]*|spelling:\w+):|{_LINE_PREFIX})(\w+)"
+)
 """Matches the question keys and answers that refer to a line of the list."""
 _LASTING_PREFIXES: Final = ("office:", "role:", "remark:", COMPLETE_LIST)
 """Questions about the text of the list, whose answers do not depend on the state of the register."""
@@ -37,10 +44,7 @@ def answers_by_content(choice: StaffImportChoices, lines: Sequence[StaffLine]) -
 def answers_by_keys(choice: StaffImportChoices, keys: Sequence[str]) -> dict[str, str]:
     """Return the answers and the unticked lines, with each line's key in place of its number."""
     key_by_number = {str(number): key for number, key in enumerate(keys)}
-    saved_answers = {
-        _replace_line_reference(key, key_by_number): _replace_line_in_answer(answer, key_by_number)
-        for key, answer in choice.answers.items()
-    }
+    saved_answers = dict(answer_by_keys(key, answer, key_by_number) for key, answer in choice.answers.items())
     return saved_answers | {
         f"{_LINE_PREFIX}{key_by_number[str(number)]}": SKIP_LINES
         for number in choice.left_out
@@ -48,12 +52,29 @@ def answers_by_keys(choice: StaffImportChoices, keys: Sequence[str]) -> dict[str
     }
 
 
+def answer_by_keys(key: str, answer: str, key_by_number: Mapping[str, str]) -> tuple[str, str]:
+    """Return one question's key and answer, with each line's key in place of its number."""
+    return _replace_line_reference(key, key_by_number), _replace_line_in_answer(answer, key_by_number)
+
+
+def line_keys(lines: Sequence[StaffLine]) -> list[str]:
+    """Return a distinct key for each line, made from its content so that an answer never moves to another person."""
+    seen: Counter[str] = Counter()
+    keys = []
+    for fingerprint in map(_line_fingerprint, lines):
+        seen[fingerprint] += 1
+        keys.append(f"{fingerprint[:_SHORT_KEY_LENGTH]}{seen[fingerprint]}")
+    return keys
+
+
 def lasting_answers(saved_answers: Mapping[str, str]) -> Mapping[str, str]:
     """Return the answers that stay valid after the import. The others are then in the register, which may change."""
     return {
         key: answer
         for key, answer in saved_answers.items()
-        if answer == SKIP_LINES or key.startswith(_LASTING_PREFIXES)
+        if answer in {SKIP_LINES, DIFFERENT_PERSON}
+        or key.startswith(_LASTING_PREFIXES)
+        or (key.startswith(START_PREFIX) and answer.startswith(KEEP))
     }
 
 

@@ -1,25 +1,21 @@
 """Imports a staff list into the register as it was previewed: offices, people and their positions, all or nothing.
 
 A staff list is a spreadsheet of a province's employees, and a term is one appointment to a position. `propose` works
-out the changes, and this module writes them. A few queries read the register's data about the province, however long
-the list is.
+out the changes, and this module writes them.
 """
 
 from __future__ import annotations
 
 import datetime as dt
-from collections import defaultdict
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Final
 
-from sqlalchemy import ColumnElement, or_, select, true
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor
-from saanphaen.workflows.core.errors import CHANGED_MEANWHILE, DomainError
+from saanphaen.workflows.core.errors import CHANGED_MEANWHILE, N_, DomainError
 from saanphaen.workflows.imports.errors import require_answered
-from saanphaen.workflows.organization.geography import NATION, clusters, lead_province_of
 from saanphaen.workflows.organization.models import (
     Person,
     Position,
@@ -32,15 +28,16 @@ from saanphaen.workflows.organization.positions.appointments import (
     ProposedAppointment,
     appoint_all,
     correct_person,
+    get_appointment,
     record_departure,
     register_people,
 )
-from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.positions.corrections import apply_corrections, log_correction
 from saanphaen.workflows.organization.positions.endings import end_term
-from saanphaen.workflows.organization.positions.role_names import role_names
-from saanphaen.workflows.organization.roles import UnitKind, group, is_custom_role, split_group
+from saanphaen.workflows.organization.positions.reversals import move_handover
+from saanphaen.workflows.organization.positions.term_history import TermChangeKind, logging_term_change
+from saanphaen.workflows.organization.roles import group, split_group
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
-from saanphaen.workflows.organization.safeguards.unchecked_addresses import with_unchecked_address
 from saanphaen.workflows.organization.staff_import.people_matching import differing_fields
 from saanphaen.workflows.organization.staff_import.preview import (
     MayStaff,
@@ -50,18 +47,14 @@ from saanphaen.workflows.organization.staff_import.preview import (
 )
 from saanphaen.workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm
 from saanphaen.workflows.organization.staff_import.reader import StaffList
+from saanphaen.workflows.organization.staff_import.register_loading import load_register_snapshot
 from saanphaen.workflows.organization.staff_import.register_snapshot import (
-    KnownOffice,
-    KnownPerson,
-    KnownTerm,
     RegisterSnapshot,
 )
-from saanphaen.workflows.organization.structure.offices import KINDS_OWING_DATA, add_office
-from saanphaen.workflows.organization.structure.undone_imports import is_undone_office, is_undone_term, undone_people
+from saanphaen.workflows.organization.structure.offices import KINDS_OWING_DATA, add_office, correct_office
+from saanphaen.workflows.organization.structure.undone_imports import is_undone_term, undone_people
 
 __all__ = ["ListChanged", "StaffImportResult", "import_staff_list", "preview_staff_import"]
-
-_CORRECTABLE_COLUMNS: Final = ("name", "email", "title", "valid_to")
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,6 +108,13 @@ class ListChanged(DomainError):
 
     code = "list_changed"
     user_message = CHANGED_MEANWHILE
+
+
+class StaffPairsOpen(DomainError):
+    """Expected an answer for each person or office that may be a registered one; nothing was imported."""
+
+    code = "staff_pairs_open"
+    user_message = N_("Nothing was imported. First answer whether the similar people or offices are the same.")
 
 
 @dataclass(frozen=True, slots=True)
@@ -192,6 +192,7 @@ def import_staff_list(
     Raises:
         ListChanged: With the same answers, the import would now differ from the preview.
         QuestionsOpen: A question about how to read the file is still unanswered.
+        StaffPairsOpen: The user has not said whether a person or office is a similar one in the register.
     """
     require_answered(staff_list.interpretation)
     enforce_two_person_rule(session, actor, "appoint", "dismiss")
@@ -204,11 +205,15 @@ def import_staff_list(
         )
         if previewed.fingerprint != seen.fingerprint:
             raise ListChanged
+    if proposal.open_pairs:
+        raise StaffPairsOpen
+    _rename_offices(session, proposal, reason=reason, actor=actor, now=now)
     offices = _create_offices(session, proposal)
     _require_data_from_newly_staffed_offices(
         session, proposal, today=register.today, reason=reason, actor=actor, now=now
     )
     ids = _write_people(session, proposal, province, reason=reason, actor=actor, now=now)
+    _correct_starts(session, proposal, reason=reason, actor=actor, now=now)
     ended = _apply_ends_and_titles(session, proposal, today=register.today, reason=reason, actor=actor, now=now)
     _appoint(session, proposal.terms, offices, ids, today=register.today, actor=actor, now=now)
     new = sum(listed.person is None for listed in proposal.people)
@@ -231,6 +236,25 @@ def import_staff_list(
         people_with_new_email=readdressed,
         renamed=renamed,
     )
+
+
+def _rename_offices(
+    session: Session, proposal: StaffImportProposal, *, reason: str, actor: Actor, now: dt.datetime
+) -> None:
+    for renamed in proposal.renamed_offices:
+        office = session.get_one(Unit, renamed.code)
+        correct_office(
+            session,
+            office.code,
+            name_th=renamed.name,
+            name_en="" if office.name_en == office.name_th else office.name_en,
+            sector=office.sector,
+            owes_data=office.owes_data,
+            reason=reason,
+            actor=actor,
+            now=now,
+            from_staff_import=True,
+        )
 
 
 def _create_offices(session: Session, proposal: StaffImportProposal) -> Mapping[str, str]:
@@ -305,6 +329,23 @@ def _write_people(
     return ids | {id(listed): listed.person.id for listed in existing if listed.person}
 
 
+def _correct_starts(
+    session: Session, proposal: StaffImportProposal, *, reason: str, actor: Actor, now: dt.datetime
+) -> None:
+    """Apply the list's first days. The proposal has made sure that the positions are free once its ends apply."""
+    corrections = {moved.appointment.id: moved for term in proposal.terms if (moved := term.start_correction)}
+    for appointment in session.scalars(
+        select(PositionAppointment).where(PositionAppointment.id.in_(corrections))
+    ).all():
+        moved = corrections[appointment.id]
+        if moved.predecessor:
+            predecessor = get_appointment(session, moved.predecessor.id)
+            move_handover(session, predecessor, moved.start, reason=reason, actor=actor, now=now)
+        start = {"valid_from": moved.start}
+        with logging_term_change(appointment, TermChangeKind.DAYS, reason=reason, actor=actor, now=now):
+            apply_corrections(session, appointment, start, reason=reason, actor=actor, now=now, from_staff_import=True)
+
+
 def _apply_ends_and_titles(
     session: Session, proposal: StaffImportProposal, *, today: dt.datetime, reason: str, actor: Actor, now: dt.datetime
 ) -> int:
@@ -314,16 +355,24 @@ def _apply_ends_and_titles(
     and the user chose to end it.
     """
     missing_terms = [missing for missing in proposal.gone if missing.id in proposal.ending]
-    # A person who moves leaves when their new appointment starts.
-    ends = {
-        **proposal.ended,
-        **{term.gives_up.id: term.new_appointment_start(today) or today for term in proposal.terms if term.gives_up},
-        **{missing.id: proposal.start_times_by_person.get(missing.person, now) for missing in missing_terms},
-        **{
-            term.known.id: term.end
-            for term in proposal.terms
-            if term.known and term.end and AppointmentChangeKind.ENDS in term.changes
-        },
+    listed_ends = {
+        term.known.id: term.end
+        for term in proposal.terms
+        if term.known and term.end and AppointmentChangeKind.ENDS in term.changes
+    }
+    ends: dict[int, dt.datetime] = {}
+    for key, end in (
+        *proposal.ended.items(),
+        # A person who moves leaves when their new appointment starts.
+        *((term.gives_up.id, term.new_appointment_start(today) or today) for term in proposal.terms if term.gives_up),
+        *((missing.id, proposal.start_times_by_person.get(missing.person, now)) for missing in missing_terms),
+        *listed_ends.items(),
+    ):
+        ends[key] = min(end, ends.get(key, end))
+    dated_ids = {
+        term.known.id
+        for term in proposal.terms
+        if term.known and any(proposal.lines[number].end for number in term.lines)
     }
     titles = {
         term.known.id: term.title
@@ -337,7 +386,12 @@ def _apply_ends_and_titles(
             title = {"title": titles[appointment.id]}
             apply_corrections(session, appointment, title, reason=reason, actor=actor, now=now, from_staff_import=True)
         if appointment.id in ends:
-            end_term(appointment, max(ends[appointment.id], appointment.valid_from), reason, actor, now=now)
+            end = max(ends[appointment.id], appointment.valid_from)
+            if appointment.id in dated_ids:  # The log tells the next list that it may correct this last day.
+                log_correction(
+                    session, appointment, "valid_to", end, reason=reason, actor=actor, now=now, from_staff_import=True
+                )
+            end_term(appointment, end, reason, actor, now=now)
     session.flush()
     for person in sorted(proposal.leaving):
         record_departure(session, person, at=now, reason=reason, actor=actor, now=now)
@@ -374,109 +428,3 @@ def _appoint(
             )
         )
     appoint_all(session, appointments, actor=actor, now=now)
-
-
-def load_register_snapshot(session: Session, scope: str, emails: Collection[str], now: dt.datetime) -> RegisterSnapshot:
-    """Load the register's data for a province, the clusters and the nation, and for people with these emails.
-
-    The scope `NATION` loads the whole register.
-    """
-    session.flush()
-    cluster = scope if scope in clusters() else ""
-    province = lead_province_of(cluster) if cluster else scope
-    is_in_province = true() if scope == NATION else Unit.parent == province
-    is_in_scope = or_(is_in_province, Unit.code.in_([province, NATION, *clusters()]))
-    units = session.execute(
-        select(Unit.code, Unit.kind, Unit.name_th, Unit.closed_at, Unit.merged_into).where(
-            is_in_scope, ~is_undone_office()
-        )
-    ).all()
-    former_names: dict[str | None, list[str]] = defaultdict(list)
-    renamed = select(RegisterCorrection.unit, RegisterCorrection.before).join(
-        Unit, Unit.code == RegisterCorrection.unit
-    )
-    for code, former_name in session.execute(renamed.where(is_in_province, RegisterCorrection.what == "name_th")):
-        former_names[code].append(former_name)
-    for unit in units:
-        if unit.merged_into:
-            former_names[unit.merged_into].append(unit.name_th)
-    offices = {
-        code: KnownOffice(
-            code=code,
-            kind=UnitKind(kind),
-            name=name,
-            is_closed=closed_at is not None,
-            former_names=tuple(former_names.get(code, ())),
-            is_merged=bool(merged_into),
-        )
-        for code, kind, name, closed_at, merged_into in units
-    }
-    positions = select(Position.code).join(Unit, Unit.code == Position.unit).where(is_in_scope)
-    staff_ids = select(PositionAppointment.person_id).where(
-        PositionAppointment.position.in_(positions), ~is_undone_term()
-    )
-    terms = {
-        term.id: term for term in _load_terms(session, PositionAppointment.person_id.in_(staff_ids))
-    }  # at any unit
-    people = {person.id: person for person in _load_people(session, Person.id.in_(staff_ids), now)}
-    matched_by_email = {person.id: person for person in _load_people(session, Person.email.in_(emails), now)}
-    terms |= {
-        term.id: term
-        for term in _load_terms(session, PositionAppointment.person_id.in_(matched_by_email.keys() - people.keys()))
-    }
-    roles = role_names(session).roles.values()
-    added_roles = [role.code for role in roles if is_custom_role(role.code) and role.level is UnitKind.PROVINCE]
-    return RegisterSnapshot(
-        province=province,
-        now=now,
-        offices=offices,
-        people=people | matched_by_email,
-        terms=[terms[key] for key in sorted(terms)],
-        added_roles=added_roles,
-        cluster=cluster,
-    )
-
-
-def _load_terms(session: Session, condition: ColumnElement[bool]) -> Iterator[KnownTerm]:
-    query = select(
-        PositionAppointment.id,
-        PositionAppointment.person_id,
-        PositionAppointment.position,
-        PositionAppointment.valid_from,
-        PositionAppointment.valid_to,
-        PositionAppointment.title,
-        PositionAppointment.ended_by,
-    )
-    for key, person, position, start, end, title, ended_by in session.execute(
-        query.where(condition, ~is_undone_term())
-    ):
-        yield KnownTerm(key, person, position, start, end, title, was_ended=ended_by is not None)
-
-
-def _load_people(session: Session, condition: ColumnElement[bool], now: dt.datetime) -> Iterator[KnownPerson]:
-    query = select(
-        RegisterCorrection.person_id, RegisterCorrection.what, RegisterCorrection.before, RegisterCorrection.by_list
-    )
-    query = query.join(Person, Person.id == RegisterCorrection.person_id).where(
-        condition, RegisterCorrection.what.in_(_CORRECTABLE_COLUMNS)
-    )
-    corrections: dict[str | None, list[tuple[str, str, bool]]] = defaultdict(list)
-    for person, column, before, by_list in session.execute(query.order_by(RegisterCorrection.id)):
-        corrections[person].append((column, before, by_list))
-    rows = session.execute(select(Person.id, Person.name, Person.email, Person.left_at).where(condition)).all()
-    unchecked = with_unchecked_address(session, [row.id for row in rows])
-    for person, name, email, left_at in rows:
-        person_corrections = corrections.get(person, ())
-        former = tuple(before for column, before, _by_list in person_corrections if column == "name")
-        last_was_import = {column: by_list for column, _before, by_list in person_corrections}
-        corrected = frozenset(column for column, by_list in last_was_import.items() if not by_list)
-        past_departure = left_at if left_at is not None and left_at <= now else None
-        yield KnownPerson(
-            id=person,
-            name=name,
-            email=email or "",
-            left=past_departure,
-            former=former,
-            corrected=corrected,
-            has_unchecked_address=person in unchecked,
-        )

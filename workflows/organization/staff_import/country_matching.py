@@ -57,6 +57,8 @@ def match_country(
         matches.position_by_line |= part.position_by_line
         matches.rejected_lines |= part.rejected_lines
         matches.new_offices |= part.new_offices
+        matches.renamed_offices |= part.renamed_offices
+        matches.gone_offices += part.gone_offices
         matches.is_planner_by_line |= part.is_planner_by_line
         matches.questions += part.questions
     matches.questions = _merged(matches.questions)

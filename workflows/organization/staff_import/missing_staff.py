@@ -7,13 +7,12 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from saanphaen.workflows.organization.roles import IN_PROVINCES, split_group
-from saanphaen.workflows.organization.staff_import.names import name_key
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.staff_import.names import NameKey
 from saanphaen.workflows.organization.staff_import.office_matching import PositionMatches
 from saanphaen.workflows.organization.staff_import.people_matching import PeopleMatches
 from saanphaen.workflows.organization.staff_import.proposed_term import ProposedTerms
 from saanphaen.workflows.organization.staff_import.questions import QuestionKind, StaffImportQuestion
-from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
 
 # The answers to the question whether the list is complete. The first is also the question's key.
@@ -33,19 +32,19 @@ class MissingHolder:
 
 
 def find_missing(
-    lines: Sequence[StaffLine],
     position_matches: PositionMatches,
     people: PeopleMatches,
     terms: ProposedTerms,
     register: RegisterSnapshot,
     *,
     barred: Collection[str],
+    unplaced: Collection[NameKey],
 ) -> Sequence[MissingHolder]:
     """Return the holders who are missing from a position that the list covers, or are listed at another office.
 
-    People who may be on a line with an open question are excluded. So are appointments that the list itself ends, and
-    positions that the importer may not fill (`barred`). Future appointments are excluded too, because a list of current
-    staff says nothing about them.
+    People who may be on a line with an open question or without a position (`unplaced`) are excluded. So are
+    appointments that the list itself ends, and positions that the importer may not fill (`barred`). Future appointments
+    are excluded too, because a list of current staff says nothing about them.
     """
     listed = {
         (listed_person.person.id, position_matches.position_by_line[number])
@@ -54,15 +53,7 @@ def find_missing(
         for number in listed_person.lines
     }
     listed_ids = {person for person, _position in listed}
-    possible_matches = {
-        option.removeprefix("person:")
-        for question in people.questions
-        if not question.answer
-        for option in question.options
-    }
-    unplaced = {
-        name_key(line.name) for number, line in enumerate(lines) if number not in position_matches.position_by_line
-    }
+    possible_matches = {question.paired_with for question in people.questions if not question.answer}
     covered_positions = set(position_matches.position_by_line.values()) - {
         question.words for question in terms.questions if question.asked is QuestionKind.HOLDER
     }
@@ -74,14 +65,14 @@ def find_missing(
     missing = []
     for term in current_terms:
         person = register.people.get(term.person)
-        office = register.offices.get(split_group(term.position)[1])
-        if person is None or office is None or (person.id, term.position) in listed:
+        is_in_scope = split_group(term.position)[1] in register.offices
+        if person is None or not is_in_scope or (person.id, term.position) in listed:
             continue
         if person.id in possible_matches or person.key in unplaced or term.position in barred:
             continue
         if term.id in terms.ended or term.id in terms.disputed_ids:
             continue
-        moved = person.id in listed_ids and office.kind in IN_PROVINCES and not register.cluster
+        moved = person.id in listed_ids and register.is_present_job(term)
         if moved or term.position in covered_positions:
             missing.append(MissingHolder(term, moved, 2 * listed_counts[term.position] >= holder_counts[term.position]))
     return missing

@@ -1,7 +1,8 @@
 """Matches each line of a staff list to an office and a role, and proposes offices that do not exist yet.
 
 Lines are identified by their zero-based number. An unclear match becomes a question for the user. The answers are
-strings: `new:<kind>` creates an office, `same:<name>` picks an existing one, and `role:<code>` picks a role.
+strings: `new:<kind>` creates an office, `same:<name>` picks an existing one, `rename:<code>` also gives it the list's
+name, and `role:<code>` picks a role.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ from saanphaen.workflows.organization.geography import provinces
 from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind, group, split_group
 from saanphaen.workflows.organization.staff_import.names import name_key
 from saanphaen.workflows.organization.staff_import.national_bodies import find_national_body, may_be_national
+from saanphaen.workflows.organization.staff_import.office_pairs import open_offices, suggest_offices
 from saanphaen.workflows.organization.staff_import.questions import (
     SKIP_LINES,
     QuestionKind,
@@ -24,7 +26,7 @@ from saanphaen.workflows.organization.staff_import.questions import (
 )
 from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
-from saanphaen.workflows.organization.staff_import.register_snapshot import RegisterSnapshot
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownOffice, RegisterSnapshot
 from saanphaen.workflows.organization.staff_import.role_matching import (
     is_acting,
     office_of,
@@ -33,12 +35,14 @@ from saanphaen.workflows.organization.staff_import.role_matching import (
     role_of_kind,
     roles_at,
 )
+from saanphaen.workflows.organization.staff_import.spellings import ask_spelling, keeps_register
 from saanphaen.workflows.organization.staff_import.term_dates import JOB_SEPARATOR
 from saanphaen.workflows.organization.structure.office_names import ParsedOffice, office_name_key, read_office, tidy
-from saanphaen.workflows.organization.structure.similar_offices import similar_offices
 
 NEW_OFFICE_PREFIX: Final = "+"
 """The prefix of the placeholder code of an office that does not exist yet."""
+RENAME: Final = "rename:"
+"""The prefix of the answer that gives a registered office the name in the list. Its code follows."""
 SEPARATE_OFFICE: Final = "own"
 """The answer that puts provincial office staff without planning duties into a separate office."""
 
@@ -55,6 +59,24 @@ class NewOffice:
     """Whether plans ask the office for data and invite it to consultations."""
 
 
+@dataclass(frozen=True, slots=True)
+class RenamedOffice:
+    """A registered office that gets the name on these lines."""
+
+    code: str
+    name: str
+    lines: Sequence[int]
+
+
+@dataclass(slots=True)
+class _UnknownOffice:
+    """An office in the list that matches no registered one, or that cannot be told from its namesakes."""
+
+    parsed: ParsedOffice
+    lines: list[int]
+    is_ambiguous: bool
+
+
 @dataclass(slots=True)
 class PositionMatches:
     """The positions matched to the lines, with the rejected lines, the questions and the new offices."""
@@ -64,6 +86,9 @@ class PositionMatches:
     rejected_lines: dict[int, LineIssue] = field(default_factory=dict)
     questions: list[StaffImportQuestion] = field(default_factory=list)
     new_offices: dict[str, NewOffice] = field(default_factory=dict)
+    renamed_offices: dict[str, RenamedOffice] = field(default_factory=dict)
+    gone_offices: list[str] = field(default_factory=list)
+    """The codes of the offices that the list does not name, and with which an unknown one can be paired."""
     is_planner_by_line: dict[int, bool] = field(default_factory=dict)
     """Whether a line has planning duties, where the answer about its role says so."""
 
@@ -117,7 +142,10 @@ class _PositionMatcher:
         self._prefix = prefix
         self._register = register
         self._answers = answers
-        self._new_office_names: dict[str, str] = {}  # by normalised name
+        self._gone_offices: set[str] = set()  # the open offices that the list does not name
+        self._merged_keys = {
+            office_name_key(office.name, register.province) for office in register.offices.values() if office.is_merged
+        }
         self._maybe_national: set[int] = set()  # by the name as written, to which parsing may add the province
         self._match_lines(self._parse_offices())
 
@@ -151,14 +179,29 @@ class _PositionMatcher:
                 area_offices[number] = office
             else:
                 lines_by_office[office.key, office.district].append(number)
+        districts: dict[str, set[str]] = defaultdict(set)
+        for key, district in lines_by_office:
+            districts[key].update(filter(None, [district]))
+        unknown: dict[str, _UnknownOffice] = {}
+        registered: dict[str, dict[str, list[int]]] = defaultdict(dict)
         for (key, district), numbers in lines_by_office.items():
-            self._match_office(
-                key,
-                district,
-                numbers,
-                offices[numbers[0]],
-                {other_district for other_key, other_district in lines_by_office if other_key == key},
-            )
+            office = offices[numbers[0]]
+            existing = self._existing_offices(key, district)
+            if len(existing) != 1:
+                has_namesakes = len(districts[key]) > 1
+                office_key = self._prefix + (f"{key}/{district}" if has_namesakes else key)
+                is_ambiguous = bool(existing) or (has_namesakes and not district)
+                unknown.setdefault(office_key, _UnknownOffice(office, [], is_ambiguous)).lines.extend(numbers)
+            elif self._register.offices[existing[0]].is_closed:
+                closed = LineIssue(StaffImportReason.CLOSED, "unit", office.name)
+                self.matches.rejected_lines.update(dict.fromkeys(numbers, closed))
+            else:
+                self._assign_office(existing[0], numbers)
+                registered[existing[0]].setdefault(office.name, []).extend(numbers)
+        for code, lines_by_name in registered.items():
+            self._compare_office_name(self._register.offices[code], lines_by_name)
+        self._gone_offices = {office.code for office in open_offices(self._register)} - registered.keys()
+        self._match_unknown_offices(unknown)
         self._match_roles(area_offices)
 
     def _match_roles(self, offices: Mapping[int, ParsedOffice]) -> None:
@@ -177,46 +220,55 @@ class _PositionMatcher:
         for (code, part, position), numbers in unmatched_lines.items():
             self._ask_role(code, part, position, numbers)
 
-    def _match_office(
-        self, key: str, district: str, numbers: list[int], office: ParsedOffice, districts: set[str]
-    ) -> None:
-        """Match the lines that name one office to an existing office, or propose a new one."""
-        existing = self._existing_offices(key, district)
-        if len(existing) == 1 and self._register.offices[existing[0]].is_closed:
-            self.matches.rejected_lines.update(
-                dict.fromkeys(numbers, LineIssue(StaffImportReason.CLOSED, "unit", office.name))
-            )
+    def _compare_office_name(self, office: KnownOffice, lines_by_name: Mapping[str, Sequence[int]]) -> None:
+        """Ask which name is right if the list knows an office only by a former name."""
+        province = self._register.province
+        is_current = office_name_key(office.name, province) in {
+            office_name_key(name, province) for name in lines_by_name
+        }
+        name, numbers = next(iter(lines_by_name.items()))
+        if is_current or office_name_key(name, province) in self._merged_keys:
             return
-        if len(existing) == 1:
-            self._assign_office(existing[0], numbers)
-            return
-        named_districts = districts - {""}
-        if not district and len(named_districts) == 1:  # Another line gives the office's district.
-            (district,) = named_districts
-        office_key = self._prefix + (f"{key}/{district}" if len(named_districts) > 1 else key)
-        default_answer = f"new:{office.kind}" if office.kind and self._maybe_national.isdisjoint(numbers) else ""
-        similar_names: list[str] = []
-        if existing or (len(named_districts) > 1 and not district):
-            default_answer = ""
-        else:
-            similar_names = self._similar_names(office.name)
-            default_answer = "" if similar_names else default_answer
-        self._new_office_names.setdefault(key, office.name)
-        waiting = [number for number in numbers if default_answer or not self._reuse_existing_position(number)]
-        if not waiting:
-            return
-        options = [*(f"same:{name}" for name in similar_names), *(f"new:{kind}" for kind in IN_PROVINCES), SKIP_LINES]
-        answer = self._answers.get(f"office:{office_key}", "") or default_answer
-        question = StaffImportQuestion(
-            key=f"office:{office_key}",
-            asked=QuestionKind.OFFICE,
-            words=office.name,
-            lines=waiting,
-            options=options,
-            answer=answer,
-        )
+        question = ask_spelling(office, "office", numbers, (office.name, name), self._answers)
         self.matches.questions.append(question)
-        self._apply_office_answer(question, office_key)
+        if not keeps_register(question):
+            self.matches.renamed_offices[office.code] = RenamedOffice(office.code, name, numbers)
+
+    def _match_unknown_offices(self, unknown: Mapping[str, _UnknownOffice]) -> None:
+        """Ask about each office that the register does not have. A clear name that is like no other makes a new one."""
+        names = {key: office.parsed.name for key, office in unknown.items() if not office.is_ambiguous}
+        suggestions = suggest_offices(names, {key: unknown[key].lines for key in names}, self._lines, self._register)
+        if unknown:
+            self.matches.gone_offices.extend(sorted(self._gone_offices))
+        for key, office in unknown.items():
+            answer = self._answers.get(f"office:{key}", "")
+            if office.is_ambiguous:
+                office.lines = [number for number in office.lines if not self._reuse_existing_position(number)]
+            if not office.lines:
+                continue
+            suggestion = suggestions.get(key, "")
+            if answer.startswith(RENAME):
+                is_gone = answer.removeprefix(RENAME) in self._gone_offices and not office.is_ambiguous
+                suggestion, answer = (answer.removeprefix(RENAME), answer) if is_gone else (suggestion, "")
+            kind = office.parsed.kind
+            is_clear = (
+                kind and not (suggestion or office.is_ambiguous) and self._maybe_national.isdisjoint(office.lines)
+            )
+            paired = self._register.offices.get(suggestion)
+            options = [f"{RENAME}{suggestion}"] if suggestion in self._gone_offices else []
+            options += [f"same:{paired.name if paired else names[suggestion]}"] if suggestion else []
+            options += [f"new:{new_kind}" for new_kind in ([kind] if paired and kind else IN_PROVINCES)]
+            question = StaffImportQuestion(
+                key=f"office:{key}",
+                asked=QuestionKind.OFFICE,
+                words=office.parsed.name,
+                lines=office.lines,
+                options=[*options, SKIP_LINES],
+                answer=answer or (f"new:{kind}" if is_clear else ""),
+                paired_with=paired.code if paired else "",
+            )
+            self.matches.questions.append(question)
+            self._apply_office_answer(question, key)
 
     def _apply_office_answer(self, question: StaffImportQuestion, office_key: str) -> None:
         """Apply the answer about an office to the lines that name it."""
@@ -229,6 +281,10 @@ class _PositionMatcher:
             )
             self.matches.new_offices[new_office.mark] = new_office
             self._assign_office(new_office.mark, question.lines)
+        elif question.answer.startswith(RENAME):
+            self._gone_offices.remove(argument)  # An office gets only one new name.
+            self.matches.renamed_offices[argument] = RenamedOffice(argument, question.words, question.lines)
+            self._assign_office(argument, question.lines)
         elif answer_kind == "same" and (office_code := self._office_named(argument)):
             self._assign_office(office_code, question.lines)
         elif (
@@ -322,15 +378,6 @@ class _PositionMatcher:
             return open_offices[0]
         mark = f"{NEW_OFFICE_PREFIX}{self._prefix}{key}"
         return mark if mark in self.matches.new_offices else None
-
-    def _similar_names(self, name: str) -> list[str]:
-        """Return the names of similar offices. A provincial office may also be misspelt within the list itself."""
-        offices = self._register.offices
-        code_groups = self._register.offices_by_name_key.values()
-        names = [offices[codes[0]].name for codes in code_groups if self._is_open(codes[0])]
-        if "จังหวัด" in name:
-            names += self._new_office_names.values()
-        return similar_offices(name, {office_name: office_name for office_name in names}, self._register.province)
 
     def _is_open(self, code: str) -> bool:
         return code in self._register.offices and not self._register.offices[code].is_closed

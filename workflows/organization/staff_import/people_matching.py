@@ -6,24 +6,30 @@ registered people whom a line has already matched.
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
 from saanphaen.engine import fold
+from saanphaen.workflows.imports.pairing import DIFFERENT, pair_records
 from saanphaen.workflows.organization.roles import needs_known_identity, split_group
 from saanphaen.workflows.organization.staff_import.names import NameKey, name_key
+from saanphaen.workflows.organization.staff_import.people_pairs import (
+    MALE_TITLE,
+    GonePerson,
+    find_gone_people,
+    gone_record,
+    new_record,
+)
 from saanphaen.workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
 from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownPerson, RegisterSnapshot
 from saanphaen.workflows.organization.staff_import.spellings import ask_spelling, keeps_register
 
-# The answer that a listed person is none of the suggested people.
+# The answer that a listed person is not the suggested one.
 DIFFERENT_PERSON: Final = "other"
-_MALE_TITLE: Final = "นาย"
-_TITLES_WITHOUT_SPACE: Final = frozenset({_MALE_TITLE, "นาง", "นางสาว"})
+_TITLES_WITHOUT_SPACE: Final = frozenset({MALE_TITLE, "นาง", "นางสาว"})
 """Titles that are written without a space before the name."""
 
 
@@ -40,7 +46,7 @@ class ListedPerson:
     person: KnownPerson | None = None
     """The matching person in the register, or None for a new person."""
     is_said: bool = False
-    """Whether the user chose the match from the possible ones."""
+    """Whether the user confirmed the match."""
     keeps: set[str] = field(default_factory=set)
     """The fields (name, email) that keep the register's value although the list differs."""
 
@@ -53,6 +59,8 @@ class PeopleMatches:
     rejected_lines: dict[int, LineIssue] = field(default_factory=dict)
     notes: dict[int, LineIssue] = field(default_factory=dict)
     questions: list[StaffImportQuestion] = field(default_factory=list)
+    gone: Mapping[str, GonePerson] = field(default_factory=dict)
+    """The registered people with whom an unmatched person can be paired, by id."""
 
 
 def match_people(
@@ -62,31 +70,22 @@ def match_people(
     answers: Mapping[str, str],
     *,
     typos: Mapping[int, int],
+    may_fill: Callable[[str], bool],
 ) -> PeopleMatches:
     """Match the lines that have a position to people.
 
-    `typos` maps each line with a misspelt name to the earlier line about the same person.
+    `typos` maps each line with a misspelt name to the earlier line about the same person. `may_fill` returns
+    whether the importer may appoint people to a position.
     """
     people = PeopleMatches(listed_people=_group_lines_by_person(lines, positions, typos))
     claimed: set[str] = set()
-    doubtful: dict[int, KnownPerson] = {}  # by the listed person's first line
     for find_match in (_match_by_email, _match_by_office):
         for listed in people.listed_people:
-            if listed.person is None and (match := find_match(listed, register, claimed)) is not None:
-                if _needs_confirmation(match, {positions[number] for number in listed.lines}, register):
-                    doubtful.setdefault(listed.lines[0], match)
-                else:
-                    listed.person = match
-                    claimed.add(match.id)
-    unlisted_staff = _unlisted_staff(register, claimed)
-    for listed in people.listed_people:
-        if listed.person is None:
-            candidates = {
-                person.id: person for person in _possible_matches(listed, lines, register, unlisted_staff, claimed)
-            }
-            if match := doubtful.get(listed.lines[0]):
-                candidates[match.id] = match
-            _ask_identity(listed, people, candidates, answers)
+            match = find_match(listed, register, claimed) if listed.person is None else None
+            if match and not _needs_confirmation(match, {positions[number] for number in listed.lines}, register):
+                listed.person = match
+                claimed.add(match.id)
+    _pair_unmatched(people, lines, positions, register, answers, may_fill=may_fill)
     people.listed_people = _merge_same_person(people.listed_people)
     for listed in people.listed_people:
         _compare_spelling(listed, people, answers)
@@ -165,56 +164,62 @@ def _needs_confirmation(person: KnownPerson, positions: set[str], register: Regi
     return person.has_unchecked_address and any(map(needs_known_identity, positions - held))
 
 
-def _unlisted_staff(
-    register: RegisterSnapshot, claimed: Collection[str]
-) -> Mapping[tuple[str, str], Sequence[KnownPerson]]:
-    """Return the current and future staff whom no line has matched, by office and given name."""
-    staff: dict[tuple[str, str], list[KnownPerson]] = defaultdict(list)
-    for term in register.terms:
-        person = register.people.get(term.person)
-        if person is None or person.id in claimed or person.left is not None:
-            continue
-        if term.end is None or term.end > register.now:
-            staff[split_group(term.position)[1], person.key.given].append(person)
-    return staff
-
-
-def _possible_matches(
-    listed: ListedPerson,
+def _pair_unmatched(
+    people: PeopleMatches,
     lines: Sequence[StaffLine],
+    positions: Mapping[int, str],
     register: RegisterSnapshot,
-    unlisted_staff: Mapping[tuple[str, str], Sequence[KnownPerson]],
-    claimed: Collection[str],
-) -> Iterator[KnownPerson]:
-    """Yield the registered people who could be a listed person.
-
-    They have the same email address, or the same name at another office. Women at the same office with the same given
-    name also count, because they may have changed their family name on marriage.
-    """
-    same_email = (
-        person for person in register.people_by_email.get(listed.email, ()) if register.people[person].left is None
-    )
-    for person in (*same_email, *register.people_by_name.get(listed.key, ())):
-        if person not in claimed:
-            yield register.people[person]
-    if all(lines[number].title != _MALE_TITLE for number in listed.lines):
-        for office in sorted(listed.offices):
-            yield from (
-                colleague
-                for colleague in unlisted_staff.get((office, listed.key.given), ())
-                if not colleague.name.startswith(_MALE_TITLE)
-            )
-
-
-def _ask_identity(
-    listed: ListedPerson, people: PeopleMatches, candidates: Mapping[str, KnownPerson], answers: Mapping[str, str]
+    answers: Mapping[str, str],
+    *,
+    may_fill: Callable[[str], bool],
 ) -> None:
-    """Ask whether a listed person is one of the candidates, and apply the answer."""
-    if not candidates:
+    """Ask about each unmatched person who is similar to one who has gone from the list, or whom the user has paired."""
+    unmatched = {f"person:{listed.lines[0]}": listed for listed in people.listed_people if listed.person is None}
+    if not unmatched:
         return
-    key = f"person:{listed.lines[0]}"
-    options = [*(f"person:{person}" for person in candidates), DIFFERENT_PERSON, SKIP_LINES]
-    answer = answers.get(key, "")
+    new_positions = {positions[number] for listed in unmatched.values() for number in listed.lines}
+    people.gone = find_gone_people(
+        register,
+        (
+            (listed.person.id, positions[number])
+            for listed in people.listed_people
+            if listed.person
+            for number in listed.lines
+        ),
+        new_positions=set(filter(may_fill, new_positions)),
+        outsiders=[person for listed in unmatched.values() for person in _with_name_or_email(listed, register)],
+    )
+
+    def may_pair(key: str, person_id: str) -> bool:
+        return not people.gone[person_id].is_outsider or person_id in _with_name_or_email(unmatched[key], register)
+
+    said = {key: answers[key] for key in unmatched if key in answers}
+    chosen = {key: answer.removeprefix("person:") for key, answer in said.items()}
+    pairs = pair_records(
+        [gone_record(gone) for gone in people.gone.values()],
+        [
+            new_record(key, lines[listed.lines[0]], positions[listed.lines[0]], listed.email)
+            for key, listed in unmatched.items()
+        ],
+        {key: person for key, person in chosen.items() if person in people.gone and may_pair(key, person)}
+        | {key: DIFFERENT for key, answer in said.items() if answer in {DIFFERENT_PERSON, SKIP_LINES}},
+        may_pair=may_pair,
+    )
+    # Lines with one name and several addresses may all be about the same person.
+    pair_by_name = {unmatched[key].key: pair for key, pair in pairs.items()}
+    for key, listed in unmatched.items():
+        if pair := pairs.get(key) or pair_by_name.get(listed.key):
+            _ask_identity(key, listed, people.gone[pair.gone].person, people, said.get(key, ""))
+
+
+def _with_name_or_email(listed: ListedPerson, register: RegisterSnapshot) -> Sequence[str]:
+    return (*register.people_by_email.get(listed.email, ()), *register.people_by_name.get(listed.key, ()))
+
+
+def _ask_identity(key: str, listed: ListedPerson, person: KnownPerson, people: PeopleMatches, answer: str) -> None:
+    """Ask whether a listed person is a registered one, and apply the answer."""
+    same = f"person:{person.id}"
+    options = [same, DIFFERENT_PERSON, SKIP_LINES]
     people.questions.append(
         StaffImportQuestion(
             key=key,
@@ -222,16 +227,15 @@ def _ask_identity(
             words=listed.name,
             lines=tuple(listed.lines),
             options=options,
-            answer=answer,
-            unchecked_emails=tuple(person.email for person in candidates.values() if person.has_unchecked_address),
+            answer=answer if answer in options else "",
+            unchecked_emails=(person.email,) if person.has_unchecked_address else (),
+            paired_with=person.id,
         )
     )
-    if answer == DIFFERENT_PERSON:
-        listed.person = None
-    elif answer in options and answer != SKIP_LINES:
-        listed.person = candidates[answer.removeprefix("person:")]
+    if answer == same:
+        listed.person = person
         listed.is_said = True
-    else:
+    elif answer != DIFFERENT_PERSON:
         reason = StaffImportReason.LEFT_OUT if answer == SKIP_LINES else StaffImportReason.OPEN
         people.rejected_lines.update(dict.fromkeys(listed.lines, LineIssue(reason, "name", listed.name)))
 
@@ -252,9 +256,9 @@ def _compare_spelling(listed: ListedPerson, people: PeopleMatches, answers: Mapp
 
 
 def _merge_same_person(listed_people: Sequence[ListedPerson]) -> list[ListedPerson]:
-    """Merge the listed people who were matched to the same person in the register."""
+    """Merge the listed people who were matched to the same person in the register. A certain match gives the name."""
     first_by_id: dict[str, ListedPerson] = {}
-    for listed in listed_people:
+    for listed in sorted(listed_people, key=lambda listed: listed.is_said):
         target = first_by_id.setdefault(listed.person.id, listed) if listed.person else listed
         if target is not listed:
             target.lines.extend(listed.lines)

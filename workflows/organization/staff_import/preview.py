@@ -20,11 +20,13 @@ from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NA
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.organization.staff_import.country_matching import match_country
 from saanphaen.workflows.organization.staff_import.missing_staff import find_leaving, find_missing, settle_missing
+from saanphaen.workflows.organization.staff_import.moves import MoveFinder, Moves
 from saanphaen.workflows.organization.staff_import.names import NameKey, name_key
 from saanphaen.workflows.organization.staff_import.office_matching import (
     NEW_OFFICE_PREFIX,
     NewOffice,
     PositionMatches,
+    RenamedOffice,
     match_positions,
 )
 from saanphaen.workflows.organization.staff_import.people_matching import (
@@ -33,6 +35,7 @@ from saanphaen.workflows.organization.staff_import.people_matching import (
     differing_fields,
     match_people,
 )
+from saanphaen.workflows.organization.staff_import.people_pairs import GonePerson
 from saanphaen.workflows.organization.staff_import.planners import PlannerFinder, Planners
 from saanphaen.workflows.organization.staff_import.proposed_term import (
     AppointmentChangeKind,
@@ -115,6 +118,18 @@ class StaffImportProposal:
 
     It has no options if the importer may not appoint a secretary.
     """
+    positions: Mapping[int, str]
+    """The position of each line that has one, whether or not the line is imported."""
+    renamed_offices: Sequence[RenamedOffice]
+    open_pairs: Sequence[StaffImportQuestion]
+    """The unanswered questions whether a person or office is a registered one. They block the whole import."""
+    unmatched_people: Sequence[ListedPerson]
+    gone_people: Mapping[str, GonePerson]
+    """The people with whom the user can pair an unmatched one, by id."""
+    gone_offices: Sequence[str]
+    """The codes of the offices with which the user can pair an unknown one."""
+    staff_by_office: Mapping[str, Collection[str]]
+    """The ids of the staff at each registered office that a question is about."""
 
     @property
     def vacancies(self) -> Sequence[StaffImportQuestion]:
@@ -129,6 +144,11 @@ class StaffImportProposal:
     def appointed(self) -> Sequence[ProposedTerm]:
         """The appointments that an answer makes and no line names."""
         return [term for term in self.terms if not term.lines]
+
+    @property
+    def changed_units(self) -> Sequence[str]:
+        """The provinces that get a new office, and the offices that get a new name."""
+        return [*(office.province for office in self.offices), *(office.code for office in self.renamed_offices)]
 
     @property
     def counts(self) -> Mapping[LineState, int]:
@@ -151,7 +171,8 @@ class StaffImportProposal:
     @property
     def has_changes(self) -> bool:
         """Whether the import would change the register."""
-        return bool(self.ending or self.appointed or {LineState.NEW, LineState.CHANGED} & {*self.states.values()})
+        changes_lines = not {LineState.NEW, LineState.CHANGED}.isdisjoint(self.states.values())
+        return bool(changes_lines or self.ending or self.appointed or self.renamed_offices)
 
     @property
     def fingerprint(self) -> str:
@@ -168,10 +189,13 @@ class StaffImportProposal:
                 term.title,
                 [str(change) for change in term.changes],
                 term.known and term.known.id,
+                term.gives_up and term.gives_up.id,
+                term.start_correction,
             )
             for term in self.terms
         ]
         offices = [(office.mark, str(office.kind), office.name) for office in self.offices]
+        offices += [(office.code, "", office.name) for office in self.renamed_offices]
         return hashlib.sha256(
             repr(
                 (term_details, offices, sorted(self.ended.items()), sorted(self.ending), sorted(self.leaving))
@@ -189,24 +213,34 @@ def propose(
     positions = {
         number: position for number, position in position_matches.position_by_line.items() if lines[number].name
     }
-    people = match_people(lines, positions, register, choice.answers, typos=_misspelt_duplicates(staff_list))
+
+    def may_fill(position: str) -> bool:
+        return may_staff(_position_for_permission(position, register.province))
+
+    typos = _misspelt_duplicates(staff_list)
+    people = match_people(lines, positions, register, choice.answers, typos=typos, may_fill=may_fill)
     usable = {
         number: position
         for number, position in positions.items()
         if number not in people.rejected_lines and number not in unusable and number not in choice.left_out
     }
-    barred = {
-        position
-        for position in set(usable.values())
-        if not may_staff(_position_for_permission(position, register.province))
-    }
+    barred = {position for position in set(usable.values()) if not may_fill(position)}
     allowed = {number for number, position in usable.items() if position not in barred}
     planners = PlannerFinder(lines, position_matches, people, register, choice.answers).find(allowed, choice.ending)
     granted = {number: position for number, position in usable.items() if number not in planners.skipped}
-    terms = find_terms(lines, people.listed_people, granted, register, choice.answers)
+    unplaced = {name_key(line.name) for number, line in enumerate(lines) if number not in positions}
+    moves = MoveFinder(lines, positions, register, choice.answers, choice.ending).find(
+        people.listed_people, granted, unplaced
+    )
+    settled = {number: position for number, position in granted.items() if number not in moves.rejected_lines}
+    terms = find_terms(
+        lines, people.listed_people, settled, register, choice.answers, replaced_by_line=moves.replaced_by_line
+    )
+    terms.disputed_ids |= moves.asked_ids
     rejections = {
         **{number: LineIssue(StaffImportReason.LEFT_OUT) for number in choice.left_out},
         **planners.rejected_lines,
+        **moves.rejected_lines,
         **terms.rejected_lines,
         **people.rejected_lines,
         **position_matches.rejected_lines,
@@ -223,7 +257,10 @@ def propose(
                 dict.fromkeys(term.lines, LineIssue(StaffImportReason.NOT_YOURS, "position", term.gives_up.position))
             )
     accepted = [term for term in terms.appointments if term.lines[0] not in rejections]
-    missing = find_missing(lines, position_matches, people, terms, register, barred=barred)
+    missing = find_missing(position_matches, people, terms, register, barred=barred, unplaced=unplaced)
+    filled = {term.position for term in accepted}  # Nobody makes way for a successor who is not imported.
+    followed = [term for term in register.terms if term.id in terms.ended and term.position in filled]
+    ended = {term.id: terms.ended[term.id] for term in followed}
     gone, completeness_question = settle_missing(missing, choice.answers, is_partial_list=is_rejected_rows_file(lines))
     states = dict.fromkeys(range(len(lines)), LineState.BACK)
     states.update(dict.fromkeys(planners.skipped.keys() - rejections.keys(), LineState.SKIPPED))
@@ -231,13 +268,30 @@ def propose(
         states.update(dict.fromkeys(term.lines, _state(term)))
     used_offices = {split_group(term.position)[1] for term in accepted}
     ending = {term.id for term in gone if term.id in choice.ending}
-    secretary, appointed = ask_for_secretary(accepted, register, choice.answers, ending={*ending, *terms.ended})
+    secretary, appointed = ask_for_secretary(accepted, register, choice.answers, ending={*ending, *ended})
     # The subject (`words`) of this question is the secretary's position.
     if secretary and not may_staff(secretary.words):
         secretary = replace(secretary, options=(), answer="")
     elif appointed:
         accepted.append(appointed)
+    renamed = [office for office in position_matches.renamed_offices.values() if set(office.lines) - rejections.keys()]
+    states |= {
+        number: LineState.CHANGED for office in renamed for number in office.lines if states[number] is LineState.KNOWN
+    }
+    questions = _sorted_questions([position_matches, people, planners, moves, terms], completeness_question)
+    excluded = {*choice.left_out, *unusable}
     return StaffImportProposal(
+        positions=positions,
+        renamed_offices=renamed,
+        open_pairs=[
+            question
+            for question in questions
+            if question.paired_with and not question.answer and not excluded.issuperset(question.lines)
+        ],
+        gone_people=people.gone,
+        unmatched_people=[listed for listed in people.listed_people if listed.person is None],
+        gone_offices=[code for code in position_matches.gone_offices if code not in position_matches.renamed_offices],
+        staff_by_office=_staff_by_office(questions, register),
         lines=lines,
         states=states,
         whys=rejections,
@@ -245,12 +299,12 @@ def propose(
         terms=accepted,
         people=[*{id(term.who): term.who for term in accepted}.values()],
         offices=[office for placeholder, office in position_matches.new_offices.items() if placeholder in used_offices],
-        ended=terms.ended,
-        followed=[term for term in register.terms if term.id in terms.ended],
+        ended=ended,
+        followed=followed,
         gone=gone,
         ending=ending,
         may_leave=find_leaving(gone, people, register, choice.answers),
-        questions=_sorted_questions(position_matches, people, planners, terms, completeness_question),
+        questions=questions,
         names={office.code: office.name for office in register.offices.values()}
         | {placeholder: office.name for placeholder, office in position_matches.new_offices.items()},
         known={person.id: person.name for person in register.people.values()},
@@ -322,19 +376,23 @@ def _other_province(lines: Sequence[StaffLine], people: PeopleMatches, register:
     return province if 2 * count > len(people.listed_people) else None
 
 
+def _staff_by_office(questions: Sequence[StaffImportQuestion], register: RegisterSnapshot) -> dict[str, list[str]]:
+    staff: dict[str, list[str]] = {
+        question.paired_with: [] for question in questions if question.paired_with in register.offices
+    }
+    for term in register.terms if staff else ():
+        if (office := split_group(term.position)[1]) in staff and term.is_unexpired(register.now):
+            staff[office].append(term.person)
+    return staff
+
+
 def _sorted_questions(
-    position_matches: PositionMatches,
-    people: PeopleMatches,
-    planners: Planners,
-    terms: ProposedTerms,
+    steps: Sequence[PositionMatches | PeopleMatches | Planners | Moves | ProposedTerms],
     completeness_question: StaffImportQuestion | None,
 ) -> list[StaffImportQuestion]:
     """Return all questions, the open ones first."""
     questions = [
-        *position_matches.questions,
-        *people.questions,
-        *planners.questions,
-        *terms.questions,
+        *(question for step in steps for question in step.questions),
         *([completeness_question] if completeness_question else ()),
     ]
     return sorted(questions, key=lambda question: (bool(question.answer), [*QuestionKind].index(question.asked)))

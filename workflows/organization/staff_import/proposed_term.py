@@ -16,9 +16,20 @@ class AppointmentChangeKind(StrEnum):
     """How a proposed appointment differs from the register."""
 
     NEW = "new"  # The appointment is not in the register.
+    STARTS = "starts"  # It starts on another day.
     ENDS = "ends"  # It ends earlier.
     GOES_ON = "goes_on"  # It ends later, or has no end.
     TITLE = "title"  # The job title differs.
+
+
+@dataclass(frozen=True, slots=True)
+class StartCorrection:
+    """A new start for a registered appointment."""
+
+    appointment: KnownTerm
+    start: dt.datetime
+    predecessor: KnownTerm | None = None
+    """The appointment that continues until the later start."""
 
 
 @dataclass(slots=True, eq=False)
@@ -38,6 +49,7 @@ class ProposedTerm:
     """The predecessor's appointment, whose open tasks pass to this one."""
     gives_up: KnownTerm | None = None
     """The same person's previous appointment, which ends when this one starts."""
+    start_correction: StartCorrection | None = None
     changes: tuple[AppointmentChangeKind, ...] = ()
 
     def new_appointment_start(self, today: dt.datetime) -> dt.datetime | None:
@@ -47,7 +59,8 @@ class ProposedTerm:
             today: The start of the current day.
         """
         if AppointmentChangeKind.GOES_ON in self.changes and self.known and self.known.end:
-            return max(self.known.end, today) if self.known.was_ended else self.known.end
+            returns_today = self.known.was_ended and (self.end is None or self.end > today)
+            return max(self.known.end, today) if returns_today else self.known.end
         return (self.start or today) if AppointmentChangeKind.NEW in self.changes else None
 
 
@@ -62,3 +75,10 @@ class ProposedTerms:
     """Appointments whose holder the list has in another position. The user decides which position is right."""
     rejected_lines: dict[int, LineIssue] = field(default_factory=dict)
     questions: list[StaffImportQuestion] = field(default_factory=list)
+
+    def end_at(self, outgoing: ProposedTerm | KnownTerm, moment: dt.datetime) -> None:
+        """End a listed or registered term at a moment, unless it ends earlier."""
+        if isinstance(outgoing, ProposedTerm):
+            outgoing.end = min(outgoing.end or moment, moment)
+        elif outgoing.end is None or outgoing.end > moment:
+            self.ended[outgoing.id] = min(self.ended.get(outgoing.id, moment), moment)

@@ -21,6 +21,8 @@ class QuestionKind(StrEnum):
     OFFICE = "office"  # which office a name means, or what kind of office to create
     ROLE = "role"  # which planning role a member of the provincial office has
     PERSON = "person"  # whether the person is already in the register
+    MOVE = "move"  # whether a person's new position replaces their registered one
+    START = "start"  # whether the register's or the list's first day is right, if the list's conflicts with something
     HOLDER = "holder"  # who holds a position that allows only one holder
     PLANNER = "planner"  # who plans for an office that would have nobody
     SECRETARY = "secretary"  # who the secretary of the provincial committee is
@@ -30,16 +32,31 @@ class QuestionKind(StrEnum):
     SPELLING = "spelling"  # whether the register or the list has the right name, email address or job title
 
 
+DIFFERENCES: Final = frozenset({QuestionKind.SPELLING, QuestionKind.MOVE, QuestionKind.START})
+"""The questions about a value in which the list and the register differ. Their answers are always shown."""
+
+
+class StartConflict(StrEnum):
+    """What conflicts with the first day that a list gives for a registered appointment."""
+
+    CORRECTED = "corrected"  # Somebody has corrected the start in the register.
+    WORKED = "worked"  # The person has signed or done other work in the position before the listed day.
+    HANDOVER = "handover"  # The predecessor's last day would move with it.
+    TAKEN = "taken"  # It would cover the whole of another appointment, so it cannot apply.
+    EARLIER_POSITION = "earlier_position"  # The person held another position on the listed day.
+
+
 @dataclass(frozen=True, slots=True)
 class StaffImportQuestion:
     """A question to the user who imports a staff list.
 
-    An office question is answered with `new:agency` (create an office of this kind) or `same:สำนักงาน…` (another
-    spelling of this office). A role question is answered with `role:province_strategy`, or `own` (in the provincial
-    office, without planning duties).
+    An office question is answered with `new:agency` (create an office of this kind), `same:สำนักงาน…` (another spelling
+    of this office) or `rename:TH-55-A1` (this office, which gets the list's name). A role question is answered with
+    `role:province_strategy`, or `own` (in the provincial office, without planning duties).
 
-    A person is identified with `person:ID`, or `other` (a namesake). Holders are chosen with `in_turn` (each until the
-    next one starts), `line:12` (only this person) or `nobody`.
+    A person is identified with `person:ID`, or `other` (somebody else). Holders are chosen with `in_turn` (each until
+    the next one starts), `line:12` (only this person) or `nobody`. A new position is held `instead:<position>` of
+    another, or the person holds `both`.
 
     The other answers are `again` (the person has returned), `keep:…` or `take:…` (the register's or the list's value),
     `whole` or `part`, `until:2027-09-30` or `no_end`, and `leave` (skip the lines).
@@ -60,6 +77,11 @@ class StaffImportQuestion:
     """The recorded last day of a person who may have returned."""
     unchecked_emails: Sequence[str] = ()
     """The addresses of the suggested people whom a unit invited without an administrator."""
+    paired_with: str = ""
+    """The id of the registered person, or the code of the office, that the lines may be another version of."""
+    conflict: StartConflict | None = None
+    conflict_day: dt.date | None = None
+    """The day of the work that conflicts with a listed start."""
 
 
 def grant_role_answer(number: int) -> dict[str, str]:

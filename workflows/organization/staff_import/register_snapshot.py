@@ -4,19 +4,25 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from copy import copy
 from dataclasses import dataclass, field
-from typing import TypeVar
+from typing import Final, TypeVar
 
 from saanphaen.workflows.core.calendar import day_of, moment_of
 from saanphaen.workflows.organization.geography import NATION, clusters, lead_province_of
-from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.positions.recorded_work import WorkPeriod
+from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind, role_of, split_group
 from saanphaen.workflows.organization.staff_import.names import NameKey, name_key
 from saanphaen.workflows.organization.structure.office_names import office_name_key
 
 Key = TypeVar("Key")
 Value = TypeVar("Value")
+
+_JOBS_AT_AREAS: Final = frozenset(
+    {"governor", "deputy_governor", "province_office_head", "province_strategy", "cluster_office"}
+)
+"""The roles at a province or cluster that are somebody's job. The others are duties beside a job."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,6 +36,8 @@ class KnownOffice:
     former_names: tuple[str, ...] = ()
     """Former names, which an older list may still use."""
     is_merged: bool = False
+    corrected: frozenset[str] = frozenset()
+    """Contains "office" if the name was last corrected manually rather than by an import."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,7 +52,7 @@ class KnownPerson:
     former: tuple[str, ...] = ()
     """Former names, which an older list may still use."""
     corrected: frozenset[str] = frozenset()
-    """The fields that were last corrected manually rather than by an import: name, email, title, valid_to."""
+    """The fields that were last corrected manually rather than by an import: name, email, title and the two dates."""
     has_unchecked_address: bool = False
     """Whether a head supplied the address and nobody has checked it, so that the account may be somebody else's."""
 
@@ -70,6 +78,8 @@ class KnownTerm:
     end: dt.datetime | None = None
     title: str = ""
     was_ended: bool = False  # whether somebody ended it, as opposed to an end that was set from the start
+    has_listed_end: bool = False  # whether it was ended only because a list gave that last day
+    replaces: int | None = None  # the predecessor's appointment
 
     @property
     def takes_effect(self) -> bool:
@@ -101,6 +111,8 @@ class RegisterSnapshot:
     terms: Sequence[KnownTerm]
     added_roles: Sequence[str] = ()  # the provincial roles that administrators have added
     cluster: str = ""  # set only for a cluster's list
+    # Returns when people have worked in these appointments, by id. It reads logs, so it is asked only for a few.
+    work_in: Callable[[Sequence[KnownTerm]], Mapping[int, WorkPeriod]] = lambda _terms: {}
     offices_by_name_key: Mapping[str, Sequence[str]] = field(init=False)  # codes of offices
     people_by_email: Mapping[str, Sequence[str]] = field(init=False)  # ids of people
     people_by_name: Mapping[NameKey, Sequence[str]] = field(init=False)
@@ -121,6 +133,21 @@ class RegisterSnapshot:
     def is_national(self) -> bool:
         """Whether the list is about the whole country."""
         return self.province == NATION
+
+    def covers_office(self, code: str) -> bool:
+        """Return whether an office belongs to the province, cluster or country that the list is about."""
+        return code in self.offices and (self.is_national or code == self.unit or code.startswith(f"{self.unit}-"))
+
+    @staticmethod
+    def is_job(position: str) -> bool:
+        """Return whether a position is a job at an office, and not a duty such as that of a committee's secretary."""
+        role = split_group(position)[0]
+        return role in _JOBS_AT_AREAS or role_of(role).level in IN_PROVINCES
+
+    def is_present_job(self, term: KnownTerm) -> bool:
+        """Return whether an appointment is a current job at an office that the list is about."""
+        is_current = term.start <= self.now and term.is_unexpired(self.now)
+        return is_current and self.covers_office(split_group(term.position)[1]) and self.is_job(term.position)
 
     def narrowed_to(self, unit: str) -> RegisterSnapshot:
         """Return a copy with the offices of one province or cluster, but the same people."""

@@ -38,7 +38,9 @@ def rejection_of(number: int, proposal: StaffImportProposal) -> Rejection:
     return Rejection(
         issue,
         other_row(issue, proposal),
-        replace(open_question, lines=(), options=(), held_by=()) if open_question else None,
+        replace(open_question, lines=(), options=(), held_by=(), paired_with="", conflict_day=None)
+        if open_question
+        else None,
     )
 
 

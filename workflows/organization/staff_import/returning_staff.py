@@ -31,7 +31,8 @@ def ask_for_returns(terms: ProposedTerms, register: RegisterSnapshot, answers: M
         if person is None or term.gives_up or f"spelling:to:{term.lines[0]}" in asked_already:
             continue
         recorded_end = _recorded_end(term, person, register)
-        if recorded_end is None or term.who.is_said:
+        # Confirming a namesake says that the person is back. Confirming a respelling does not.
+        if recorded_end is None or (term.who.is_said and term.who.key in person.keys):
             continue
         recorded_last_day = last_day(recorded_end) if recorded_end != _NEVER else None
         key = f"return:{recorded_last_day or ''}:{term.lines[0]}"  # valid for this end only

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from saanphaen.workflows.organization.staff_import.questions import QuestionKind, StaffImportQuestion
-from saanphaen.workflows.organization.staff_import.register_snapshot import KnownPerson
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownOffice, KnownPerson
 
 KEEP: Final = "keep"
 """The prefix of the answer that keeps the register's value. That value follows the prefix."""
@@ -18,7 +18,7 @@ POSITION_PREFIX: Final = "place:"
 
 
 def ask_spelling(
-    person: KnownPerson,
+    person: KnownPerson | KnownOffice,
     field_name: str,
     lines: Sequence[int],
     values: tuple[str, str],
@@ -29,8 +29,8 @@ def ask_spelling(
     """Return the question which value is right. The default is the list's, unless the register's was corrected.
 
     Args:
-        person: The person whom the question is about.
-        field_name: One of name, email, title, unit, position or to (the last day).
+        person: The person or office that the question is about.
+        field_name: One of name, email, title, unit, office (an office's name), position or to (the last day).
         lines: The lines of the list that differ from the register.
         values: The register's value and the list's value.
         answers: The user's answers so far.

@@ -10,11 +10,12 @@ from __future__ import annotations
 import datetime as dt
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from itertools import pairwise
 from typing import Final
 
 from saanphaen.workflows.core.calendar import moment_of
-from saanphaen.workflows.organization.positions.dates import last_day
+from saanphaen.workflows.organization.positions.dates import end_of_day, last_day
 from saanphaen.workflows.organization.roles import role_of, split_group
 from saanphaen.workflows.organization.staff_import.departure_remarks import last_day_in, remark_of
 from saanphaen.workflows.organization.staff_import.people_matching import ListedPerson
@@ -29,6 +30,7 @@ from saanphaen.workflows.organization.staff_import.reasons import LineIssue, Sta
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
 from saanphaen.workflows.organization.staff_import.returning_staff import ask_for_returns
 from saanphaen.workflows.organization.staff_import.spellings import POSITION_PREFIX, ask_spelling, keeps_register
+from saanphaen.workflows.organization.staff_import.start_dates import StartDates
 from saanphaen.workflows.organization.structure.office_names import tidy
 
 # The answer that each person holds a position until the next one starts.
@@ -39,6 +41,7 @@ UNTIL: Final = "until"
 """The prefix of the answer that confirms a date as the last day."""
 JOB_SEPARATOR: Final = ", "
 """Separates two job titles that a person has in one office."""
+_END_CHANGES: Final = frozenset({AppointmentChangeKind.ENDS, AppointmentChangeKind.GOES_ON})
 
 
 def find_terms(
@@ -47,28 +50,40 @@ def find_terms(
     positions: Mapping[int, str],
     register: RegisterSnapshot,
     answers: Mapping[str, str],
+    *,
+    replaced_by_line: Mapping[int, KnownTerm],
 ) -> ProposedTerms:
-    """Return the appointments that the list proposes, compared with the register."""
+    """Return the appointments that the list proposes, compared with the register.
+
+    `replaced_by_line` has the appointment that ends when the position of a line starts.
+    """
     terms = ProposedTerms()
+    terms_by_person: dict[int, list[ProposedTerm]] = defaultdict(list)
     for listed in people:
         by_position: dict[str, list[int]] = defaultdict(list)
         for number in listed.lines:
             if number in positions and not _reject_invalid_period(number, lines[number], register, terms):
                 by_position[positions[number]].append(number)
         for position, numbers in by_position.items():
-            terms.appointments += _merge_lines_into_terms(listed, position, numbers, lines, register.now)
+            periods = list(_merge_lines_into_terms(listed, position, numbers, lines, register.now))
+            _match_periods(periods, register)
+            periods[0].gives_up = periods[0].gives_up or replaced_by_line.get(numbers[0])
+            terms.appointments += periods
+            terms_by_person[id(listed)] += periods
+    start_dates = StartDates(terms, register, answers)
     for term in terms.appointments:
-        _match_existing_appointment(term, register)
         term.start = term.known.start if term.known else term.start
+        _ask_about_transfer(term, terms_by_person[id(term.who)], terms, register, answers)
+    start_dates.settle_later_starts()
     for term in terms.appointments:
-        _ask_about_transfer(term, terms, register, answers)
         _ask_for_end(term, lines, terms, answers, register.now)
     _resolve_single_holder_positions(terms, register, answers)
+    start_dates.settle_earlier_starts()
     has_end_dates = any(line.end for line in lines)
     for term in terms.appointments:
         _detect_changes(term, has_end_dates=has_end_dates)
         _ask_about_title(term, terms, answers)
-        _ask_about_recorded_end(term, terms, answers, register.now)
+        _ask_about_recorded_end(term, terms_by_person[id(term.who)], terms, answers, register.now)
     ask_for_returns(terms, register, answers)
     for term in terms.appointments:
         if AppointmentChangeKind.NEW in term.changes and term.start is None:
@@ -81,14 +96,9 @@ def _reject_invalid_period(number: int, line: StaffLine, register: RegisterSnaps
     """Reject a line whose period is reversed, or is over and has no start. Return whether it is rejected."""
     if line.start and line.end and line.end < line.start:
         terms.rejected_lines[number] = LineIssue(StaffImportReason.PERIOD, "to", line.end.isoformat())
-    elif line.start is None and line.end and _end_of_day(line.end) <= register.now:
+    elif line.start is None and line.end and end_of_day(line.end) <= register.now:
         terms.rejected_lines[number] = LineIssue(StaffImportReason.OVER, "to", line.end.isoformat())
     return number in terms.rejected_lines
-
-
-def _end_of_day(day: dt.date) -> dt.datetime:
-    """Return the moment at which a last day is over."""
-    return moment_of(day + dt.timedelta(days=1), dt.time())
 
 
 def _merge_lines_into_terms(
@@ -101,7 +111,7 @@ def _merge_lines_into_terms(
     for number in sorted(numbers, key=lambda number: (lines[number].start or earliest, number)):
         line = lines[number]
         start = moment_of(line.start, dt.time()) if line.start else None
-        end = _end_of_day(line.end) if line.end else None
+        end = end_of_day(line.end) if line.end else None
         job = " ".join((line.position or "").split())
         previous = merged[-1] if merged else None
         starts_in_future = (
@@ -209,20 +219,30 @@ def _end_term_at_succession(
     outgoing: ProposedTerm | KnownTerm, incoming: ProposedTerm | KnownTerm, terms: ProposedTerms, moment: dt.datetime
 ) -> None:
     """End one person's term at the moment when the next person's begins."""
-    if isinstance(outgoing, ProposedTerm):
-        outgoing.end = min(outgoing.end or moment, moment)
-        predecessor = outgoing.known
-    else:
-        predecessor = outgoing
-        if outgoing.end is None or outgoing.end > moment:
-            terms.ended[outgoing.id] = moment
+    terms.end_at(outgoing, moment)
     if isinstance(incoming, ProposedTerm):
-        incoming.follows = predecessor
+        incoming.follows = outgoing.known if isinstance(outgoing, ProposedTerm) else outgoing
 
 
 def _is_different_job(job: str, title: str) -> bool:
     """Return whether a job is not among the jobs that a combined title lists."""
     return bool(job) and tidy(job) not in map(tidy, title.split(JOB_SEPARATOR))
+
+
+def _match_periods(periods: Sequence[ProposedTerm], register: RegisterSnapshot) -> None:
+    """Match one person's consecutive terms in a position. An appointment matches only the first that overlaps it."""
+    matched_ids = set()
+    for term in periods:
+        has_listed_end = term.end is not None
+        _match_existing_appointment(term, register)
+        if term.known is None:
+            continue
+        if term.known.id in matched_ids:
+            term.known = None
+            continue
+        matched_ids.add(term.known.id)
+        if has_listed_end and term.known.has_listed_end and register.people[term.known.person].left is None:
+            term.known = replace(term.known, was_ended=False)  # A list may correct the last day that a list gave.
 
 
 def _match_existing_appointment(term: ProposedTerm, register: RegisterSnapshot) -> None:
@@ -249,9 +269,11 @@ def _match_existing_appointment(term: ProposedTerm, register: RegisterSnapshot) 
             (existing for existing in reversed(appointments) if existing.was_ended and existing.start <= cutoff), None
         )
     later = next((existing for existing in appointments if existing.start > cutoff), None)
-    if later and term.known is None and term.start is None and not _is_different_job(term.title, later.title):
+    reaches_later = later is not None and (listed_end is None or listed_end > later.start)
+    is_later_job = later is not None and not _is_different_job(term.title, later.title)
+    if term.known is None and is_later_job and (term.start is None or reaches_later):
         term.known = later
-    elif later and (listed_end is None or listed_end > later.start):
+    elif later and reaches_later:
         term.end = later.start
     has_fixed_end = term.known and term.known.end and term.known.end > now and (later or term.known.was_ended)
     if listed_end is None and term.known and has_fixed_end:
@@ -259,7 +281,11 @@ def _match_existing_appointment(term: ProposedTerm, register: RegisterSnapshot) 
 
 
 def _ask_about_transfer(
-    term: ProposedTerm, terms: ProposedTerms, register: RegisterSnapshot, answers: Mapping[str, str]
+    term: ProposedTerm,
+    own_terms: Sequence[ProposedTerm],
+    terms: ProposedTerms,
+    register: RegisterSnapshot,
+    answers: Mapping[str, str],
 ) -> None:
     """Ask which position is right if the register records a transfer but the list has the old position."""
     person = term.who.person
@@ -272,7 +298,7 @@ def _ask_about_transfer(
         for existing in appointments
         if existing.position == term.position and existing.was_ended and existing.end
     ]
-    listed_positions = {other.position for other in terms.appointments if other.who is term.who}
+    listed_positions = {other.position for other in own_terms}
     later_appointments = [
         existing
         for existing in appointments
@@ -308,7 +334,7 @@ def _ask_for_end(
     for number in term.lines:
         remark = remark_of(lines[number])
         day = last_day_in(remark)
-        if day is None or lines[number].end or _end_of_day(day) <= max(now, term.start or now):
+        if day is None or lines[number].end or end_of_day(day) <= max(now, term.start or now):
             continue
         if term.known and last_day(term.known.end) == day:
             continue
@@ -327,7 +353,7 @@ def _ask_for_end(
             )
         )
         if answer == options[0]:
-            term.end = _end_of_day(day)
+            term.end = end_of_day(day)
 
 
 def _match_future_appointment(term: ProposedTerm, overlapping: Sequence[KnownTerm], now: dt.datetime) -> None:
@@ -353,7 +379,7 @@ def _detect_changes(term: ProposedTerm, *, has_end_dates: bool) -> None:
     if existing is None:
         term.changes = (AppointmentChangeKind.NEW,)
         return
-    changes = []
+    changes = [AppointmentChangeKind.STARTS] if term.start_correction else []
     if last_day(term.end) != last_day(existing.end) and (term.end or has_end_dates or existing.was_ended):
         shorter = existing.end is None or (term.end is not None and term.end < existing.end)
         changes.append(AppointmentChangeKind.ENDS if shorter else AppointmentChangeKind.GOES_ON)
@@ -379,7 +405,11 @@ def _ask_about_title(term: ProposedTerm, terms: ProposedTerms, answers: Mapping[
 
 
 def _ask_about_recorded_end(
-    term: ProposedTerm, terms: ProposedTerms, answers: Mapping[str, str], now: dt.datetime
+    term: ProposedTerm,
+    own_terms: Sequence[ProposedTerm],
+    terms: ProposedTerms,
+    answers: Mapping[str, str],
+    now: dt.datetime,
 ) -> None:
     """Ask which future last day is right if somebody recorded a different one than the list has.
 
@@ -388,16 +418,9 @@ def _ask_about_recorded_end(
     person = term.who.person
     existing = term.known
     is_over = existing is not None and existing.end is not None and existing.end <= now
-    if (
-        person is None
-        or existing is None
-        or is_over
-        or not {AppointmentChangeKind.ENDS, AppointmentChangeKind.GOES_ON} & set(term.changes)
-    ):
+    if person is None or existing is None or is_over or _END_CHANGES.isdisjoint(term.changes):
         return
-    has_further_term = (
-        sum(other.who is term.who and other.position == term.position for other in terms.appointments) > 1
-    )
+    has_further_term = sum(other.position == term.position for other in own_terms) > 1
     was_set_manually = "valid_to" in person.corrected or (existing.was_ended and existing.end is not None)
     if has_further_term or not was_set_manually or role_of(split_group(term.position)[0]).has_single_holder:
         return
@@ -406,7 +429,7 @@ def _ask_about_recorded_end(
     terms.questions.append(question)
     if keeps_register(question):
         term.end = existing.end
-        term.changes = tuple(change for change in term.changes if change is AppointmentChangeKind.TITLE)
+        term.changes = tuple(change for change in term.changes if change not in _END_CHANGES)
 
 
 def _default_start(term: ProposedTerm, terms: ProposedTerms, register: RegisterSnapshot) -> dt.datetime:

@@ -251,6 +251,10 @@ class _Comparison:
             old_status = (staff_label("closed" if before.closed_at else "open"),) if isinstance(before, Unit) else ()
             heading = (staff_label("office"), text(row.name_th), CodedValue("office_kind", row.kind))
             obligations = [staff_label("owes_data")] if row.owes_data else []
+            if isinstance(before, Unit):
+                yield ApprovalDifference(
+                    (staff_label("name"), staff_label("office")), (text(before.name_th),), (text(row.name_th),)
+                )
             if isinstance(before, Unit) and not (before.closed_at or row.closed_at):
                 yield ApprovalDifference(
                     heading, (staff_label("owes_data"),) if before.owes_data else (), tuple(obligations)

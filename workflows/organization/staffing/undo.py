@@ -44,7 +44,7 @@ from saanphaen.workflows.organization.staffing.rules import StaffingRules
 from saanphaen.workflows.organization.staffing.undo_dependencies import staff_dependencies
 from saanphaen.workflows.organization.staffing.undo_record import written_rows
 from saanphaen.workflows.organization.structure.office_listener import announce_offices
-from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.organization.units import get_unit, invalidate_name_caches
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -52,7 +52,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class UndoStaffImport(UndoImport):
-    """Cancel the imported appointments, resume the ended ones, and restore names and email addresses."""
+    """Cancel the imported appointments, resume the ended ones, and restore dates, names and email addresses."""
 
     kind: ClassVar[str] = "undo_staff_import"
     imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.STAFF,)
@@ -114,9 +114,11 @@ class UndoStaffImport(UndoImport):
         resumed = [
             row
             for row, written in rows.items()
-            if isinstance(row, PositionAppointment) and "valid_to" in written.before
+            if isinstance(row, PositionAppointment) and {"valid_from", "valid_to"} & written.before.keys()
         ]
         require_unused(_conflicts(uow, resumed))
+        if _keys_with_changed(rows, "name_th"):
+            invalidate_name_caches(session)
         announce_offices(uow, stored_import.scope, *(row.code for row in rows if isinstance(row, Unit)))
         if accounts := connected_accounts(session):
             accounts.revoke_links(
@@ -164,6 +166,7 @@ def _restore(uow: UnitOfWork, row: RegisterRow, before: Mapping[str, Any]) -> No
     if isinstance(row, PositionAppointment) and "title" in before:
         _correct(uow, row, {"title": before["title"]})
     change_kind = TermChangeKind.TAKEN_BACK if "valid_to" in before else TermChangeKind.SUBSTITUTE
+    change_kind = TermChangeKind.DAYS if "valid_from" in before else change_kind
     with logging_term_change(row, change_kind, reason=UNDO_REASON, actor=uow.actor, now=uow.now):
         for column in sorted(before):  # ended_at resets ended_request_id, so it comes first
             setattr(row, column, before[column])

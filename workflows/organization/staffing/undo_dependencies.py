@@ -9,10 +9,10 @@ import datetime as dt
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import ColumnElement, func, literal, select
+from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from saanphaen.engine import SYSTEM, Base, EngineTables, TaskFilter, TaskState
+from saanphaen.engine import EngineTables, TaskFilter, TaskState
 from saanphaen.workflows.core.hooks import Hook
 from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.undo import (
@@ -23,6 +23,7 @@ from saanphaen.workflows.imports.undo import (
 )
 from saanphaen.workflows.organization.delegation.moved_tasks import tasks_assigned_to
 from saanphaen.workflows.organization.models import Absence, ActingOrder, Person, Position, PositionAppointment, Unit
+from saanphaen.workflows.organization.positions.recorded_work import recorded_work
 from saanphaen.workflows.organization.staffing.accounts import account_users
 from saanphaen.workflows.organization.staffing.judgement import RegisterRow, Term
 from saanphaen.workflows.organization.staffing.undo_record import row_digest
@@ -32,7 +33,6 @@ if TYPE_CHECKING:
 
 OFFICES_IN_PLANS: Final = Hook[Callable[[Session, str], Iterable[str]]]("offices in plans")
 """Takes a province, and returns the codes of the units that its plans and the plans of clusters name."""
-_AUDIT_TABLES: Final = (EngineTables.history.name, "content_change", "opinion_act", "clock_event")
 
 
 def staff_dependencies(
@@ -76,21 +76,11 @@ def _edited_since_import(session: Session, rows: Mapping[RegisterRow, WrittenRow
 
 def _actors(session: Session, terms: Sequence[PositionAppointment], since: dt.datetime) -> Iterator[str]:
     """Yield the people who have acted in an imported position."""
-    for name in _AUDIT_TABLES:
-        log = Base.metadata.tables[name].c
-        # Excluding the system actor as a literal lets the query use a partial index.
-        conditions = (
-            log.actor.in_({term.person_id for term in terms}),
-            log.actor != literal(SYSTEM.id, literal_execute=True),
-        )
-        query = select(log.actor, log.capacity, func.max(log.at)).where(*conditions, log.at >= since)
-        last_action_at = {
-            (actor, capacity): at for actor, capacity, at in session.execute(query.group_by(log.actor, log.capacity))
-        }
-        for term in terms:
-            at = last_action_at.get((term.person_id, term.position)) or last_action_at.get((term.person_id, ""))
-            if at is not None and at >= term.valid_from and (term.valid_to is None or term.valid_to > since):
-                yield term.person_id
+    work = recorded_work(session, {(term.person_id, term.position) for term in terms}, since)
+    for term in terms:
+        period = work.get((term.person_id, term.position))
+        if period and period.last >= term.valid_from and (term.valid_to is None or term.valid_to > since):
+            yield term.person_id
 
 
 def _assignees(uow: UnitOfWork, terms: Sequence[PositionAppointment]) -> Iterator[str]:

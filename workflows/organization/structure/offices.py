@@ -77,9 +77,7 @@ def add_office(
     session.scalars(select(Unit).where(Unit.code == province).with_for_update()).one()  # keeps new codes unique
     offices = offices_by_name(session, province)
     existing = offices.get(unique_office_key(name_th, province=geography.provinces()[province].name_th))
-    if existing is not None and not session.scalar(
-        select(Unit.code).where(Unit.code == existing.code, is_undone_office())
-    ):
+    if existing is not None and not _is_undone(session, existing):
         raise OfficeExists(
             f"Expected an office that {province} does not have yet, but {existing.code} is {name_th}.",
             unit=existing.code,
@@ -105,6 +103,10 @@ def add_office(
         sector=sector,
         owes_data=owes_data,
     )
+
+
+def _is_undone(session: Session, office: Unit) -> bool:
+    return session.scalar(select(Unit.code).where(Unit.code == office.code, is_undone_office())) is not None
 
 
 def offices_by_name(session: Session, province: str) -> dict[str, Unit]:
@@ -170,6 +172,7 @@ def correct_office(
     reason: str = "",
     actor: Actor,
     now: dt.datetime,
+    from_staff_import: bool = False,
 ) -> bool:
     """Correct an office's names, its sector in consultations, and whether it is asked for data.
 
@@ -186,13 +189,15 @@ def correct_office(
     if office.parent in geography.provinces():
         province_name = geography.provinces()[office.parent].name_th
         existing = offices_by_name(session, office.parent).get(unique_office_key(name_th, province=province_name))
-        if existing is not None and existing.code != code:
+        if existing is not None and existing.code != code and not _is_undone(session, existing):
             raise OfficeExists(
                 f"Expected a unique name for {code}, but {existing.code} already has it.", unit=existing.code
             )
     names = {"name_th": tidy(name_th), "name_en": tidy(name_en or name_th)}
     values = {**names, "sector": sector, "owes_data": owes_data}
-    changed = apply_corrections(session, office, values, reason=reason, actor=actor, now=now)
+    changed = apply_corrections(
+        session, office, values, reason=reason, actor=actor, now=now, from_staff_import=from_staff_import
+    )
     if not names.keys().isdisjoint(changed):
         invalidate_name_caches(session)
     return bool(changed)

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from difflib import SequenceMatcher
 from functools import lru_cache
 from typing import Final
 
+from saanphaen.workflows.imports.pairing import name_likeness
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
 from saanphaen.workflows.organization.structure.office_names import office_name_key, tidy
@@ -49,16 +49,23 @@ def similar_offices(name: str, offices: Mapping[str, str], province: str) -> lis
 
     Names with different numbers, or of different real places, are never similar.
     """
-    core, numbers = _features(name, province)
-    scores = {}
-    for key, other in offices.items():
-        other_core, other_numbers = _features(other, province)
-        if not core or numbers != other_numbers or abs(len(core) - len(other_core)) > _MAX_TYPOS:
-            continue
-        score = _similarity(core, other_core)
-        if score >= _MIN_SIMILARITY and not _are_distinct(name, other, province):
-            scores[key] = score
+    scores = {key: score for key, other in offices.items() if (score := respelling_likeness(name, other, province))}
     return sorted(scores, key=lambda key: -scores[key])[:_MAX_SUGGESTIONS]
+
+
+def respelling_likeness(name: str, other: str, province: str) -> float:
+    """Return how alike two names are if `similar_offices` counts them as similar, and otherwise 0."""
+    core, numbers = _features(name, province)
+    other_core, other_numbers = _features(other, province)
+    if not core or numbers != other_numbers or abs(len(core) - len(other_core)) > _MAX_TYPOS:
+        return 0
+    score = _similarity(core, other_core)
+    return score if score >= _MIN_SIMILARITY and not _are_distinct(name, other, province) else 0
+
+
+def distinctive_part(name: str, province: str) -> str:
+    """Return an office's name without the words that many names share, normalised for comparison."""
+    return _features(name, province)[0]
 
 
 @lru_cache(maxsize=8_192)
@@ -70,15 +77,13 @@ def _features(name: str, province: str) -> tuple[str, tuple[str, ...]]:
 
 
 def _similarity(first: str, second: str) -> float:
-    if len(set(first) ^ set(second)) > 2 * _MAX_TYPOS:
-        return 0
     # A long shared beginning would make all short place names look alike.
     if (kind := _KIND.match(first)) and second.startswith(kind[0]):
         first = first[kind.end() :]
         second = second[kind.end() :]
-    matcher = SequenceMatcher(None, first, second, autojunk=False)
-    shared = sum(block.size for block in matcher.get_matching_blocks())
-    return matcher.ratio() if max(len(first), len(second)) - shared <= _MAX_TYPOS else 0
+    likeness = name_likeness(first, second)
+    shared = round(likeness * (len(first) + len(second)) / 2)
+    return likeness if max(len(first), len(second)) - shared <= _MAX_TYPOS else 0
 
 
 def _are_distinct(first: str, second: str, province: str) -> bool:

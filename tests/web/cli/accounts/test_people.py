@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 from contextlib import closing
 from pathlib import Path
 
@@ -15,6 +16,7 @@ from saanphaen.workflows.organization.models import Person
 from tests.support.command import Command
 from tests.support.imports import list_files
 from tests.support.organization.staff_list_pages import CLERK, DRIVER, GOOD, HEAD, UNCLEAR, workbook
+from tests.support.organization.staff_lists import ANALYST
 
 
 @pytest.fixture
@@ -144,3 +146,34 @@ def test_the_secretary_flag_imports_a_person_who_has_no_other_role(prepared: Com
     for state in ("new", "known"):
         line = json.loads(prepared(*arguments).stdout)["lines"][-1]
         assert (line["state"], line["role"]) == (state, "province_committee")
+
+
+def test_nothing_is_stored_until_the_printed_option_answers_a_pair(prepared: Command, staff: Path) -> None:
+    prepared("people", "import", str(staff))
+    staff.write_bytes(workbook(GOOD[0], (2, "นางสาวบุญ สมมุติ", *GOOD[1][2:]), (3, *HEAD[1:])))
+
+    refused = prepared("people", "import", str(staff), "--json")
+    (question,) = json.loads(refused.stdout)["questions"]
+    same = shlex.split(question["options"][0])
+    wrong = prepared("people", "import", str(staff), same[0], same[1].partition("=")[0] + "=yes")
+    staff.write_bytes(workbook((1, *HEAD[1:]), (2, *GOOD[0][1:]), (3, "นางสาวบุญ สมมุติ", *GOOD[1][2:])))  # It moves.
+    done, again = (prepared("people", "import", str(staff), "--json", *same) for _run in range(2))
+
+    assert (refused.exit_code, wrong.exit_code, done.exit_code, again.exit_code) == (1, 2, 0, 0)
+    assert "นางสาวบุญ สมมติ → นางสาวบุญ สมมุติ" in refused.stderr
+    assert question["options"][0] in refused.stderr
+    assert [line["state"] for line in json.loads(done.stdout)["lines"]] == ["new", "known", "changed"]
+
+
+def test_any_two_people_or_offices_are_paired_by_name(prepared: Command, staff: Path) -> None:
+    prepared("people", "import", str(staff))
+    office = "สำนักงานส่งเสริมการเพาะปลูกจังหวัดน่าน"
+    staff.write_bytes(workbook((1, "นายธนกร มั่นคง", ANALYST, office, None, "1/10/2566", None), GOOD[1]))
+    pairs = ("--same", f"{office}=สำนักงานเกษตรจังหวัดน่าน", "--same", "ธนกร มั่นคง=kong@nan.example")
+
+    unknown = prepared("people", "import", str(staff), "--same", "ธนกร มั่นคง=ไม่มี ชื่อนี้")
+    done, again = (json.loads(prepared("people", "import", str(staff), "--json", *pairs).stdout) for _run in range(2))
+
+    assert (unknown.exit_code, "matches 0" in unknown.stderr) == (2, True)
+    assert (done["offices"], done["renamed_offices"]) == ([], [{"code": "TH-55-A1", "name": office}])
+    assert [result["lines"][0]["state"] for result in (done, again)] == ["changed", "known"]

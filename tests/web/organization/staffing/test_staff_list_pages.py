@@ -175,7 +175,7 @@ def test_what_was_unticked_is_left_out(drafting: Product) -> None:
 
 def test_who_is_gone_ends_when_ticked(drafting: Product) -> None:
     browser = drafting.browser(ADMIN)
-    first, other = GOOD[1], (1, "นายใหม่ สมมติ", *GOOD[1][2:])
+    first, other = GOOD[1], (1, "นายใหม่ สมมติ", *GOOD[1][2:5], "1/10/2568")
     for row in (first, other):
         address = send(browser, workbook(row)).location
         browser.post(address, {**fields(browser.get(address).text), "act": "take"})

@@ -14,7 +14,7 @@ from saanphaen.engine import SYSTEM, NotAuthorized, downgrade
 from saanphaen.web.core.display.whole_process import process_map
 from saanphaen.workflows.organization.positions.appointments import appoint
 from saanphaen.workflows.organization.positions.substitute_rules import Substitutes, change_substitute_rule
-from saanphaen.workflows.organization.staff_import.applying import load_register_snapshot
+from saanphaen.workflows.organization.staff_import.register_loading import load_register_snapshot
 from saanphaen.workflows.organization.staffing.added_roles import add_role
 from saanphaen.workflows.organization.structure.installation_scope import set_served_unit
 from saanphaen.workflows.processes.definitions import bundle

@@ -101,7 +101,7 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
                 actor=uow.actor,
                 now=uow.now,
             )
-        announce_offices(uow, self.province, *(office.province for office in result.proposal.offices))
+        announce_offices(uow, self.province, *result.proposal.changed_units)
         finish_import(stored, self.selection.choice, result, now=uow.now)
         return update_accounts(uow, renamed=result.renamed, readdressed=result.people_with_new_email)
 

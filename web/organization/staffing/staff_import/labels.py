@@ -19,6 +19,7 @@ from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.imports.spreadsheets import FIELDS
 from saanphaen.workflows.organization.roles import UnitKind, split_group
 from saanphaen.workflows.organization.staff_import.missing_staff import COMPLETE_LIST, PARTIAL_LIST
+from saanphaen.workflows.organization.staff_import.moves import BOTH, INSTEAD
 from saanphaen.workflows.organization.staff_import.office_matching import SEPARATE_OFFICE
 from saanphaen.workflows.organization.staff_import.people_matching import DIFFERENT_PERSON, written_name
 from saanphaen.workflows.organization.staff_import.preview import LineState, StaffImportProposal
@@ -28,6 +29,7 @@ from saanphaen.workflows.organization.staff_import.questions import (
     SKIP_LINES,
     QuestionKind,
     StaffImportQuestion,
+    StartConflict,
 )
 from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 from saanphaen.workflows.organization.staff_import.report import Rejection, StaffImportReport, other_row, rejection_of
@@ -79,6 +81,7 @@ KINDS: Final[Mapping[UnitKind, LazyString]] = {
 }
 """The kinds of offices that an import can create."""
 CHANGE_LABELS: Final[Mapping[AppointmentChangeKind, LazyString]] = {
+    AppointmentChangeKind.STARTS: _l("First day: %(start)s, previously %(old_start)s"),
     AppointmentChangeKind.ENDS: _l("Up to and including %(until)s"),
     AppointmentChangeKind.GOES_ON: _l("Continues"),
     AppointmentChangeKind.TITLE: _l("Position in the list: %(title)s"),
@@ -88,6 +91,8 @@ QUESTIONS: Final[Mapping[QuestionKind, LazyString]] = {
     QuestionKind.OFFICE: _l("Which office is “%(words)s”?"),
     QuestionKind.ROLE: _l("What part does “%(words)s” have in planning?"),
     QuestionKind.PERSON: _l("Is %(words)s already in the register?"),
+    QuestionKind.MOVE: _l("The list gives %(words)s another position. Does it replace the one in the register?"),
+    QuestionKind.START: _l("First day of %(words)s: which is right?"),
     QuestionKind.HOLDER: _l("Who is %(words)s? One person at a time holds this position."),
     QuestionKind.PLANNER: _l("Who does the planning work of %(words)s? Nobody would receive its tasks."),
     QuestionKind.SECRETARY: _l(
@@ -100,7 +105,20 @@ QUESTIONS: Final[Mapping[QuestionKind, LazyString]] = {
     QuestionKind.REMARK: _l("The list remarks on %(words)s. Is that the last day?"),
     QuestionKind.SPELLING: _l("%(field)s of %(words)s: which is right?"),
 }
+START_CONFLICTS: Final[Mapping[StartConflict, LazyString]] = {
+    StartConflict.CORRECTED: _l("Somebody has corrected the first day in the register."),
+    StartConflict.WORKED: _l(
+        "This person already worked in the position on %(date)s, before the day in the list. That work stays valid."
+    ),
+    StartConflict.HANDOVER: _l("With the day in the list, the term of %(names)s ends on the day before it."),
+    StartConflict.TAKEN: _l(
+        "The day in the list overlaps the whole term of %(names)s. To use it, first correct that term on the"
+        " person's page."
+    ),
+    StartConflict.EARLIER_POSITION: _l("The register has this person in another position before this one."),
+}
 _ANSWERS: Final[Mapping[str, LazyString]] = {
+    BOTH: _l("No, the person holds both"),
     SKIP_LINES: _l("Leave it out for now"),
     LEAVE_VACANT: _l("Nobody for now"),
     SEPARATE_OFFICE: _l("None: works in the provincial office"),
@@ -115,7 +133,9 @@ _ANSWERS: Final[Mapping[str, LazyString]] = {
 _VACANCIES: Final = (QuestionKind.PLANNER, QuestionKind.SECRETARY)
 _NOT_RETURNED: Final = _l("No: leave the row out")
 _ANSWER_TEMPLATES: Final[Mapping[str, LazyString]] = {
-    "same": _l("The same as %(text)s"),
+    "same": _l("The same as %(text)s, whose name stays"),
+    "rename": _l("The same office: correct its name to that in the list"),
+    INSTEAD: _l("Yes, it replaces %(text)s"),
     UNTIL: _l("Yes, the last day is %(text)s"),
     KEEP: _l("%(text)s: as in the register"),
     TAKE: _l("%(text)s: as in the list"),
@@ -166,6 +186,7 @@ def describe_question(question: StaffImportQuestion, proposal: StaffImportPropos
         return warning
     # The key of a spelling question is `spelling:<field>:<line>`.
     field_name = question.key.partition(":")[2].partition(":")[0]
+    field_name = "name" if field_name == "office" else field_name
     return str(QUESTIONS[question.asked]) % {"words": subject, "field": FIELDS.get(field_name, FIELDS["position"])}
 
 
@@ -194,7 +215,7 @@ def describe_option(option: str, proposal: StaffImportProposal, question_kind: Q
     if option_kind in _ANSWER_TEMPLATES:
         position_title = (
             proposed_position_title(argument.removeprefix(POSITION_PREFIX), proposal)
-            if argument.startswith(POSITION_PREFIX)
+            if argument.startswith(POSITION_PREFIX) or option_kind == INSTEAD
             else ""
         )
         return str(_ANSWER_TEMPLATES[option_kind]) % {"text": position_title or _as_day(argument) or argument or "–"}

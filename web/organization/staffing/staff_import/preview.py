@@ -12,20 +12,33 @@ from flask_babel import ngettext
 from werkzeug.datastructures import MultiDict
 
 from saanphaen.web.core.pagination import Page, offset_page
-from saanphaen.web.core.text.formatting import period, short_date
+from saanphaen.web.core.text.formatting import long_date, period, short_date
 from saanphaen.web.organization.staffing.staff_import.labels import (
     CHANGE_LABELS,
+    START_CONFLICTS,
     describe_option,
     describe_question,
     describe_reason,
     describe_rejected_line,
     proposed_position_title,
 )
+from saanphaen.web.organization.staffing.staff_import.pairs import (
+    HandPairing,
+    offices_to_pair,
+    people_to_pair,
+    side_by_side,
+)
+from saanphaen.workflows.imports.pairing import with_pair
 from saanphaen.workflows.organization.staff_import.departure_remarks import remark_of
 from saanphaen.workflows.organization.staff_import.people_matching import differing_fields, written_name
 from saanphaen.workflows.organization.staff_import.preview import LineState, StaffImportChoices, StaffImportProposal
 from saanphaen.workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm
-from saanphaen.workflows.organization.staff_import.questions import QuestionKind, StaffImportQuestion, grant_role_answer
+from saanphaen.workflows.organization.staff_import.questions import (
+    DIFFERENCES,
+    QuestionKind,
+    StaffImportQuestion,
+    grant_role_answer,
+)
 from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm
 
@@ -48,6 +61,9 @@ class QuestionView:
     answer: str
     answer_label: str
     is_office: bool
+    is_difference: bool
+    pair_values: Sequence[tuple[str, str, str]]
+    """The two versions of a person or office, or nothing if the question is not about a pair."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,12 +105,14 @@ class StaffImportReview:
     open_questions: Sequence[QuestionView]
     """The unanswered questions."""
     spelling_questions: Sequence[QuestionView]
-    """The spelling differences between the register and the list, each with the spelling that will be used."""
+    """The differences between the register and the list, each with the value that will be used."""
     answered: Sequence[QuestionView]
     """The questions that were answered or have a default answer, such as creating an office."""
     missing_holders: Sequence[MissingHolder]
     successions: Sequence[str]
     """Descriptions of the appointments that end because the list names a successor."""
+    people_to_pair: HandPairing
+    offices_to_pair: HandPairing
     rows: Sequence[StaffRow]
     show: LineState | None
     page: Page
@@ -115,7 +133,7 @@ def build_review(proposal: StaffImportProposal, choice: StaffImportChoices, *, s
     new_positions = {term.who.person.id: term.position for term in proposal.terms if term.who.person and term.lines}
     secretary = [proposal.secretary] if proposal.secretary and len(proposal.secretary.options) > 1 else []
     questions = [*secretary, *proposal.questions]
-    answered = [question for question in questions if question.answer and question.asked is not QuestionKind.SPELLING]
+    answered = [question for question in questions if question.answer and question.asked not in DIFFERENCES]
     if len(answered) > _MAX_ANSWERED_QUESTIONS:
         answered.sort(key=lambda question: question.key not in choice.answers)
     return StaffImportReview(
@@ -126,7 +144,7 @@ def build_review(proposal: StaffImportProposal, choice: StaffImportChoices, *, s
         spelling_questions=[
             _question_view(question, proposal)
             for question in proposal.questions
-            if question.asked is QuestionKind.SPELLING
+            if question.answer and question.asked in DIFFERENCES
         ],
         answered=[_question_view(question, proposal) for question in answered[:_MAX_ANSWERED_QUESTIONS]],
         missing_holders=[
@@ -143,6 +161,8 @@ def build_review(proposal: StaffImportProposal, choice: StaffImportChoices, *, s
             for term in proposal.gone
         ],
         successions=[_describe_succession(term, proposal) for term in proposal.followed],
+        people_to_pair=people_to_pair(proposal),
+        offices_to_pair=offices_to_pair(proposal),
         rows=[_row(number, proposal, terms.get(number), choice) for number in page.slice(numbers)],
         show=state,
         page=page,
@@ -164,14 +184,17 @@ def choice_in_form(form: MultiDict[str, str], before: StaffImportChoices) -> Sta
 
     For each question, the form sends `answer:<key>`, the displayed answer as `was:<key>`, and any typed office as
     `same:<key>`. `shown` lists the displayed lines and `take` the ticked ones. Likewise, `there` lists the displayed
-    missing holders and `end` the ticked ones.
+    missing holders and `end` the ticked ones. A pair that is made by hand comes as a question's key and its answer.
     """
     answers = dict(before.answers)
     for name in form:
         input_kind, _colon, key = name.partition(":")
-        other_office = form.get(f"same:{key}", "").strip()
-        if input_kind == "answer" and (other_office or form[name] != form.get(f"was:{key}")):
-            answers[key] = f"same:{other_office}" if other_office else form[name]
+        if other_office := form.get(f"same:{key}", "").strip():
+            answers[key] = f"same:{other_office}"
+        elif input_kind == "answer" and form[name] != form.get(f"was:{key}"):
+            answers[key] = form[name]
+    answers = with_pair(answers, form.get("new-person", ""), form.get("gone-person", ""))
+    answers = with_pair(answers, form.get("new-office", ""), form.get("gone-office", ""))
     for number in _numbers(form, "grant"):
         answers |= grant_role_answer(number)
     left_out = set(before.left_out) - set(_numbers(form, "shown")) | (
@@ -189,7 +212,7 @@ def _question_view(question: StaffImportQuestion, proposal: StaffImportProposal)
     return QuestionView(
         key=question.key,
         words=describe_question(question, proposal),
-        scope_text=_describe_question_scope(question, proposal),
+        scope_text=describe_question_scope(question, proposal),
         held_by=", ".join(
             proposal.known[person] for person in question.held_by if question.asked is QuestionKind.HOLDER
         ),
@@ -197,11 +220,24 @@ def _question_view(question: StaffImportQuestion, proposal: StaffImportProposal)
         answer=question.answer,
         answer_label=describe_option(question.answer, proposal, question.asked) if question.answer else "",
         is_office=question.asked is QuestionKind.OFFICE,
+        is_difference=question.asked in DIFFERENCES,
+        pair_values=side_by_side(question, proposal),
     )
 
 
-def _describe_question_scope(question: StaffImportQuestion, proposal: StaffImportProposal) -> str:
-    """Return the rows, or the missing people, that a question is about."""
+def describe_question_scope(question: StaffImportQuestion, proposal: StaffImportProposal) -> str:
+    """Return the rows or the missing people that a question is about, and what a listed value conflicts with."""
+    scope = _describe_rows_or_people(question, proposal)
+    if question.asked is QuestionKind.MOVE:
+        return f"{scope} · {proposed_position_title(proposal.positions[question.lines[0]], proposal)}"
+    if question.conflict is None:
+        return scope
+    names = ", ".join(dict.fromkeys(proposal.known[person] for person in question.held_by)) or _("another row")
+    date = long_date(question.conflict_day) if question.conflict_day else ""
+    return f"{scope} · {str(START_CONFLICTS[question.conflict]) % {'names': names, 'date': date}}"
+
+
+def _describe_rows_or_people(question: StaffImportQuestion, proposal: StaffImportProposal) -> str:
     if question.asked is QuestionKind.WHOLE:
         missing = [proposal.known[person] for person in question.held_by]
         listing = ", ".join(missing[:_MAX_ROWS_NAMED]) + (" …" if len(missing) > _MAX_ROWS_NAMED else "")
@@ -276,7 +312,7 @@ def _row(number: int, proposal: StaffImportProposal, term: ProposedTerm | None, 
         name=written_name(line),
         content_text=" · ".join(filter(None, (line.position, line.unit, line.email))),
         result_text=_describe_line_result(number, proposal, term),
-        notes=[*(_changes(term) if term else ()), *filter(None, messages)],
+        notes=[*(_changes(term, proposal) if term else ()), *filter(None, messages)],
         state=proposal.states[number],
         may_choose=term is not None or number in choice.left_out,
         may_grant=number in proposal.skipped,
@@ -291,7 +327,7 @@ def _describe_line_result(number: int, proposal: StaffImportProposal, term: Prop
     return proposed_position_title(term.position, proposal) if term else describe_rejected_line(number, proposal)
 
 
-def _changes(term: ProposedTerm) -> Iterator[str]:
+def _changes(term: ProposedTerm, proposal: StaffImportProposal) -> Iterator[str]:
     """Yield the differences between the list and the register for one appointment."""
     listed_person = term.who
     for field_name in differing_fields(listed_person):
@@ -304,6 +340,11 @@ def _changes(term: ProposedTerm) -> Iterator[str]:
             )
     if term.start and AppointmentChangeKind.NEW in term.changes:
         yield period(term.start, term.end)
-    for change in set(term.changes) - {AppointmentChangeKind.NEW}:
-        until = short_date(term.end - dt.timedelta(days=1)) if term.end else ""
-        yield str(CHANGE_LABELS[change]) % {"until": until, "title": term.title}
+    if term.gives_up:
+        yield _("Replaces: %(position)s", position=proposed_position_title(term.gives_up.position, proposal))
+    values = {"until": short_date(term.end - dt.timedelta(days=1)) if term.end else "", "title": term.title}
+    if moved := term.start_correction:
+        values |= {"start": short_date(moved.start), "old_start": short_date(moved.appointment.start)}
+    for change in term.changes:
+        if change is not AppointmentChangeKind.NEW:
+            yield str(CHANGE_LABELS[change]) % values

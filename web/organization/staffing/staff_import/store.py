@@ -130,6 +130,7 @@ def finish_import(
         "ended": result.ended,
         "skipped": proposal.counts[LineState.SKIPPED],
         "offices": [office.name for office in proposal.offices],
+        "renamed_offices": [office.name for office in proposal.renamed_offices],
         "report": asdict(report_of(proposal)),
         "sum": asdict(result.totals)
         | {"again": [(proposal.lines[line].at.row, person_id) for line, person_id in result.totals.again]},
