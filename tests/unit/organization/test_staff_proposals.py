@@ -100,7 +100,8 @@ def written(found, known):
         **{one.known.id: one.end for one in found.terms if one.known and AppointmentChangeKind.ENDS in one.changes},
         **found.ended,
     }
-    held = [(one.position, one.person, one.start, ends.get(one.id, one.end)) for one in known.terms]
+    starts = {moved.appointment.id: moved.start for one in found.terms if (moved := one.start_correction)}
+    held = [(one.position, one.person, starts.get(one.id, one.start), ends.get(one.id, one.end)) for one in known.terms]
     return held + [
         (term.position, term.who.person.id if term.who.person else term.who, start, term.end)
         for term in found.terms

@@ -13,6 +13,7 @@ from collections import Counter
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
+from functools import cached_property
 
 from saanphaen.workflows.imports.readers.findings import Code
 from saanphaen.workflows.organization.geography import province_of
@@ -76,7 +77,7 @@ class StaffImportChoices:
     """The ids of the appointments that are missing from the list and that the user chose to end."""
 
 
-@dataclass(slots=True)
+@dataclass
 class StaffImportProposal:
     """The changes that importing a list would make."""
 
@@ -140,6 +141,17 @@ class StaffImportProposal:
         ]
         return [question for question in questions if question and question.answer in {"", LEAVE_VACANT}]
 
+    @cached_property
+    def open_question_by_line(self) -> Mapping[int, StaffImportQuestion]:
+        """The first unanswered question that each line waits for."""
+        unanswered = [question for question in self.questions if not question.answer]
+        return {number: question for question in reversed(unanswered) for number in question.lines}
+
+    @cached_property
+    def renamed_office_by_line(self) -> Mapping[int, RenamedOffice]:
+        """The office that each line gives a new name."""
+        return {number: office for office in self.renamed_offices for number in office.lines}
+
     @property
     def appointed(self) -> Sequence[ProposedTerm]:
         """The appointments that an answer makes and no line names."""
@@ -155,7 +167,7 @@ class StaffImportProposal:
         """How many lines there are of each state."""
         return Counter(self.states.values())
 
-    @property
+    @cached_property
     def start_times_by_person(self) -> Mapping[str, dt.datetime]:
         """When each registered person starts in a new position. They keep their old position until then."""
         return {

@@ -33,8 +33,7 @@ class StaffImportReport:
 def rejection_of(number: int, proposal: StaffImportProposal) -> Rejection:
     """Return why a line is not imported. The question loses its options, which name other people."""
     issue = proposal.whys[number]
-    waiting = (question for question in proposal.questions if not question.answer and number in question.lines)
-    open_question = next(waiting, None) if issue.reason is StaffImportReason.OPEN else None
+    open_question = proposal.open_question_by_line.get(number) if issue.reason is StaffImportReason.OPEN else None
     return Rejection(
         issue,
         other_row(issue, proposal),

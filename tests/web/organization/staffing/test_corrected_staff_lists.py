@@ -75,9 +75,8 @@ def test_a_pair_made_by_hand_gives_nobody_a_signer_s_account_without_an_administ
     (request,) = lampang.waiting()
     assert 'value="person:governor"' in preview
     assert (state(lampang), lampang.approvers(request)) == (before, {"admin"})
-    assert {"governor@example.go.th", "other@example.go.th"} <= {
-        *words(lampang.admin().get(f"/approvals/{request}").text).split()
-    }
+    shown = words(lampang.admin().get(f"/approvals/{request}").text)
+    assert all(value in shown for value in ("governor@example.go.th", "other@example.go.th", "นายวิบูลย์ รักน่าน"))
 
 
 def test_withdrawing_restores_names_first_days_and_offices(lampang):

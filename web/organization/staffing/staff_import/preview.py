@@ -306,6 +306,8 @@ def _row(number: int, proposal: StaffImportProposal, term: ProposedTerm | None, 
     line = proposal.lines[number]
     note = proposal.notes.get(number)
     messages = [describe_reason(note, proposal) if note else "", describe_departure_remark(line)]
+    if office := proposal.renamed_office_by_line.get(number):
+        messages.insert(0, _("Office: %(new)s, previously %(old)s", new=office.name, old=proposal.names[office.code]))
     return StaffRow(
         number=number,
         file_row=line.at.row,
