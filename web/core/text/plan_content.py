@@ -78,10 +78,6 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
     Doubt.UNREADABLE: _l("%(field)s: “%(new)s” is not a valid number here; it is kept as typed."),
     Doubt.SMALL_AMOUNT: _l("%(field)s: “%(new)s” is below 1,000 baht. If millions are meant, type ล้าน after it."),
     Doubt.RENAMED: _l("This may be the project “%(other)s”, which the plan has and the file lacks."),
-    Doubt.OTHER_YEAR: _l(
-        "%(field)s: the file lacks this year, so “%(old)s” stays. If that money was shifted here, overwriting "
-        "counts it twice. To move it back, add this year to the file and leave this project's cell empty."
-    ),
     Doubt.NO_POINT: _l("%(field)s: “%(new)s” is not imported. Write latitude and longitude, such as 18.29, 99.49."),
     Doubt.NO_STRATEGY: _l(
         "%(field)s: the cell is not imported, because “%(other)s” does not identify one strategy. Write numbers or "
@@ -196,7 +192,6 @@ COUNTED_GAPS: Final[Mapping[Gap, LazyString]] = {
 FINDINGS_AFFECTING_TOTAL: Final[Mapping[Code | Doubt, LazyString]] = {
     Doubt.SMALL_AMOUNT: COUNTED_GAPS[Gap.SMALL_AMOUNT],
     Code.ODD_NUMBER: _l("Amounts whose point or comma may separate thousands or decimals"),
-    Doubt.OTHER_YEAR: _l("Budgets that may count twice if overwritten, because the file lacks a year"),
     Code.DUPLICATE: COUNTED_GAPS[Gap.DUPLICATE],
     Code.SUM_MISMATCH: COUNTED_GAPS[Gap.SUM_MISMATCH],
     Doubt.UNREADABLE: COUNTED_GAPS[Gap.UNREADABLE],

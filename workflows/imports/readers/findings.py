@@ -77,6 +77,7 @@ class Code(StrEnum):
     TOTAL_MISMATCH = "total_mismatch"
     UNCOMPUTED = "uncomputed"  # formulas saved without their values, from `at` on; `text` names their cells
     UNKNOWN_AREA = "unknown_area"  # the place `text` matches no area here, or matches several
+    UNLISTED_YEAR = "unlisted_year"  # a changed project has `text` baht in the year `field`, which the list lacks
     UNREADABLE = "unreadable"  # a cell is not valid for its column; `text` is its content
     VACANT = "vacant"  # the position `text` has no holder
     WENT_BACK = "went_back"  # a cumulative `field` is lower than in the period before

@@ -79,7 +79,12 @@ VALUES: Final[Mapping[Aspect, Labels]] = {
         "rejected": _l("Not imported"),
     },
     Aspect.CELL: {"keep": _l("Continue without a correction")},
-    Aspect.DOUBT: {"accept": _l("Right as written"), "empty": _l("Import without these values")},
+    Aspect.DOUBT: {
+        "accept": _l("Right as written"),
+        "empty": _l("Import without these values"),
+        "keep": _l("Keep this money in the plan"),
+        "clear": _l("Clear this money from the plan"),
+    },
     Aspect.STRUCK_OUT: {"skip": _l("Leave out the struck-out text"), "read": _l("Read the struck-out text")},
     Aspect.SUBTOTALS: {"skip": _l("Subtotals: do not add them"), "read": _l("Separate items: add them")},
     Aspect.LAYOUT: {

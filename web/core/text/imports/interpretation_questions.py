@@ -123,6 +123,10 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "doubt_tiny_amount": _l("Some projects would cost under 100 baht. Are their amounts right?"),
     "doubt_total_mismatch": _l("Some totals are not the sum of their rows. Are the rows right?"),
     "doubt_uncomputed": _l("Some formulas were saved without their values. Should the file be imported without them?"),
+    "doubt_unlisted_year": _l(
+        "The file changes the budget of some projects, but has no column for other years in which they have money. "
+        "What should happen to that money?"
+    ),
     "missing_numbers": _l(
         "Is every record being read? The numbering has a gap before %(cell)s "
         "and implies %(stated)s records; we read %(read)s."

@@ -237,6 +237,7 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.UNKNOWN_AREA: _l(
         "It is not clear which district or sub-district “%(text)s” is; check its name and the province."
     ),
+    Code.UNLISTED_YEAR: _l("The plan has %(text)s baht for %(field)s."),
     Code.UNREADABLE: _l("“%(field)s” cannot be understood: %(text)s"),
     Code.YEARLY_TOTAL_USED: _l(
         "A plan stores yearly values, so the file's yearly values were used instead of its months or quarters."

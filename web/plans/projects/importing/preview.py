@@ -474,7 +474,7 @@ class ListReview:
             return PreviewCell(
                 cell_title(cell.field, line.kind), ImportOutcomeState.LEFT, old if cell.old else "", new, doubts
             )
-        if cell.doubt in (Doubt.EDITED, Doubt.OTHER_YEAR) or (cell.doubt is Doubt.CONFLICT and cell.field != REMOVE):
+        if cell.doubt is Doubt.EDITED or (cell.doubt is Doubt.CONFLICT and cell.field != REMOVE):
             # Show the value that stays in the plan, because the total counts that value.
             return PreviewCell(cell_title(cell.field, line.kind), ImportOutcomeState.DOUBTFUL, "", old, doubts)
         if cell.state is ImportOutcomeState.UNCHANGED:  # An empty cell in the file does not clear the stored value.

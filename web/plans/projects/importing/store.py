@@ -87,7 +87,14 @@ class ListReader(TableReader):
 
 def dump_list(listed: ParsedList) -> str:
     """Serialise a list for storage as the content of an import."""
-    return dump({"lines": listed.lines, "findings": listed.findings, "confirmed": sorted(listed.confirmed)})
+    return dump(
+        {
+            "lines": listed.lines,
+            "findings": listed.findings,
+            "confirmed": sorted(listed.confirmed),
+            "answers": listed.answers,
+        }
+    )
 
 
 def load_list(content: str) -> ParsedList:

@@ -68,9 +68,8 @@ class Aspect(StrEnum):
     HIDDEN_ROWS = "hidden_rows"  # read or skip the rows that a filter hides
     HIDDEN_CONTENT = "hidden_content"  # skip or read the hidden sheets and columns of the whole file
     MISMATCH = "mismatch"  # accept: the rows are right although a count or total of the file differs
-    DOUBT = (
-        "doubt"  # Subject: a cause and a digest of its rows, as the question gives it. accept, or empty for formulas
-    )
+    # Subject: a cause and a digest of its rows. accept, empty (formulas), or keep or clear (years that a list lacks)
+    DOUBT = "doubt"
 
 
 class ChoiceOrigin(StrEnum):

@@ -55,7 +55,7 @@ ALLOWED_VALUES: Final[Mapping[Aspect, Sequence[str]]] = {
     Aspect.HIDDEN_ROWS: ("read", "skip"),
     Aspect.HIDDEN_CONTENT: ("skip", "read"),
     Aspect.MISMATCH: ("accept",),
-    Aspect.DOUBT: ("accept", "empty"),
+    Aspect.DOUBT: ("accept", "empty", "keep", "clear"),
 }
 EXAMPLES: Final[Mapping[Aspect, Sequence[str]]] = {
     Aspect.RANGE: ("A3:K120",),

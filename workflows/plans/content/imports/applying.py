@@ -82,7 +82,8 @@ def apply_list_import(
 
     Raises:
         ContentTooLarge: The plan would have too many objects.
-        QuestionsOpen: The reader has a question about the file, or a row may be a project that the plan has.
+        QuestionsOpen: The reader has a question about the file, a row may be a project that the plan has, or a changed
+            project has money in a year that the list lacks.
     """
     require_answered(parsed_list.interpretation)
     with edit_working_copy_or_share(uow, plan_key) as copy:
@@ -100,7 +101,7 @@ def apply_list_import(
             strategies=load_strategies(uow.session, copy.frame),
             earlier_lists=partial(load_earlier_lists, uow.session, copy.document.id, before),
         )
-        if proposal.open_pairs():
+        if proposal.open_pairs() or proposal.open_year_question:
             raise QuestionsOpen
         # changes in an exported workbook count as manual edits
         copy.is_import = not any(line.uid for line in parsed_list.lines)

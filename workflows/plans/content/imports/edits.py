@@ -50,25 +50,6 @@ class ManualEdits:
         """Return the cells of a project or indicator that were last edited by hand, with each editor's name."""
         return {cell: entry.by for cell, entry in self._last_writes(uid).items() if not entry.by_list}
 
-    def shifted_years(self, row: ListRow, outcome: RowOutcome) -> list[str]:
-        """Return the years that a row lacks and whose money may count twice if the whole row is imported.
-
-        That happens if the row restores an amount that has since been moved to one of those years.
-        """
-        old_amounts = {
-            name: amount
-            for name, amount in outcome.before.items()
-            if name.startswith(f"{MONEY}.") and isinstance(amount, int)
-        }
-        absent = [name for name, amount in old_amounts.items() if amount and name not in row.cells]
-        changed = ((name, row.cells.get(name)) for name in outcome.changed if name.startswith(f"{MONEY}."))
-        raised = [name for name, new in changed if isinstance(new, int) and new > old_amounts.get(name, 0)]
-        last_writes = self._last_writes(outcome.uid) if absent and raised else {}
-        restores = any(
-            name in last_writes and not (last_writes[name].by_list and old_amounts.get(name)) for name in raised
-        )
-        return [name for name in absent if restores and name in last_writes]
-
     def _last_writes(self, uid: str) -> dict[str, Entry]:
         """Return the latest log entry for each cell of an object, including the amounts of its activities."""
         parts = {activity.uid for activity in self._content.parts(uid, Activity)}

@@ -15,6 +15,7 @@ from typing import Final
 
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.findings import ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
 from saanphaen.workflows.imports.readers.sheets import normalize_full_width
 from saanphaen.workflows.plans.content.objects.codec import clean_content_text, to_plain
@@ -69,7 +70,6 @@ class Doubt(StrEnum):
     # possibly in millions; imported as baht, or as typed if that would lose digits
     SMALL_AMOUNT = "small_amount"
     RENAMED = "renamed"  # the row may be a project that the list lacks, and the user has not said whether it is
-    OTHER_YEAR = "other_year"  # the list lacks this year, to which an amount that it restores may have moved
     NO_POINT = "no_point"  # not a latitude and longitude
     NO_STRATEGY = "no_strategy"  # a part of the cell is not the number or name of a national strategy
     DIVIDED = "divided"  # the plan has this money in several parts, and the list does not say which changes
@@ -143,6 +143,7 @@ class ParsedList:
     lines: Sequence[ListRow]
     findings: Sequence[ReaderFinding] = ()
     confirmed: Collection[str] = frozenset()  # the keys of the guesses that the user confirmed
+    answers: Choices = field(default_factory=dict)  # to the question about the years that the list lacks
     interpretation: Interpretation = field(default_factory=Interpretation, compare=False)
 
 

@@ -17,6 +17,8 @@ from typing import Any, Final, Protocol, cast
 
 from saanphaen.workflows.imports.pairing import Pair
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import ChoiceOrigin
+from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
 from saanphaen.workflows.plans.content.errors import ProjectOutsideShare
 from saanphaen.workflows.plans.content.imports.activities import (
     ActivityRowMatcher,
@@ -48,6 +50,7 @@ from saanphaen.workflows.plans.content.imports.row_stamps import (
     matches_stamp,
     refresh_unedited_cells,
 )
+from saanphaen.workflows.plans.content.imports.unlisted_years import CLEAR, ask_about_years, cells_to_clear
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
 from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
@@ -110,6 +113,13 @@ class ListImportProposal:
     confirmed: Collection[str] = ()
     # the cells of the projects that a new row can be paired with, by their uids
     gone: Mapping[str, Mapping[str, Value]] = field(default_factory=dict)
+    year_question: InterpretationQuestion | None = None  # answered or not
+
+    @property
+    def open_year_question(self) -> InterpretationQuestion | None:
+        """The question about the years that the list lacks, until it is answered. Nothing is imported before that."""
+        question = self.year_question
+        return question if question and question.choice.origin is not ChoiceOrigin.USER else None
 
     def open_pairs(self) -> list[ProposedRow]:
         """Return the rows that may be a project of the plan. Nothing is imported until the user has decided."""
@@ -290,14 +300,12 @@ def _propose_projects_and_indicators(
     items: dict[str, Item[Body]] = {}
     outcomes: list[tuple[ListRow, RowOutcome]] = []
 
-    def restrict_outcome(row: ListRow, outcome: RowOutcome) -> RowOutcome:
+    def restrict_outcome(row: ListRow, outcome: RowOutcome, cleared: Collection[str] = ()) -> RowOutcome:
         referenced_uids.add(outcome.uid)
-        if edits and not row.uid and outcome.changed and outcome.uid in content.items:
-            shifted = edits.shifted_years(row, outcome)
-            if row.at not in overriding:
-                recalculate = partial(matchers[row.kind].outcome, existing=content.items[outcome.uid])
-                outcome = keep_manual_edits(row, outcome, edits.editors_by_cell(outcome.uid), recalculate)
-            outcome.doubts |= dict.fromkeys(shifted, (Doubt.OTHER_YEAR, ""))
+        if edits and not row.uid and outcome.changed and outcome.uid in content.items and row.at not in overriding:
+            recalculate = partial(matchers[row.kind].outcome, existing=content.items[outcome.uid])
+            editors = {cell: name for cell, name in edits.editors_by_cell(outcome.uid).items() if cell not in cleared}
+            outcome = keep_manual_edits(row, outcome, editors, recalculate)
         return restrict_to_share(outcome, share, content, name=NAME_CELLS[row.kind]) if share else outcome
 
     for source_row in parsed_list.lines:
@@ -323,12 +331,20 @@ def _propose_projects_and_indicators(
         outcomes.append((row, outcome))
     # After every row has claimed its object, pair the new rows with the projects that are left.
     gone, pairs = _pair_new_rows(outcomes, content, share, earlier_lists, office_and_area_matcher)
+    paired: list[tuple[ListRow, RowOutcome, Pair | None]] = []
     for row, outcome_as_new in outcomes:
         pair = pairs.get(outcome_as_new.uid)
         outcome = _paired_outcome(row, outcome_as_new, pair, projects, content) if pair else outcome_as_new
-        outcome = restrict_outcome(row, outcome) if pair and pair.is_same else outcome
-        if row.at in without:
+        paired.append((row, restrict_outcome(row, outcome) if pair and pair.is_same else outcome, pair))
+    year_question = ask_about_years(((row, outcome) for row, outcome, _pair in paired), parsed_list.answers)
+    clears_years = year_question is not None and year_question.choice.value == CLEAR
+    for listed_row, listed_outcome, pair in paired:
+        if listed_row.at in without:
             continue
+        row, outcome = listed_row, listed_outcome
+        if clears_years and (cleared := cells_to_clear(row, outcome)):
+            row = replace(row, cells={**row.cells, **dict.fromkeys(cleared)})
+            outcome = restrict_outcome(row, matchers[row.kind].outcome(row, content.items[outcome.uid]), cleared)
         items |= {item.uid: item for item in outcome.items if item != content.items.get(item.uid)}
         proposed = _build_proposed_row(row, outcome, findings_by_row[row.at], is_new=outcome.uid not in content.items)
         lines.append(replace(proposed, pair=pair) if pair else proposed)
@@ -345,6 +361,7 @@ def _propose_projects_and_indicators(
         removed=removed,
         confirmed=parsed_list.confirmed,
         gone=gone,
+        year_question=year_question,
     )
 
 
