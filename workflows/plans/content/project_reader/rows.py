@@ -240,7 +240,7 @@ class ProjectSheetReader:
             is_stated = declared or any(named_scale(column.heading) for column in layout.money_columns)
             largest = max(body, key=lambda entry: entry.money.amount)
             if 0 < largest.money.amount < MIN_PROJECT_SATANG and not is_stated:
-                quote = quote_figures(largest.name, [to_baht(largest.money.amount)])
+                quote = quote_figures(largest.cells.texts.get(layout.name, ""), [to_baht(largest.money.amount)])
                 self._findings.append(ReaderFinding(code=Code.SMALL_AMOUNTS, sheet=self._sheet.name, quote=quote))
 
     def _build_drafts(self, entries: Sequence[ClassifiedRow], layout: Layout) -> list[ProjectDraft]:
