@@ -16,6 +16,7 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.inputs import Parameter
 from saanphaen.web.core.record_forms import Choice, Form, Group, PastDay, Text
 from saanphaen.web.core.text.formatting import bangkok_date, long_date
+from saanphaen.web.core.text.imports.dates import describe_dates
 from saanphaen.workflows.budget.ledger import imports
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.errors import AlreadyRecorded, LetterNumberMissing, MeaningMissing
@@ -29,6 +30,7 @@ from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.imports.codec import dump, parse
 from saanphaen.workflows.imports.drafts import draft_of
 from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.readers.values.figure_dates import usable_day
 
 NO_LETTER: Final = "unknown"
 _LETTER: Final = Group(_l("The letter that changed these totals"))
@@ -48,9 +50,9 @@ def sent_day() -> dt.date | None:
     return form.as_of if form.validate() else None
 
 
-def drafted_day(stored: StoredImport) -> dt.date | None:
-    """Return the date that the user entered before the file was read again."""
-    return _drafted_values(stored).get("as_of")
+def initial_day(stored: StoredImport, today: dt.date) -> dt.date | None:
+    """Return the date that the user entered before the file was read again, or else the one that the file gives."""
+    return _drafted_values(stored).get("as_of") or usable_day(imports.load_budget_file(stored).dates, today)
 
 
 class DetailsForm(_DayForm):
@@ -61,7 +63,8 @@ class DetailsForm(_DayForm):
 
     def __init__(self, read: Reading, stored: StoredImport, day: dt.date) -> None:
         today = bangkok_date(read.now)
-        super().__init__({"as_of": today} | _drafted_values(stored))
+        super().__init__(_drafted_values(stored) | {"as_of": initial_day(stored, today)})
+        self.change("as_of", hint=describe_dates(imports.load_budget_file(stored).dates, today))
         kind = imports.stage_of(stored)
         self._year_id = int(stored.scope)
         year = read.session.get_one(BudgetYear, self._year_id).fiscal_year

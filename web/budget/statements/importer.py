@@ -20,15 +20,15 @@ from saanphaen.web.budget.layout import load_writable_year
 from saanphaen.web.budget.monitoring.withdrawal_figures import year_figures
 from saanphaen.web.budget.statements import labels
 from saanphaen.web.budget.statements.comparison import StatementComparison, statement_label
-from saanphaen.web.budget.statements.details_form import DetailsForm, drafted_day, sent_day
+from saanphaen.web.budget.statements.details_form import DetailsForm, initial_day, sent_day
 from saanphaen.web.budget.withdrawal_dependents import year_dependents
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.inputs import Parameter, QueryOrAction
 from saanphaen.web.core.text.formatting import bangkok_date
-from saanphaen.web.core.text.imports.causes import notices, visible_warnings
+from saanphaen.web.core.text.imports.causes import notices, province_warnings
 from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding
 from saanphaen.web.imports.flow import ReadingRefused
-from saanphaen.web.imports.importer import ImportPage, Outlook, TableImporter
+from saanphaen.web.imports.importer import ImportPage, TableImporter
 from saanphaen.web.imports.pages import reasons_workbook
 from saanphaen.workflows.budget.ledger import imports
 from saanphaen.workflows.budget.ledger.command_support import writable_year
@@ -104,11 +104,6 @@ class BudgetImporter(TableImporter):
         update_draft(stored, details=form.draft())
 
     @override
-    def outlook(self, _read: Reading, stored: StoredImport, /) -> Outlook:
-        """Return the warnings. The form's own fingerprint covers the amounts that it asks about."""
-        return Outlook(_findings_context(stored)["warnings"])
-
-    @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         stage = imports.stage_of(stored)
         related = imports.related_statements(read.session, self.year_id, stage)
@@ -123,7 +118,8 @@ class BudgetImporter(TableImporter):
             lines,
             is_instalment=stage is StatementKind.ALLOTMENT and not replaces,
         )
-        form = self._details or DetailsForm(read, stored, drafted_day(stored) or bangkok_date(read.now))
+        today = bangkok_date(read.now)
+        form = self._details or DetailsForm(read, stored, initial_day(stored, today) or today)
         effect = self._effect(read, stored)
         latest = imports.latest_totals(read.session, self.year_id, stage)
         context = {
@@ -140,7 +136,7 @@ class BudgetImporter(TableImporter):
 
     def _effect(self, read: Reading, stored: StoredImport) -> str:
         """Return "history" for a file that would not count under the entered date, and otherwise "current"."""
-        day = self._details.values.get("as_of") if self._details else drafted_day(stored)
+        day = self._details.values.get("as_of") if self._details else initial_day(stored, bangkok_date(read.now))
         return "history" if day and imports.is_kept_as_history(read.session, stored, day) else "current"
 
     def accepts_details(self, read: Reading, stored: StoredImport) -> bool:
@@ -181,6 +177,6 @@ def _findings_context(stored: StoredImport) -> dict[str, Any]:
         "stage": imports.stage_of(stored),
         "words": labels,
         "notices": notices(findings),
-        "warnings": visible_warnings(findings),
+        "warnings": province_warnings(findings),
         "has_rejected": any(finding.code in _REJECTED_CODES for finding in findings),
     }

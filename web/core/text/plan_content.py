@@ -191,14 +191,9 @@ COUNTED_GAPS: Final[Mapping[Gap, LazyString]] = {
 """The wording of findings that are shown with a count instead of beside an object."""
 FINDINGS_AFFECTING_TOTAL: Final[Mapping[Code | Doubt, LazyString]] = {
     Doubt.SMALL_AMOUNT: COUNTED_GAPS[Gap.SMALL_AMOUNT],
-    Code.ODD_NUMBER: _l("Amounts whose point or comma may separate thousands or decimals"),
-    Code.DUPLICATE: COUNTED_GAPS[Gap.DUPLICATE],
-    Code.SUM_MISMATCH: COUNTED_GAPS[Gap.SUM_MISMATCH],
     Doubt.UNREADABLE: COUNTED_GAPS[Gap.UNREADABLE],
-    Code.JUMP: _l("Amounts many times more or less than the years beside them"),
     Code.NO_YEAR: _l("Amounts without a year"),
     Code.NO_MONEY: COUNTED_GAPS[Gap.NO_MONEY],
-    Code.TOTAL_MISMATCH: _l("Totals that are not the sum of their rows"),
 }
 """The findings in an imported project list that can affect the plan's total."""
 _FIELDS: Final[Mapping[str, LazyString]] = {

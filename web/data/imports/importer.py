@@ -105,7 +105,7 @@ class DataImporter(TableImporter):
             return Outlook(effects=[review.refusal])
         measures = [(measure.name, measure.unit, *sorted(measure.periods)) for measure in review.measures]
         counts = [(outcome, count) for outcome, count in found.counts.items() if count]
-        return Outlook(review.warnings, [*measures, *counts], found.fingerprint)
+        return Outlook(effects=[*measures, *counts], fingerprint=found.fingerprint)
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:

@@ -15,7 +15,6 @@ from flask_babel import gettext as _
 from saanphaen.engine import NotAuthorized
 from saanphaen.web.core.composition import Reading, present_user
 from saanphaen.web.core.error_pages.field_errors import specific_error_message
-from saanphaen.web.core.text.imports.causes import visible_warnings
 from saanphaen.web.core.text.imports.data_imports import COUNT_LABELS, import_notices
 from saanphaen.web.imports.sheet import SheetPreview
 from saanphaen.web.imports.sheet_fields import ChoiceField
@@ -50,11 +49,6 @@ class DataImportReview:
     measures: Sequence[MeasureSummary] = ()
     notices: Sequence[str] = ()
     examples: Sequence[TableExamples] = ()
-
-    @property
-    def warnings(self) -> list[str]:
-        """The notices that put a value in doubt."""
-        return visible_warnings(self.comparison.table.findings if self.comparison else ())
 
     @property
     def only_adds(self) -> bool:

@@ -71,7 +71,7 @@ class Code(StrEnum):
     STRUCK_OUT = "struck_out"
     SUM_MISMATCH = "sum_mismatch"  # the years of a project do not add up to its total
     SUSPECT_ZERO = "suspect_zero"  # some zeros probably mean no data; `text` is their count
-    TINY_AMOUNT = "tiny_amount"  # one project costs under 100 baht, unlike the others
+    TINY_AMOUNT = "tiny_amount"  # one project costs under 1,000 baht, unlike the others
     TITLE_IN_NAMES = "title_in_names"  # the words `text` above a table were added to the names of its measures
     # a total is not the sum of its rows; `kind` is `unreadable` if some rows are
     TOTAL_MISMATCH = "total_mismatch"

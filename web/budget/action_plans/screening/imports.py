@@ -16,7 +16,7 @@ from saanphaen.web.budget.action_plans.screening import labels
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.inputs import Action, Parameter
 from saanphaen.web.core.pagination import offset_page
-from saanphaen.web.core.text.imports.causes import file_notices, visible_warnings
+from saanphaen.web.core.text.imports.causes import file_notices, province_warnings
 from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
 from saanphaen.web.imports import pages
 from saanphaen.web.imports.importer import ImportPage, TableImporter
@@ -97,7 +97,7 @@ class ScreeningImporter(TableImporter):
             "missing": len(submission.activities.keys() - {*stored_results, *results}),
             "done": outcome_of(stored),
             "notices": file_notices(imported.findings),
-            "warnings": visible_warnings(imported.findings),
+            "warnings": province_warnings(imported.findings),
             "words": labels,
             "describe_row_location": describe_row_location,
         }

@@ -33,12 +33,13 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import requires_role, signed_in
 from saanphaen.web.core.record_forms import Form, PastDay
-from saanphaen.web.core.text.imports.causes import notices, visible_warnings
+from saanphaen.web.core.text.imports.causes import notices, province_warnings
+from saanphaen.web.core.text.imports.dates import describe_dates
 from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
 from saanphaen.web.core.withdrawals.kinds import RepeatQuestion
 from saanphaen.web.imports import flow, pages
 from saanphaen.web.imports.account_answers import answer_account
-from saanphaen.web.imports.importer import ImportPage, Outlook, TableImporter
+from saanphaen.web.imports.importer import ImportPage, TableImporter
 from saanphaen.web.imports.pages import reasons_workbook
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.models import YearEnd
@@ -51,7 +52,6 @@ from saanphaen.workflows.budget.monitoring.progress_sheet.preview import (
     PreviewAnswers,
     SheetPreview,
     received_budget,
-    stated_date,
 )
 from saanphaen.workflows.budget.monitoring.progress_sheet.projects import SHEET_UID_PREFIX
 from saanphaen.workflows.budget.monitoring.undo_progress import imported_records
@@ -63,7 +63,8 @@ from saanphaen.workflows.imports.drafts import draft_of, update_draft
 from saanphaen.workflows.imports.errors import PreviewOutdated
 from saanphaen.workflows.imports.models import ImportKind, ImportState, StoredImport
 from saanphaen.workflows.imports.readers.findings import Code
-from saanphaen.workflows.imports.store import identical_import, outcome_of
+from saanphaen.workflows.imports.readers.values.figure_dates import agreed_day, usable_day
+from saanphaen.workflows.imports.store import outcome_of
 from saanphaen.workflows.organization.approvals.undo import load_undo_record
 
 _REJECTED_CODES: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
@@ -196,23 +197,19 @@ class SheetImporter(TableImporter):
         form.validate()
         update_draft(stored, **form.answers())
         if day := form.values.get("as_of"):
-            stated = stated_date(imports.load_sheet_file(stored).lines, self.fiscal_year)
+            stated = agreed_day(imports.load_sheet_file(stored).dates)
             update_draft(stored, as_of=day.isoformat(), stated=str(stated))
 
     def _read_answers(self, read: Reading, stored: StoredImport) -> tuple[SheetForm, PreviewAnswers]:
-        """Return the date field and the answers. A file that was imported before keeps its date."""
+        """Return the date field and the answers. The field starts empty unless the file gives one usable date."""
         inputs = draft_of(stored) | (self._submitted.answers() if self._submitted else {})
         today = day_of(read.now)
-        earlier_import = identical_import(read.session, stored)
-        stated = stated_date(imports.load_sheet_file(stored).lines, self.fiscal_year)
-        day = (
-            dt.date.fromisoformat(outcome_of(earlier_import)["as_of"])
-            if earlier_import
-            else min(stated or today, today)
-        )
-        if inputs.get("stated") == str(stated):  # Otherwise a correction has changed the period of the sheet.
+        dates = imports.load_sheet_file(stored).dates
+        day = usable_day(dates, today)
+        if inputs.get("stated") == str(agreed_day(dates)):  # Otherwise a correction has changed the sheet's date.
             day = dt.date.fromisoformat(inputs["as_of"])
         form = self._submitted or SheetForm({"as_of": day})
+        form.change("as_of", hint=describe_dates(dates, today))
         day = form.values.get("as_of", day)
         rows = {key.removeprefix(_ROW_PREFIX): value for key, value in inputs.items() if key.startswith(_ROW_PREFIX)}
         shown = self._submitted.shown if self._submitted else ""
@@ -232,11 +229,6 @@ class SheetImporter(TableImporter):
         self._submitted.validate()
         form, review, is_unconfirmed = self._review(read, stored)
         return not (form.errors or is_unconfirmed or review.is_unseen)
-
-    @override
-    def outlook(self, _read: Reading, stored: StoredImport, /) -> Outlook:
-        """Return the warnings. The form's own fingerprints cover the matching of rows and the unusual figures."""
-        return Outlook(_findings_context(stored)["warnings"])
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
@@ -285,7 +277,7 @@ def _findings_context(stored: StoredImport) -> dict[str, Any]:
     )
     return {
         "notices": notices(findings),
-        "warnings": visible_warnings(findings),
+        "warnings": province_warnings(findings),
         "has_rejected": any(finding.code in _REJECTED_CODES for finding in findings),
     }
 

@@ -15,7 +15,7 @@ from flask_babel import gettext as _
 from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
 from saanphaen.workflows.core.thai import shortened
 from saanphaen.workflows.imports.readers.causes import group_by_cause
-from saanphaen.workflows.imports.readers.findings import AMOUNT_DOUBTS, Code, ReaderFinding
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
 
 _MAX_RANGES: Final = 50
 _MAX_QUOTES: Final = 10
@@ -59,11 +59,9 @@ def file_notices(findings: Iterable[ReaderFinding]) -> list[str]:
     return notices(finding for finding in findings if finding.code in _FILE_LEVEL_CODES)
 
 
-def visible_warnings(findings: Iterable[ReaderFinding]) -> list[str]:
-    """Return the notices that put the file's province or an amount in doubt, which a preview never folds away."""
-    return notices(
-        finding for finding in findings if finding.code in AMOUNT_DOUBTS or finding.code is Code.OTHER_PROVINCE
-    )
+def province_warnings(findings: Iterable[ReaderFinding]) -> list[str]:
+    """Return the notices that put the file's province in doubt, which a preview never folds away."""
+    return notices(finding for finding in findings if finding.code is Code.OTHER_PROVINCE)
 
 
 def format_notice(cause: Sequence[ReaderFinding]) -> str:

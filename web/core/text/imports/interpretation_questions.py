@@ -116,11 +116,14 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     ),
     "doubt_duplicate": _l("Some rows seem to repeat others. Should they all be imported?"),
     "doubt_jump": _l("Some figures are many times larger or smaller than the years beside them. Are they right?"),
-    "doubt_odd_number": _l("Some numbers have a point or comma unlike the rest of their column. Are they right?"),
+    "doubt_odd_number": _l(
+        "In some numbers, a point or comma may separate either thousands or decimals. "
+        "They are read as written, so 236.000 is 236. Is that right?"
+    ),
     "doubt_possible_total": _l("Some rows look like totals, but are counted as items. Are they items?"),
     "doubt_small_amounts": _l("The file states no unit, and its amounts are very small. Are they really baht?"),
     "doubt_sum_mismatch": _l("In some rows, the years do not add up to the total. Are the years right?"),
-    "doubt_tiny_amount": _l("Some projects would cost under 100 baht. Are their amounts right?"),
+    "doubt_tiny_amount": _l("Some projects would cost under 1,000 baht. Are their amounts right?"),
     "doubt_total_mismatch": _l("Some totals are not the sum of their rows. Are the rows right?"),
     "doubt_uncomputed": _l("Some formulas were saved without their values. Should the file be imported without them?"),
     "doubt_unlisted_year": _l(

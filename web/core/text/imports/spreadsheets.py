@@ -181,11 +181,7 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.JUMP: _l("“%(field)s” is %(text)s, many times more or less than the years beside it; check its digits."),
     Code.MISSING: _l("“%(field)s” is missing."),
     Code.NO_MONEY: _l("This project has no budget in any year."),
-    Code.ODD_NUMBER: _l(
-        "“%(text)s” is written unlike the other numbers in column %(column)s. "
-        "Check whether its point or comma separates thousands or decimals. "
-        "To change the cell, choose “Correct how the file is read”."
-    ),
+    Code.ODD_NUMBER: _l("“%(text)s” is written unlike the other numbers in column %(column)s."),
     Code.OTHER_AREAS: _l(
         "A plan stores only its own area's values. Other provinces and larger areas left out: %(text)s."
     ),

@@ -17,7 +17,9 @@ from typing import Final, cast
 
 from flask_babel import gettext as _
 
-from saanphaen.web.core.text.imports.causes import format_notice, notices, visible_warnings
+from saanphaen.web.core.text.imports.causes import format_notice, notices
+from saanphaen.web.core.text.imports.doubts import doubt_lines
+from saanphaen.web.core.text.imports.interpretation import question_text, value_label
 from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
 from saanphaen.web.core.text.plan_content import (
     FINDINGS_AFFECTING_TOTAL,
@@ -31,6 +33,7 @@ from saanphaen.web.core.text.years import reader_year
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.core.thai import shortened
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.plans.content.imports.lines import (
     DOUBTS_NEEDING_NO_FIX,
@@ -252,16 +255,6 @@ class ListReview:
         findings = self._findings_by_row[line.at]
         return cell.doubt is Doubt.SMALL_AMOUNT and any(finding.code is Code.ODD_NUMBER for finding in findings)
 
-    def amount_warnings(self) -> list[str]:
-        """Return the doubts about amounts that `warnings_affecting_total` does not count."""
-        has_indicators = any(line.kind is ListKind.INDICATORS for line in self.proposal.lines)
-        return visible_warnings(
-            finding
-            for finding in self.proposal.findings
-            if finding.code is not Code.OTHER_PROVINCE
-            and (has_indicators or finding.code not in FINDINGS_AFFECTING_TOTAL)
-        )
-
     def unknown_name_messages(self) -> list[str]:
         """Return a message for each column with unknown names, the one that affects most rows first."""
         cells = ((line.kind, cell) for line in self.proposal.lines for cell in _fixable_cells(line))
@@ -323,6 +316,14 @@ class ListReview:
     def unanswered(self) -> int:
         """Return the number of `questions` that have no answer yet."""
         return len(self.proposal.open_pairs())
+
+    def year_question(self) -> tuple[str, list[str], list[tuple[str, str]]] | None:
+        """Return the question about the years that the list lacks, its rows, and its answers with their labels."""
+        question = self.proposal.year_question
+        if question is None:
+            return None
+        answers = [(value, value_label(Aspect.DOUBT, value, "")) for value in question.choice.options]
+        return question_text(question, ""), doubt_lines(question.findings), answers
 
     def satang(self) -> int:
         """Return the sum of the list's yearly amounts, without the rows that are marked for removal."""

@@ -111,6 +111,7 @@ class PreviewAnswers(Action):
     overriding = Many(str, name="override")
     confirmed = Many(str, name="confirm")
     pairs = ByKey("same-")
+    years = ByKey("years-")
     paired_row = Code(name="pair-new")
     paired_project = Code(name="pair-gone")
 
@@ -166,7 +167,7 @@ class ListImporter(PlanImporter, TableImporter):
     def outlook(self, read: Reading, stored: StoredImport, /) -> Outlook:
         review = self._review(read, load_list(stored.content))
         on_total = [(warning, place) for warning, places in review.warnings_affecting_total() for place in places]
-        return Outlook([*on_total, *review.amount_warnings()], review.effects(), review.fingerprint())
+        return Outlook(on_total, review.effects(), review.fingerprint())
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
@@ -207,7 +208,7 @@ class ListImporter(PlanImporter, TableImporter):
         previewed = self._review(uow, saved)
         if previewed.fingerprint() != self.sent_fingerprint(PreviewAnswers().seen):
             raise PreviewOutdated(target=True)
-        answered = replace(_with_pair_answers(saved, previewed), confirmed=_confirmed_guesses(previewed))
+        answered = _with_form_answers(saved, previewed)
         only_saves = action in ("answer", "others")
         review = None if only_saves else self._review_if_ready(uow, saved, answered, previewed)
         if review is None:
@@ -270,7 +271,13 @@ class ListImporter(PlanImporter, TableImporter):
     ) -> ListReview | None:
         """Return the review to import, or None if a question is open or the user has not seen an answer's effect."""
         has_new_pair_answers = answered.lines != list(saved.lines)
-        if has_new_pair_answers or previewed.unanswered():
+        has_new_year_answer = answered.answers != saved.answers
+        if (
+            has_new_pair_answers
+            or has_new_year_answer
+            or previewed.unanswered()
+            or previewed.proposal.open_year_question
+        ):
             return None
         if answered.confirmed == saved.confirmed:
             return previewed
@@ -344,7 +351,7 @@ def list_export(cycle: str, unit: str) -> Response:
 
 
 def _save_preview_answers(uow: UnitOfWork, stored: StoredImport, listed: ParsedList, review: ListReview) -> None:
-    store_list(uow, stored, replace(_with_pair_answers(listed, review), confirmed=_confirmed_guesses(review)))
+    store_list(uow, stored, _with_form_answers(listed, review))
     overriding = _rows_to_overwrite(review) if review.fingerprint() == PreviewAnswers().seen else set()
     save_ticks(stored, review, skip=review.ticked(PreviewAnswers().skipped), override=overriding)
 
@@ -353,6 +360,15 @@ def _rows_to_overwrite(review: ListReview) -> set[RowLocation]:
     """Return the rows that the user allowed to overwrite the plan. "all" does not cover conflicts."""
     ticks = set(PreviewAnswers().overriding)
     return review.ticked(ticks, EDITED) | review.ticked(ticks - {"all"}, ImportOutcomeState.CONFLICT)
+
+
+def _with_form_answers(listed: ParsedList, review: ListReview) -> ParsedList:
+    """Return the list with the form's answers on pairs, similar names and the years that it lacks."""
+    answers = dict(listed.answers)
+    question = review.proposal.year_question
+    if question and (answer := PreviewAnswers().years.get(question.choice.key, "")) in question.choice.options:
+        answers[question.choice.key] = answer
+    return replace(_with_pair_answers(listed, review), confirmed=_confirmed_guesses(review), answers=answers)
 
 
 def _with_pair_answers(listed: ParsedList, review: ListReview) -> ParsedList:
@@ -436,17 +452,21 @@ def saved_ticks(stored: StoredImport, review: ListReview) -> Mapping[str, list[s
 
 def with_answers(parsed: ParsedFile, previous: StoredImport) -> ParsedFile:
     """Apply the confirmed names and the answers about pairs to a new reading of the same file."""
-    draft: dict[str, Any] = {"confirmed": [], "same": {}} | draft_of(previous)
+    draft: dict[str, Any] = {"confirmed": [], "same": {}, "answers": {}} | draft_of(previous)
     if previous.content:
         before = load_list(previous.content)
         lines = zip(record_keys(line.at for line in before.lines), before.lines, strict=True)
         draft["same"] |= {key: line.same_as for key, line in lines if line.same_as is not None}
         draft["confirmed"] = sorted(before.confirmed)
-    if parsed.content and (draft["same"] or draft["confirmed"]):
+        draft["answers"] = before.answers
+    if parsed.content and (draft["same"] or draft["confirmed"] or draft["answers"]):
         listed = load_list(parsed.content)
         lines = zip(record_keys(line.at for line in listed.lines), listed.lines, strict=True)
         answered = [replace(line, same_as=draft["same"].get(key)) for key, line in lines]
-        parsed = replace(parsed, content=dump_list(replace(listed, lines=answered, confirmed=draft["confirmed"])))
+        parsed = replace(
+            parsed,
+            content=dump_list(replace(listed, lines=answered, confirmed=draft["confirmed"], answers=draft["answers"])),
+        )
     return with_draft(parsed, draft)
 
 

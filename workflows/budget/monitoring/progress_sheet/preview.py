@@ -116,7 +116,7 @@ class SheetPreview:
         self.matched: dict[str, RowTarget] = {}
         self.unmatched: dict[str, tuple[ProgressLine, str]] = {}  # Each row with the action chosen for it.
         self.new: dict[str, ProgressLine] = {}
-        newest = stated_date(year_lines, fiscal_year)
+        newest = max((line.as_of for line in year_lines if line.has_figures and line.as_of), default=None)
         for key, line in rows.items():
             older_date = line.as_of if line.as_of and newest and line.as_of < newest else None
             self._classify_row(
@@ -389,7 +389,9 @@ class SheetPreview:
         elif paid and recorded.paid and 0 < _SUSPICIOUS_FACTOR * recorded.paid <= paid:
             yield DoubtfulFigure("paid_jump", lines[0], paid, recorded.paid)
         yield from _falling_contracts(lines, recorded)
-        if len({(line.title, line.allotted, line.paid) for line in lines}) < len(lines):
+        # The reader has already asked about rows with one identity.
+        distinct = {(line.title, line.allotted, line.paid, line.identity) for line in lines}
+        if len({row[:-1] for row in distinct}) < len(distinct):
             yield DoubtfulFigure("repeated", lines[0], paid or 0, 0)
 
 
@@ -404,9 +406,3 @@ def _falling_contracts(lines: Sequence[ProgressLine], recorded: BudgetPosition) 
     used_before = recorded.committed + (recorded.paid or 0)
     if used < used_before:
         yield DoubtfulFigure("contract_fell", lines[0], used, used_before)
-
-
-def stated_date(lines: Sequence[ProgressLine], fiscal_year: int) -> dt.date | None:
-    """Return the latest date for which a file has figures of a fiscal year (B.E.)."""
-    year_lines = (line for line in lines if line.has_figures and line.year in (None, to_common_year(fiscal_year)))
-    return max((line.as_of for line in year_lines if line.as_of), default=None)

@@ -573,7 +573,7 @@ def _ask_role(entry: ClassifiedRow, reason: str, alternative: RowRole) -> None:
 def flag_doubtful_cells(drafts: Sequence[ProjectDraft], layout: Layout) -> list[ReaderFinding]:
     """Record missing names and tiny or unreadable amounts. If most are tiny, the currency unit is in doubt instead."""
     guesses = layout.guesses
-    tiny = [draft for draft in drafts if 0 < draft.money.amount < MIN_PROJECT_SATANG // 10]
+    tiny = [draft for draft in drafts if 0 < draft.money.amount < MIN_PROJECT_SATANG]
     if 2 * len(tiny) > sum(bool(draft.money.amount) for draft in drafts):
         tiny = []
     for draft in drafts:
