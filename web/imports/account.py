@@ -17,6 +17,7 @@ from typing import Final
 from flask_babel import gettext as _
 
 from saanphaen.web.core.task_forms.bound_form import FormError
+from saanphaen.web.core.text.imports.doubts import MAX_DESCRIBED_ROWS
 from saanphaen.web.core.text.imports.figures import describe_figures, format_figure
 from saanphaen.web.core.text.imports.interpretation import question_text, value_label
 from saanphaen.web.imports.sheet_fields import ChoiceField, ChoiceFields
@@ -25,6 +26,7 @@ from saanphaen.workflows.imports.readers.account.model import OTHER_BUDGET, UNEX
 from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
+from saanphaen.workflows.imports.readers.pipeline.doubts import correction_of
 from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 
@@ -170,10 +172,16 @@ class AccountForm:
         questions = [question for question in self._questions.values() if question.choice.aspect in _FIGURE_ASPECTS]
         return [self._control([question.choice]) for question in questions[:_MAX_CHECKS]]
 
+    def corrections(self, check: AccountControl) -> list[AccountControl | None]:
+        """Return the control that corrects each listed row of a doubt, for the rows that have one."""
+        findings = check.question.findings[:MAX_DESCRIBED_ROWS] if check.question else ()
+        return [choice and self._correction(choice) for choice in map(correction_of, findings)]
+
     @property
     def layout_controls(self) -> list[AccountControl]:
-        """The controls of the columns and the units."""
-        return [*(row.control for row in self.rows if row.has_control), *self.units]
+        """The controls that change how the file is read: those of the columns, the units and the doubtful rows."""
+        corrections = (control for check in self.checks for control in self.corrections(check) if control)
+        return [*(row.control for row in self.rows if row.has_control), *self.units, *corrections]
 
     @property
     def unit_names(self) -> str:
@@ -236,6 +244,16 @@ class AccountForm:
             note=_note(question, self.fields.kind) if question else "",
             answers=self._answers(choice, meanings),
         )
+
+    def _correction(self, choice: InterpretationChoice) -> AccountControl:
+        """Return an empty control. That of a row has one answer, which is the role to give it."""
+        answers = (
+            [(choice.value, value_label(choice.aspect, choice.value, self.fields.kind), "")] if choice.value else []
+        )
+        field = self.fields.field_for(replace(choice, value=""))
+        entries = self.fields.submitted.entries if self.fields.submitted else {}
+        field = replace(field, id=f"account-{field.id}", entry=entries.get(ANSWER_PREFIX + choice.key, ""))
+        return AccountControl(field=field, keys=[choice.key], question=None, note="", answers=answers)
 
     def _proposal(self, choice: InterpretationChoice) -> str:
         """Return the selected value. Of all questions, only that about a budget has arithmetic to propose one."""
