@@ -7,6 +7,7 @@ from werkzeug.datastructures import MultiDict
 
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from tests.support.budget.ledger import funded_year
+from tests.support.imports.account import missing_date
 from tests.support.imports.list_files import workbook
 
 ENTRY = "/budget/1/statements/new"
@@ -18,7 +19,7 @@ def submit(browser, url, ending, **values):
         for candidate in html.fromstring(browser.get(url).text).forms
         if (candidate.action or "").endswith(ending)
     )
-    return browser.post(form.action, MultiDict(form.form_values()).to_dict(flat=False) | values)
+    return browser.post(form.action, MultiDict(form.form_values()).to_dict(flat=False) | missing_date(browser, form) | values)
 
 
 def upload(browser, stage, rows):

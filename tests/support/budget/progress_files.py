@@ -9,6 +9,7 @@ from saanphaen.workflows.imports.models import ImportKind
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.imports.reading import read_table
 from saanphaen.workflows.imports.store import add_import
+from tests.support.imports.account import missing_date
 from tests.support.imports.list_files import workbook
 
 WEIR = "ก่อสร้างฝายบ้านน้ำพาง"
@@ -60,6 +61,7 @@ def submit(office, url, *ticked, choice=None, day=None):
     )
     values = dict(form.form_values()) | {name: form.inputs[name].get("value") for name in ticked}
     values |= {key: choice for key in values if choice and key.startswith("row:")}
+    values |= missing_date(office.client, form)
     if day:
         values |= zip(("v:as_of:day", "v:as_of:month", "v:as_of:year"), day.split("/"), strict=True)
     if form.action.endswith("undo"):

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from werkzeug.datastructures import MultiDict
 
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.core.calendar import day_of
 from tests.support.pages.page_text import find_elements, texts_at
 
 ACCOUNT = "//form[input[@name='has_account']]"
@@ -39,3 +41,12 @@ def send_account(browser, page, answers=None, *, imports=True, **entries):
         sent[name] = value
     answer = browser.client.post(form.action, data=sent)
     return browser.get(answer.location) if answer.status_code == 303 else answer
+
+
+def missing_date(browser, form):
+    """Return the entries with which a planner types today's date, if the file has left that field of a form empty."""
+    drawn = dict(form.form_values())
+    if "v:as_of:day" not in form.inputs.keys() or drawn.get("v:as_of:day"):
+        return {}
+    today = day_of(browser.client.application.extensions[EXTENSION].engine.clock.now())
+    return {"v:as_of:day": today.day, "v:as_of:month": today.month, "v:as_of:year": today.year + 543}

@@ -22,6 +22,7 @@ from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.budget_files import ACT, BILL, FARMING, SERVICES
 from tests.support.budget.budget_pages import ENTRY, send, submit, upload
 from tests.support.budget.ledger import MILLION, funded_year
+from tests.support.imports.account import send_account
 from tests.support.imports.list_files import workbook
 from tests.support.pages.flashed import DONE_THEN_NOT, tones_of_two_tabs
 from tests.support.pages.page_text import fetch_texts
@@ -277,10 +278,25 @@ def test_an_older_file_is_previewed_again_and_counts_once_the_newer_one_is_undon
     assert position(office).total.budget == 12_500_000_25
 
 
-def test_a_doubtful_amount_is_shown_above_the_import_button(office):
+def test_a_doubtful_amount_needs_an_answer_and_can_be_corrected_beside_it(office):
     planner = office.browser("planner")
     rows = [("รายการ", "งบประมาณ 2570 (พันบาท)"), ("ฝาย", "4,850"), ("สระ", "23.600"), ("ถนน", "9,230"), ("ไฟ", "7,000")]
 
-    page = html.fromstring(planner.get(upload(planner, "act", rows).location).text)
+    url = upload(planner, "act", rows).location
+    action = url.replace("imports", "import")
+    page = html.fromstring(planner.get(url).text)
+    (cell,) = page.xpath("//*[@data-doubts]/li[contains(., '23.600')]//input/@name")
 
-    assert page.xpath("//form//*[@role='note'][contains(., '23.600')]")
+    assert (submit(planner, url, action).status_code, position(office).total.act) == (422, None)
+    assert submit(planner, url, action, **{cell: "23,600"}).status_code == 303
+    assert position(office).total.act == 44_680_000_00
+
+
+def test_the_date_comes_from_the_file_or_must_be_entered(office):
+    planner = office.browser("planner")
+    dated, undated = (planner.get(upload(planner, "act", [*title, *ACT]).location) for title in ([("ณ วันที่ 2 ก.ย. 69",)], []))
+
+    assert [html.fromstring(page.text).xpath("string(//*[@name='v:as_of:day']/@value)") for page in (dated, undated)] == ["2", ""]
+    assert "A1: “ณ วันที่ 2 ก.ย. 69”" in dated.text
+    refused = send_account(planner, undated)
+    assert (refused.status_code, position(office).total.act) == (422, None)

@@ -86,7 +86,10 @@ def test_a_year_end_that_is_recorded_again_is_not_withdrawn_and_questions_late_s
     office.client = office.browser("planner")
 
     assert find(office, "/budget/1/year-end", "//*[@data-carried]/text() | //*[@data-withdrawal]") == ["3,000,000"]
-    assert find(office, upload(office, spending(4)[1:]), "//*[@data-after-carry-over]")
+    undated = upload(office, spending(4)[1:])
+    assert not find(office, undated, "//*[@data-after-carry-over]")
+    assert submit(office, undated) == 422  # The typed date changes what is carried over, so it is previewed first.
+    assert find(office, undated, "//*[@data-after-carry-over]")
 
 
 @pytest.mark.parametrize("is_undo", [True, False])
