@@ -293,13 +293,13 @@ def paid_rows(year, odd_amount):
     return [*titles, *([name, 500_000, paid] for name, paid in payments.items())]
 
 
-def test_a_doubtful_amount_is_still_shown_above_the_button_after_an_answer(office):
+def test_a_doubtful_amount_is_asked_about_after_another_answer(office):
     url = upload(office, workbook(*paid_rows(2568, 236), three_decimals=["C5"]))
 
     answer(office, url, other="2569")
 
     page = html.fromstring(office.client.get(url).text)
-    assert page.xpath("//form[contains(@action, '/sheets/')]//*[@role='note'][contains(., '236.000')]")
+    assert page.xpath("//form[contains(@action, '/sheets/')]//*[@data-doubts][contains(., '236.000')]")
     assert page.xpath("//*[@name='v:as_of:day']/@value") == ["25"]
 
 

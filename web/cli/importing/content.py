@@ -427,7 +427,7 @@ def _import_list(
         with engine.reading() if dry_run else engine.unit_of_work() as uow:
             if "all" in confirm:
                 confirm = tuple(guess.key for guess, _lines in preview_list_import(uow, plan, parsed_list).guesses())
-            parsed_list = replace(parsed_list, confirmed=confirm)
+            parsed_list = replace(parsed_list, confirmed=confirm, answers=parsed.choices)
             proposal = None
             if not dry_run:
                 stored = begin_import(uow, ImportKind.CONTENT, str(get_writable_plan(uow, plan).id), file, parsed)

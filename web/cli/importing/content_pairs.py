@@ -15,6 +15,9 @@ from typing import Final
 import click
 from flask_babel import gettext as _
 
+from saanphaen.web.cli.importing.choice_options import answer_option
+from saanphaen.web.core.text.imports.doubts import doubt_lines
+from saanphaen.web.core.text.imports.interpretation import question_text, value_label
 from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
 from saanphaen.web.plans.projects.importing.preview import ListReview
 from saanphaen.web.plans.projects.importing.word_questions import text_questions
@@ -58,7 +61,14 @@ def require_same_projects(proposal: ListImportProposal, same: Mapping[str, str])
 
 
 def project_questions(proposal: ListImportProposal) -> Iterator[PairQuestion]:
-    """Yield a question for each row that may be a project of the plan."""
+    """Yield the question about the years that the list lacks, and one for each row that may be a known project."""
+    if question := proposal.open_year_question:
+        choice = question.choice
+        yield PairQuestion(
+            "\n  - ".join([question_text(question, ""), *doubt_lines(question.findings)]),
+            (),
+            {answer_option(choice, value): value_label(choice.aspect, value, "") for value in choice.options},
+        )
     if not proposal.open_pairs():
         return
     review = ListReview(proposal)
