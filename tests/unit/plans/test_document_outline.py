@@ -143,3 +143,23 @@ def test_the_command_reports_the_paragraphs_that_have_no_chosen_level(tmp_path):
 
     assert [finding[key] for key in ("code", "kind", "at", "proposal")] == ["question", "bold_line", {"block": 4}, 2]
     assert CliRunner().invoke(command, arguments).stdout.endswith(f"? {finding['what']}\n  --heading 4=2  อ่าง\n")
+
+
+CHAPTERS = (bold("1. ที่มา"), p(TEXT), bold("2. เป้าหมาย"), p(TEXT))
+
+
+@pytest.mark.parametrize(
+    ("ending", "level"),
+    [
+        ((bold("ข้อเสนอแนะ"), p(TEXT)), 1),
+        ((p("2.1 เป้าหมายหลัก", style=2), p(TEXT), bold("ข้อเสนอแนะ"), p(TEXT)), 1),
+        ((bold("ข้อเสนอแนะ"), p(TEXT), bold("3. งบประมาณ"), p(TEXT)), 0),
+        ((bold("ข้อเสนอแนะ:"), p(TEXT)), 0),
+    ],
+)
+def test_a_last_line_that_looks_like_the_chapters_is_proposed_as_one(ending, level):
+    text = read_text(document(*CHAPTERS, *ending))
+    position, line = next(one for one in enumerate(text.passages, 1) if one[1].text.startswith("ข้อเสนอแนะ"))
+
+    assert line.level == level
+    assert any(position in question.positions for question in text.questions)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from itertools import pairwise
 
 from saanphaen.workflows.imports.readers.formats.docx.passages import Look, PassageKind, RawPassage
@@ -37,13 +37,37 @@ def bold_line_levels(passages: Sequence[RawPassage], body_size: int) -> dict[int
                 by_size[passages[index].size].append(index)
         for depth, size in enumerate(sorted(by_size, reverse=True), 1):
             levels.update(dict.fromkeys(by_size[size], level + depth))
+    if starts:
+        last = range(starts[-1] + 1, len(passages))
+        levels |= {
+            index: level for index, level in _last_chapters(passages, last, lines).items() if not levels.get(index)
+        }
     return levels
+
+
+def _last_chapters(passages: Sequence[RawPassage], last: range, lines: Mapping[int, Look]) -> dict[int, int]:
+    """Return the level of each line below the last heading that lacks only a number to look like the chapters."""
+    headings = [paragraph.passage for paragraph in passages if paragraph.passage.level]
+    level = min(heading.level for heading in headings)
+    looks = {_type_of(heading.look) for heading in headings if heading.level == level and heading.look}
+    earlier = {look for index, look in lines.items() if index not in last}
+    return {
+        index: level
+        for index in last[1:]  # A line directly below a heading is its subtitle.
+        if (look := lines.get(index)) and look not in earlier and _type_of(look) in looks
+        if not line_text(passages[index]).endswith(":")
+    }
+
+
+def _type_of(look: Look) -> Look:
+    """Return what a reader sees of a look, apart from the number."""
+    return look._replace(style=0, numbering="")
 
 
 def _possible_titles(passages: Sequence[RawPassage]) -> dict[int, Look]:
     """Return the lines with a look that introduces ordinary text somewhere in the document.
 
-    In a document with heading styles, a look that occurs only once is taken as emphasis.
+    In a document with heading styles, a look that occurs only once is taken as emphasis, unless a heading has it too.
     """
     lines: dict[int, Look] = {}
     above_text: set[Look] = set()
@@ -59,7 +83,14 @@ def _possible_titles(passages: Sequence[RawPassage]) -> dict[int, Look]:
                 above_text.add(look)
     counts = Counter(lines.values())
     has_styles = any(paragraph.passage.look and paragraph.passage.look.style for paragraph in passages)
-    return {index: look for index, look in lines.items() if look in above_text and (counts[look] > 1 or not has_styles)}
+    of_headings = {
+        _type_of(look) for paragraph in passages if paragraph.passage.level and (look := paragraph.passage.look)
+    }
+    return {
+        index: look
+        for index, look in lines.items()
+        if look in above_text and (counts[look] > 1 or not has_styles or _type_of(look) in of_headings)
+    }
 
 
 def _is_bold_line(paragraph: RawPassage, look: Look) -> bool:
