@@ -27,6 +27,10 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "Column %(subject)s has the code of %(area)s in the row that names “%(text)s”. "
         "If the codes are not imported, the names decide. What does the column contain?"
     ),
+    "code_or_value": _l(
+        "Column %(subject)s repeats a few whole numbers (%(text)s), as codes do. As values, they would be stored as "
+        "the measure “%(measure)s”. As a breakdown, they become part of the other names. What does the column contain?"
+    ),
     "codes_unknown": _l(
         "The numbers in column %(subject)s are not all official area codes, and no column names the areas. "
         "What does the column contain?"
@@ -168,6 +172,10 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     ),
     "other_provinces": _l(
         "Whose rows should be taken? Rows that name another province or unit, or none: %(count)s. Should they be read?"
+    ),
+    "other_list": _l(
+        "Row %(subject)s has words where the rows above have figures, so another table may begin there. "
+        "Should its rows, such as %(text)s, be part of the list?"
     ),
     "other_table": _l("A table with other headings begins in row %(subject)s. Should its rows be part of the list?"),
     "equal_heading": _l("What is the measure in column %(column)s called? Another column has the same heading."),

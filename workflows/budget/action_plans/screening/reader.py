@@ -43,7 +43,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import (
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
-from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, WHOLE_TABLE_WORD, is_note, is_signature
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL_LABEL, WHOLE_TABLE_WORD, is_note, is_signature
 from saanphaen.workflows.imports.readers.owners.selection import OwnerSelection, with_members
 from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
 from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
@@ -578,7 +578,7 @@ class _ScreeningTableReader:
 
 def _classify_row(texts: Sequence[str]) -> RowRole:
     """Classify a row that names no submitted project."""
-    if TOTAL.match(texts[0]):
+    if TOTAL_LABEL.match(texts[0]):
         return RowRole.TOTAL
     if is_note(texts) or all(map(declared_scale, texts)) or is_signature(texts, in_signature_block=False):
         return RowRole.NOTE

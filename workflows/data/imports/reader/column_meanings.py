@@ -25,6 +25,7 @@ from typing import Final
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.data.imports.reader.area_codes import CodeEvidence, code_evidence
 from saanphaen.workflows.data.imports.reader.area_labels import LabelledAreas, labels_follow_levels, labels_group_areas
+from saanphaen.workflows.data.imports.reader.code_columns import follows_labels, has_recurring_whole_numbers
 from saanphaen.workflows.data.imports.reader.headings import (
     AREA_CODE,
     AREA_FIELDS,
@@ -45,6 +46,7 @@ from saanphaen.workflows.data.imports.reader.headings import (
     VALUE_ROLE,
     ValueHeading,
     field_of,
+    split_role,
 )
 from saanphaen.workflows.data.imports.reader.locations import (
     ABOVE_PROVINCE,
@@ -129,6 +131,8 @@ class ColumnMeanings:
         """The columns that are read as names of measures, but may only group the areas."""
         self.possible_level_columns: list[int] = []
         """The columns that are left out because they seem to give only the level of the areas."""
+        self.possible_code_columns: dict[int, str] = {}
+        """The columns whose numbers may be codes rather than values, each with the field that it was given."""
         self.english_columns: dict[int, int] = {}
         """For a column of Thai labels, the column that repeats them in English."""
         self.code_evidence_by_column: dict[int, CodeEvidence] = {}
@@ -247,14 +251,46 @@ class ColumnMeanings:
                 self.area_group_columns = [first] if first in area_groups else []
             elif any(column.field for column in self.columns.values()):
                 self.category_columns = name_columns
-        # Beside columns of years, columns without a year hold their sums and means.
-        if any(heading.period.year for heading in value_headings) and YEAR not in fields.values():
+        # Beside a series of years, columns without a year hold its sums and means.
+        if _is_series_of_years(value_headings) and YEAR not in fields.values():
             fields |= {
                 position: IGNORE
                 for position, field in fields.items()
                 if field == VALUE and not headings[position].period.year
             }
-        return fields
+        self.possible_code_columns = dict(self._possible_codes(fields, headings))
+        return fields | self.possible_code_columns
+
+    def _possible_codes(
+        self, fields: Mapping[int, str], headings: Mapping[int, ValueHeading]
+    ) -> Iterator[tuple[int, str]]:
+        """Yield each column of values that behaves like a label, with the field to propose for it.
+
+        Such a column follows another label, precedes one, tells equal rows apart, or is headed like a code.
+        """
+        value_columns = [position for position, field in fields.items() if field == VALUE]
+        suspects = [
+            position
+            for position in value_columns
+            if headings[position] == ValueHeading(headings[position].measure)
+            and split_role(headings[position])[0]
+            and has_recurring_whole_numbers(self._cells(position))
+        ]
+        if not suspects or len(suspects) == len(value_columns):
+            return
+        keys = [position for position, field in fields.items() if field in _KEY_FIELDS]
+        labels = {position: self._cells(position) for position in keys if fields[position] in (MEASURE, DIMENSION)}
+        row_count = self.count_distinct_rows(keys)
+        has_equal_rows = row_count * _REPEAT_TOLERANCE < len(self._rows)
+        for position in suspects:
+            heading = self.columns[position].heading
+            is_headed_as_code = _CODE.search(heading) or _CATEGORY_HEADING.search(heading)
+            if has_equal_rows and self.count_distinct_rows([*keys, position]) * _REPEAT_TOLERANCE >= len(self._rows):
+                yield position, DIMENSION
+            elif follows_labels(self._cells(position), labels):
+                yield position, IGNORE
+            elif is_headed_as_code or position < max(labels, default=0) < max(value_columns):
+                yield position, DIMENSION
 
     def _language_pairs(self, fields: Mapping[int, str]) -> Iterator[tuple[int, int]]:
         """Yield the Thai and English columns, such as `item_th` and `item_en`, whose labels match one to one."""
@@ -794,6 +830,16 @@ class ColumnMeanings:
         merged = (0 not in columns and isinstance(row[0], str) and bool(TOTAL.match(row[0])) for row in self._rows)
         labels = (tuple(map(str, cells)) for cells in self._filled_down(columns))
         return len(set(zip(merged, labels, strict=True)))  # A total can be merged over the labels.
+
+
+def _is_series_of_years(headings: Sequence[ValueHeading]) -> bool:
+    """Return whether the dated columns are the table's subject, and not just a few of its many measures."""
+    dated = [heading for heading in headings if heading.period.year]
+    measures = {split_role(heading)[0] for heading in dated}
+    if len(measures) < len({(split_role(heading)[0], heading.period) for heading in dated}):
+        return True  # One measure has several periods.
+    others = [heading for heading in headings if not heading.period.year and split_role(heading)[0]]
+    return bool(dated) and (not others or ("" in measures and len(others) == 1))
 
 
 def _series_label_columns(fields: Mapping[int, str], excluded_column: int) -> list[int]:

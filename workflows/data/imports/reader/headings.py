@@ -21,6 +21,7 @@ from saanphaen.workflows.data.imports.reader.periods import (
     combine_periods,
     split_period,
     split_span,
+    without_day,
 )
 from saanphaen.workflows.imports.readers.figures import (
     COMMON_HEADING_PATTERNS,
@@ -172,6 +173,8 @@ def read_heading(
             heading = replace(heading, span=span or heading.span)
         unmarked, mark = split_mark(text)
         period, rest = split_period(unmarked)
+        if period.month and rest:
+            rest = split_period(without_day(unmarked))[1]
         # The letter is part of a name, as in วิตามิน E (vitamin E).
         if not any(period) and _ENDS_IN_LETTER.search(text):
             rest = text

@@ -237,6 +237,7 @@ class Layout:
             {position: proposed[position] for position in table.positions() if position in proposed},
         )
         self._ask_about_codes(table)
+        self._ask_about_type_codes(table)
         self._ask_about_notes(table)
         self._ask_about_area_groups(table)
         self._ask_about_levels(table)
@@ -300,6 +301,21 @@ class Layout:
             elif not evidence.is_official and not evidence.is_confirmed:
                 proposal = replace(proposal, value=AREA_CODE, options=(AREA_CODE, DIMENSION))
                 self._interpreter.ask(proposal, "codes_unknown")
+
+    def _ask_about_type_codes(self, table: SheetTable) -> None:
+        """Ask about each column whose numbers may be either codes or values."""
+        for position, field in self.column_meanings.possible_code_columns.items():
+            proposal = InterpretationChoice(
+                aspect=Aspect.COLUMN,
+                subject=table.subject(position),
+                sheet=self._sheet,
+                value=field,
+                origin=ChoiceOrigin.ASSUMED,
+                source=table.heading_cell(position),
+                options=(IGNORE, DIMENSION, VALUE),
+            )
+            numbers = ", ".join(self.column_meanings.samples[position][:3])
+            self._interpreter.ask(proposal, "code_or_value", text=numbers, measure=self.column_names[position])
 
     def _ask_about_notes(self, table: SheetTable) -> None:
         """Ask about each column that may hold either labels or footnotes."""

@@ -32,6 +32,7 @@ from saanphaen.workflows.data.imports.reader.periods import (
     split_period,
     split_span,
     without_months,
+    without_period,
 )
 from saanphaen.workflows.data.imports.reader.title_periods import (
     PeriodClue,
@@ -222,7 +223,7 @@ def read_titles(texts: Sequence[str]) -> Title:
         base_years = _BASE_YEAR.findall(rest)  # A base year belongs to the name, and is not the year of the values.
         dated = _BASE_YEAR.sub("", _AS_OF.sub("", rest))
         clues += clues_in_line(dated, texts[line_number])
-        rest = split_period(dated)[1]
+        rest = without_period(dated)
         span = span or split_span(_AS_OF.sub("", text))[1]
         rest, trailing_words = split_division(_repair_brackets(rest))
         rest = _AREA_MENTION.sub(_without_area, rest).strip(" :,-")

@@ -36,10 +36,25 @@ _DATE: Final = re.compile(r"\d{1,4}[-/.]\d\d?[-/.]\d\d|\d\d? ?[^\d(]{3,18}\d{2,4
 _FILLER: Final = re.compile(rf"(?:{YEAR_PREFIX}|[\s/_()-])*", re.IGNORECASE)
 # Two-digit years from this number on are Buddhist years.
 _SHORT_BUDDHIST_FROM: Final = 40
+_YEAR_OF_DATE: Final = r"(?:(?:ปี ?|[พค]\.ศ\. ?)?(?:\d{4}|\d\d)(?!\d))"
+_DAY: Final = r"(?<![\d/])[0-3]?\d(?!\d)"
+# A range between two days, such as "5 ธ.ค. 67 - 20 ก.พ. 68", "1-15 มกราคม 2568" or "5/12/2567 ถึง 20/2/2568".
+_DAY_RANGE: Final = (
+    rf"{_DAY}(?: ?{MONTH_NAME}(?: ?{_YEAR_OF_DATE})?|/\d\d?/{_YEAR_OF_DATE})? ?(?:[-–—]|ถึง|to) ?(?:วันที่ ?)?"
+    rf"{_DAY}(?: ?{MONTH_NAME}(?: ?{_YEAR_OF_DATE})?|/\d\d?/{_YEAR_OF_DATE})"
+)
+_DAYS_IN_TITLE: Final = re.compile(rf"(?P<lead>(?:(?:ข้อมูล|ตั้งแต่|ระหว่าง|ช่วง|วันที่) ?)*)(?P<days>{_DAY_RANGE})")
+_YEAR_AFTER_MONTH: Final = re.compile(rf"({MONTH_NAME}|/\d\d?(?=/))[ /]?{_YEAR_OF_DATE}")
+_LAST_DAYS: Final = range(28, 32)
+# The words and the day before the month of one date, as in "ณ วันที่ 30 ก.ย. 67".
+_DAY_BEFORE_MONTH: Final = re.compile(
+    rf"(?:(?:ข้อมูล ?)?(?<![ก-๙])ณ ?(?:วันที่ ?)?|as of ){_DAY} ?(?={MONTH_NAME})", re.IGNORECASE
+)
 # A part of a year: a range of months or quarters, "first 6 months" or a half-year.
 _SPAN: Final = re.compile(
-    rf"(?P<open>\( ?)?(?:(?:(?:ประจำ)?เดือน ?|(?<!\d)1 )?(?P<first>{MONTH_NAME}) ?(?:\d{{2,4}} ?)?(?:[-–]|ถึง) ?"
-    rf"(?:\d\d? |เดือน)?(?P<last>{MONTH_NAME})(?: ?(?P<year>\d{{4}}|\d\d))?"
+    rf"(?P<open>\( ?)?(?:(?:(?:ประจำ)?เดือน ?|(?<!\d)1 |(?={_DAY_RANGE})\d\d? ?)?"
+    rf"(?P<first>{MONTH_NAME}) ?(?:{_YEAR_OF_DATE} ?)?(?:[-–]|ถึง) ?"
+    rf"(?:(?:วันที่ ?)?\d\d? ?|เดือน)?(?P<last>{MONTH_NAME})(?: ?(?P<year>\d{{4}}|\d\d))?"
     # Away from a year, a number of months can be an age.
     r"|(?:(?<=^\()|(?<=\d{4}[ (])|(?<=\d{4} \())(?:รอบ ?)?(?:[1-9]|1[01]) ?(?:เดือน(?:แรก)?|months)(?![ก-๙])"
     r"|^\d\d? ?เดือนแรก|\d\d? ?เดือนแรก(?=ของปี)|ครึ่งปี(?:แรก|หลัง)"
@@ -154,10 +169,41 @@ def split_span(text: str) -> tuple[str, str]:
 
 def cut_span(text: str) -> tuple[str, str]:
     """Return a text without its range of months or dates, and that range as it is written."""
-    match = _SPAN.search(text)
-    if match is None or not match["first"] or _QUARTER.search(text):
+    span = _SPAN.search(text)
+    numeric_days = (days for days in _DAYS_IN_TITLE.finditer(text) if "/" in days[0])
+    match = span if span and span["first"] else next(numeric_days, None)
+    if match is None or _QUARTER.search(text):
         return text, ""
     return f"{text[: match.start()]} {text[match.end() :]}".strip(), match[0]
+
+
+def without_period(text: str) -> str:
+    """Return the words of a title beside its period.
+
+    A range of days stays whole, because it can tell two tables apart. It loses its years, so that next year's table
+    has the same name, and it is left out if it covers a whole month or year.
+    """
+    match = _DAYS_IN_TITLE.search(text)
+    if match is None:
+        return split_period(text)[1]
+    days = _YEAR_AFTER_MONTH.sub(r"\1", match["days"])
+    dates = "" if _is_whole_period(days) else f"{match['lead']}{days}"
+    before, after = (split_period(words)[1] for words in (text[: match.start()], text[match.end() :]))
+    return " ".join(f"{before} {dates} {after}".split()).replace("( ", "(").replace(" )", ")")
+
+
+def _is_whole_period(days: str) -> bool:
+    """Return whether a range of days without years covers exactly one month or twelve."""
+    first_day, last_day = map(int, re.findall(_DAY, days))
+    numbered = map(int, re.findall(r"/(\d+)", days))
+    months = [*(month_number(match["name"]) or 0 for match in _MONTH.finditer(days)), *numbered]
+    length = (months[-1] - months[0]) % len(MONTHS) + 1
+    return first_day == 1 and last_day in _LAST_DAYS and length in (1, len(MONTHS))
+
+
+def without_day(text: str) -> str:
+    """Return a heading without the day of its date and the words before it, which belong to no name."""
+    return _DAY_BEFORE_MONTH.sub("", text)
 
 
 def is_only_dates(text: str) -> bool:

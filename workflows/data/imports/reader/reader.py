@@ -500,7 +500,7 @@ def _is_statistical(table: SheetTable) -> bool:
     return 2 * sum(map(names_area, names)) > max(len(rows), 2)
 
 
-INDICATOR_TABLES: Final = replace(_TABLES_BY_HEADINGS, detect=_detect_tables, label_field=DIMENSION)
+INDICATOR_TABLES: Final = replace(_TABLES_BY_HEADINGS, detect=_detect_tables, label_field=DIMENSION, has_figures=True)
 
 
 def with_full_regions(sheet: Sheet) -> Sheet:

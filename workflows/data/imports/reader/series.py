@@ -191,12 +191,15 @@ def _separate_sections(rows: Sequence[ValueRow]) -> Iterable[ValueRow]:
     """Add section headings as a dimension where they are needed to distinguish series.
 
     They are needed if the same label has different values, or belongs to different measures, under different headings.
+    Headings that separate one label also separate the other labels that they share, even if those have equal values.
     """
     if len({subject.sections for subject, _figures in rows}) <= 1:
         return rows
-    first_values: dict[object, tuple[tuple[str, ...], Decimal]] = {}
+    first_values: dict[object, tuple[tuple[str, ...], Decimal | None]] = {}
     first_subjects: dict[object, ValueSubject] = {}
     needed_levels: defaultdict[str | None, set[int]] = defaultdict(set)
+    separating: set[tuple[int, str]] = set()  # the level and the text of each heading that is needed
+    repeats: set[tuple[str | None, int, str, str]] = set()  # a measure, and its two headings at one level
     for subject, figures in rows:
         key = _series_key(subject)
         first_subject = first_subjects.setdefault(key, subject)
@@ -204,16 +207,26 @@ def _separate_sections(rows: Sequence[ValueRow]) -> Iterable[ValueRow]:
             {first_subject.sections} if first_subject.dimensions and first_subject.name != subject.name else set()
         )
         for figure in figures:
-            if figure.value is None:
+            if figure.value is None and not figure.text:
                 continue
             sections, value = first_values.setdefault((key, figure.period), (subject.sections, figure.value))
             if value != figure.value:
                 conflicting_sections.add(sections)
         for sections in conflicting_sections - {subject.sections}:
-            needed_levels[subject.measure].add(
-                next(level for level, text in enumerate(sections) if text != subject.sections[level])
-            )
+            level, *texts = _first_difference(sections, subject.sections)
+            needed_levels[subject.measure].add(level)
+            separating.update((level, text) for text in texts)
+        if first_subject.sections != subject.sections:
+            repeats.add((subject.measure, *_first_difference(first_subject.sections, subject.sections)))
+    for measure, level, first_text, text in repeats:
+        if {(level, first_text), (level, text)} <= separating:
+            needed_levels[measure].add(level)
     return (ValueRow(_in_section(subject, needed_levels[subject.measure]), figures) for subject, figures in rows)
+
+
+def _first_difference(first: Sequence[str], second: Sequence[str]) -> tuple[int, str, str]:
+    """Return the nearest level at which the headings of two rows differ, with both headings."""
+    return next((level, text, second[level]) for level, text in enumerate(first) if text != second[level])
 
 
 def _in_section(subject: ValueSubject, levels: set[int]) -> ValueSubject:

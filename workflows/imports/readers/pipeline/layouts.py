@@ -36,6 +36,7 @@ from saanphaen.workflows.imports.readers.sheets import (
     OpenedFile,
     Sheet,
     SheetRow,
+    Value,
     column_to_letters,
     format_cell_value,
 )
@@ -47,10 +48,11 @@ from saanphaen.workflows.imports.readers.tables import (
     plain_heading,
     table_below,
 )
-from saanphaen.workflows.imports.readers.values.amounts import read_number
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
 
 _MAX_HEADING_LENGTH: Final = 60  # characters
 _MIN_KNOWN_HEADINGS: Final = 2
+_MAX_QUOTED_ROWS: Final = 3
 _LINK_OR_ID: Final = re.compile(r"(?=.*[\d/])[!-~]+")
 
 _EXCLUDED_ROLES: Final = (RowRole.NOTE, RowRole.REJECTED)
@@ -75,6 +77,8 @@ class TableKind:
     """The field that the reader gets for a column that the user ignores."""
     single_fields: Collection[str] = ()
     """The fields that are read from only one of several columns with the same heading."""
+    has_figures: bool = False
+    """Whether its rows hold figures, so that a row of words in their place can be the header of another table."""
     text_fields: Collection[str] = ()
     """The fields besides `required` that hold text. If there are any, the headings are checked against their cells."""
 
@@ -162,6 +166,7 @@ def _decide_layout(
         shapes = [RowShapes(table, kind.required_field) for table in tables]
         if tables and not chosen:
             other = find_other_header(tables[0], kind.field_of, kind.required_field)
+            other = other or _find_unknown_header(tables[0], kind)
             printed_row = tables[0].rows[other].number if other else shapes[0].find_irregular_row()
         if chosen or not printed_row:
             interpreter.decide(layout_choice(sheet, printed_row))
@@ -285,6 +290,8 @@ def _with_fitting_cells(table: SheetTable, interpreter: Interpreter, kind: Table
 def _without_other_table(table: SheetTable, interpreter: Interpreter, kind: TableKind) -> SheetTable:
     """End a table at the header of another, and ask, because the rows below it could also continue the list."""
     index = None if table.record_rows else find_other_header(table, kind.field_of, kind.required_field)
+    reason = "other_table" if index else "other_list"
+    index = index or (None if table.record_rows else _find_unknown_header(table, kind))
     if index is None:
         return table
     sheet = table.sheet.name
@@ -300,7 +307,9 @@ def _without_other_table(table: SheetTable, interpreter: Interpreter, kind: Tabl
         options=ALLOWED_VALUES[Aspect.OTHER_TABLE],
     )
     below = table.rows[index + 1 :]
-    if interpreter.ask(proposal, "other_table").value == "skip":
+    names = (next(filter(_has_words, row.values), None) for row in below[:_MAX_QUOTED_ROWS])
+    facts = {"text": ", ".join(f"“{name}”" for name in names if name)} if reason == "other_list" else {}
+    if interpreter.ask(proposal, reason, **facts).value == "skip":
         below = [row for row in below if interpreter.chosen_role(RowLocation(sheet, row.number))]
     return replace(table, rows=[*table.rows[:index], *below], repeated_rows=[*table.repeated_rows, header])
 
@@ -408,20 +417,55 @@ def find_other_header(table: SheetTable, field_of: FieldOf, required: str) -> in
             position: text for position, value in enumerate(row.values) if (text := format_cell_value(value).strip())
         }
         cells = list(texts.values())
-        if any(len(text) > _MAX_HEADING_LENGTH or read_number(text) is not None for text in cells):
+        if not cells or any(map(_is_number, cells)) or not _may_be_headings(cells):
             continue
         known = {position: field for position, text in texts.items() if (field := field_of(plain_heading(text)))}
-        if (
-            len(set(known.values())) < _MIN_KNOWN_HEADINGS
-            or is_note(cells)
-            or is_signature(cells, in_signature_block=False)
-        ):
+        if len(set(known.values())) < _MIN_KNOWN_HEADINGS:
             continue
         if any(
             position in texts and known.get(position) != required for position in table.columns_with_field(required)
         ) and (2 * len(known) > len(texts) or any(fields.get(position) == field for position, field in known.items())):
             return index
     return None
+
+
+def _find_unknown_header(table: SheetTable, kind: TableKind) -> int | None:
+    """Return the index of the first row that heads another table, whatever its words.
+
+    Such a row has a label, no number, and words in columns that held only numbers so far. A record such as "passed" has
+    them too, so the row must also follow a break and have several such headings, or the numbers must end with it.
+    """
+    rows = table.rows if kind.has_figures else ()
+    numeric: set[int] = set()
+    worded: set[int] = set()
+    for index, row in enumerate(rows[:-1]):
+        words = {position: str(value) for position, value in enumerate(row.values) if _has_words(value)}
+        headings = {position: words[position] for position in (numeric - worded) & words.keys()}
+        numbers = {position for position, value in enumerate(row.values) if position not in words and _is_number(value)}
+        is_wordy = bool(headings) and len(words) > len(headings) and not numbers
+        if is_wordy and _may_be_headings(list(words.values())):
+            follows_break = _follows_break(rows[index - 1], row)
+            below = rows[index + 1 :]
+            numbers_end = not any(_is_number(other.cell(position)) for other in below for position in headings)
+            if (follows_break and len(set(headings.values())) > 1) or (numbers_end and (follows_break or below[1:])):
+                return index
+        numeric |= numbers
+        if len(words) + len(numbers) > 1:
+            worded |= words.keys()
+    return None
+
+
+def _has_words(value: Value) -> bool:
+    return isinstance(value, str) and value.lstrip()[:1].isalpha() and not is_blank_cell(value)
+
+
+def _is_number(value: Value) -> bool:
+    return value is not None and read_number(value) is not None
+
+
+def _may_be_headings(cells: Sequence[str]) -> bool:
+    are_short = all(len(text) <= _MAX_HEADING_LENGTH for text in cells)
+    return are_short and not (is_note(cells) or is_signature(cells, in_signature_block=False))
 
 
 def _follows_break(above: SheetRow, row: SheetRow) -> bool:

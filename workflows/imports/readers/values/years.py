@@ -11,7 +11,7 @@ from typing import Final
 
 from saanphaen.workflows.core.fiscal_years import to_common_year
 from saanphaen.workflows.core.thai import canonical, expand_short_year
-from saanphaen.workflows.core.typed_values.dates import BUDDHIST_FROM
+from saanphaen.workflows.core.typed_values.dates import BUDDHIST_FROM, MONTH_NAME
 from saanphaen.workflows.imports.readers.sheets import Value, format_cell_value, normalize_full_width
 
 _YEAR: Final = re.compile(
@@ -20,9 +20,11 @@ _YEAR: Final = re.compile(
 YEAR_PREFIX: Final = r"(?:(?:ประจำ)?ปี(?:งบประมาณ|งบฯ?\.?|การศึกษา|เพาะปลูก|การผลิต)?|พ\.? ?ศ\.?|ค\.? ?ศ\.?|fy|year)"
 """A pattern for the words that precede a year."""
 # The group `called` is a year after a prefix, `bare` is one without, and `last` is the end of a range.
+# The day in `2567 - 20 ก.พ. 2568` is no such end.
 _YEARS_IN_TEXT: Final = re.compile(
     rf"(?:(?<!ข้าวนา)(?:{YEAR_PREFIX}\s*){{1,3}}(?P<called>\d{{4}}|[4-9]\d)|(?<![\d,.])(?P<bare>(?:25|20|19)\d\d))(?:\.0+)?(?!\d|,\d)"
-    rf"(?:-\d\d-\d\d|/\d\d(?:\d\d)?|\s*(?:[-–—]|ถึง)\s*(?:{YEAR_PREFIX}\s*){{0,3}}(?P<last>\d{{4}}|\d\d)(?![\d,]))?",
+    rf"(?:-\d\d-\d\d|/\d\d(?:\d\d)?|\s*(?:[-–—]|ถึง)\s*(?:{YEAR_PREFIX}\s*){{0,3}}"
+    rf"(?P<last>\d{{4}}|\d\d(?! ?{MONTH_NAME}|/\d\d?/))(?![\d,]))?",
     re.IGNORECASE,
 )
 _GROUPED: Final = re.compile(r"(?<=^2)[, ](?=[05]\d\d(?:\.0+)?\*?$)")  # A thousands separator, as in 2,571.

@@ -20,19 +20,23 @@ from saanphaen.workflows.data.imports.reader.locations import (
     GRAND_TOTAL_WORDS,
     Location,
     LocationLevel,
+    combined_area,
     locate,
     locate_code,
     locate_region,
+    members_of,
     subtotal_area,
 )
 from saanphaen.workflows.imports.readers.figures import OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE
-from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, TOTAL_LABEL
 from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 
 _WHOLE_AREA_LABEL: Final = re.compile(
     r"(?:ค่า)?เฉลี่ย(?P<of>.*)|ภาพรวม.*|(?:ทั้ง|ทุก)(?:จังหวัด|อำเภอ|ตำบล|ภาค).*|จังหวัด|(?i:all|average)"
 )
 _LARGER_AREA_LABEL: Final = re.compile("ประเทศ|ภาค|กลุ่มจังหวัด")
+# Words for a kind of area or for a mean, which no name of a village has.
+_AREA_WORD: Final = re.compile("ประเทศ|อาณาจักร|ภาค|จังหวัด|อำเภอ|ตำบล|หมู่|เขต|โซน|กลุ่ม|พื้นที่|เทศบาล|เฉลี่ย")
 _MAX_SUBTOTAL_SHARE: Final = 0.8  # the share of a table's provinces that a subtotal can cover
 _RANK: Final = {level: rank for rank, level in enumerate((*LocationLevel, None))}
 
@@ -59,6 +63,9 @@ class RowAreas:
         self._current_area = table_area
         self._parent = table_area.area  # the area that contains the local governments which follow
         self._provinces_since_total: dict[Location, None] = {}  # used as an ordered set
+        self._blocks: set[Location] = set()  # the areas that headings have named, and districts above their tambons
+        self._blocks_since_total: set[Location] = set()
+        self._last_total = ""  # the label of the row above, if that is a total
         # Whether totals follow their parts. It is None until the first total is read.
         self._are_totals_below: bool | None = None
 
@@ -84,6 +91,7 @@ class RowAreas:
             self._district = location.area
         else:
             self._heading_area = location
+        self._add_block(location)
 
     def area_of_row(self, labels: Mapping[int, str]) -> RowArea | None:
         """Return the area of a row, or None if its area columns are empty."""
@@ -108,7 +116,7 @@ class RowAreas:
             if is_repeat or (location and (is_translation or field == AREA_CODE) and not named.is_certain):
                 continue
             # Check the name first, because the tambon รวมไทยพัฒนา begins with "total".
-            if not named.is_certain:
+            if not named.is_certain and not self._is_place_like_total(text, position):
                 if TOTAL.fullmatch(text) or _WHOLE_AREA_LABEL.fullmatch(text):
                     return self.area_of_total(text, field, location)._replace(part=part)
                 if (CATEGORY_LABEL.fullmatch(text) and "อื่น" not in text) or (
@@ -145,8 +153,12 @@ class RowAreas:
         match = total or _WHOLE_AREA_LABEL.fullmatch(text)
         name = ((match["of"] if match else None) or "").strip().removeprefix("ทั้ง")
         named = locate(name, (DISTRICT, PROVINCE), self._provinces)
-        district = self._district
+        district = self._district if self._district and self._closes_block(locate_code(self._district), text) else None
         heading_area = self._heading_area
+        if heading_area and not self._closes_block(heading_area, text):
+            heading_area = None
+        self._blocks_since_total = set()
+        self._last_total = text
         self._district = self.table_area.district
         summed = list(self._provinces_since_total)
         self._provinces_since_total = {}
@@ -173,9 +185,57 @@ class RowAreas:
             location = heading_area
         else:
             subtotal = self._subtotal(text, summed) if total else None
-            location = subtotal or self.table_area
+            location = subtotal or self._area_of_all_blocks()
         self._current_area = location if any(location) else Location(place=text)
         return RowArea(self._current_area, total is not None)
+
+    def _closes_block(self, block: Location, text: str) -> bool:
+        """Return whether a total can be that of the last block alone, and not of rows outside it too."""
+        provinces = {location.province for location in self._provinces_since_total}
+        members = {block.province} if block.province else {*members_of(block.area or "")}
+        # Publishers draw the borders of regions differently, so a few provinces outside a region prove nothing.
+        tolerated = 0 if block.province else len(provinces) // 2
+        if members and len(provinces - members) > tolerated:
+            return False
+        is_grand_total = bool(GRAND_TOTAL_WORDS.search(text))
+        if self._last_total not in ("", text) and is_grand_total:
+            return sum(other.level is block.level for other in self._blocks) <= 1
+        has_several = sum(other.level is block.level for other in self._blocks_since_total) > 1
+        return not has_several or (self._has_subtotals and not is_grand_total)
+
+    def _area_of_all_blocks(self) -> Location:
+        """Return the area of the whole table, which is no single province if its headings name several."""
+        has_several = len({block.province for block in self._blocks} - {None}) > 1
+        if has_several and self.table_area.province:
+            return combined_area(self._blocks) or Location()
+        return self.table_area
+
+    def _add_block(self, location: Location) -> None:
+        self._blocks.add(location)
+        self._blocks_since_total.add(location)
+
+    def _is_place_like_total(self, text: str, position: int) -> bool:
+        """Return whether a label such as the village รวมมิตร only begins like a total.
+
+        Its words name no area, and it stands among the other places, and not above or below them.
+        """
+        total = TOTAL.fullmatch(text)
+        if total is None or TOTAL_LABEL.match(text) or self.layout.label_fields[position] in (REGION, OF_PROVINCE):
+            return False
+        if (
+            not total["of"]
+            or _AREA_WORD.search(text)
+            or locate(total["of"], (DISTRICT, PROVINCE), self._provinces).level
+        ):
+            return False
+        return text not in self._outer_labels
+
+    @cached_property
+    def _outer_labels(self) -> set[str]:
+        """The first and the last label of each area column, apart from plain totals."""
+        columns = map(self.layout.column_meanings.distinct_texts, self.layout.area_columns)
+        labels = ([text for text in texts if not TOTAL_LABEL.match(text)] for texts in columns)
+        return {text for texts in labels for text in (*texts[:1], *texts[-1:])}
 
     def _subtotal(self, text: str, summed: list[Location]) -> Location | None:
         """Return the area of a total that closes only some of the table's provinces."""
@@ -219,6 +279,7 @@ class RowAreas:
     def _enter(self, location: Location) -> None:
         """Make an area the current one, so that the names in the following rows are looked up within it."""
         self._current_area = location
+        self._last_total = ""
         self._parent = location.area or self._parent
         if location.level is LocationLevel.PROVINCE and location.area:
             self._provinces = (location.area,)
@@ -229,6 +290,7 @@ class RowAreas:
             self._district = None
         elif location.level is LocationLevel.DISTRICT and self.layout.has_tambons:
             self._district = location.area
+            self._add_block(location)
 
 
 def _with_code(named: Location, code: str | None, *, adjacent_area: Location | None) -> Location:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
@@ -14,10 +15,12 @@ from saanphaen.workflows.data.imports.reader.headings import (
     UNIT,
 )
 from saanphaen.workflows.data.imports.reader.layout import Layout
+from saanphaen.workflows.data.imports.reader.row.total_scope import LabelledGroups
 from saanphaen.workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
-from saanphaen.workflows.imports.readers.non_data_rows import BARE_TOTAL, TOTAL
+from saanphaen.workflows.imports.readers.non_data_rows import BARE_TOTAL, TOTAL, TOTAL_LABEL, WHOLE_TABLE_WORD
+from saanphaen.workflows.imports.readers.values.amounts import read_number
 
 _CONJUNCTIONS: Final = ("และ", "หรือ", "and ", "or ")
 
@@ -28,6 +31,7 @@ class LabelTracker:
     def __init__(self, rows: RowReader) -> None:
         self._rows = rows
         self._last: dict[int, str] = {}
+        self._groups: defaultdict[int, LabelledGroups] = defaultdict(LabelledGroups)
 
     def begin_group(self, position: int, text: str, layout: Layout) -> None:
         """Apply the label of a row without values to the rows below it."""
@@ -72,6 +76,24 @@ class LabelTracker:
             self._last[position] = "" if is_only_total else text or ""
             if text:
                 labels[position] = text
+        return self._without_foreign_labels(labels, cells, layout)
+
+    def _without_foreign_labels(self, labels: dict[int, str], cells: RowCells, layout: Layout) -> dict[int, str]:
+        """Remove from a total the labels that it took from the row above, if it adds up several labels."""
+        columns = [position for position in labels if layout.label_fields[position] in (MEASURE, DIMENSION)]
+        if not columns:
+            return labels
+        typed = (cells.texts.get(position, "") for position in layout.label_fields)
+        total = next(filter(TOTAL_LABEL.match, typed), None)
+        value = read_number(cells.values.get(next(iter(layout.value_headings))))
+        for position in columns:
+            groups = self._groups[position]
+            if total is None:
+                groups.add_row(labels[position], value)
+                continue
+            is_stated = position in cells.texts or self._rows.is_merged(cells, position)
+            if not groups.close(value, is_grand_total=bool(WHOLE_TABLE_WORD.search(total))) and not is_stated:
+                del labels[position]
         return labels
 
 
