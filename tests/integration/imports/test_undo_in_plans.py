@@ -239,3 +239,31 @@ def test_a_later_import_that_lists_an_item_unchanged_is_undone_first(product, ro
 
     undo(product.engine, second)
     undo(product.engine, first)
+
+
+def test_listed_activities_survive_an_edit_a_second_list_and_its_undo(product):
+    def import_pond(*parts, **options):
+        rows = [(f"1.{number}", *part) for number, part in enumerate(parts, 1)]
+        project = (1, "โครงการสระ", sum(baht for _name, baht in parts))
+        return import_list(product, project, *rows, headings=("ที่", "ชื่อโครงการ", "ปี 2571"), **options)
+
+    def activities():
+        content = content_of(product)
+        (project,) = (item for item in content.every(Project) if item.body.name == "โครงการสระ")
+        return content.parts(project.uid, Activity)
+
+    def budgets():
+        return [(item.body.name, item.body.money[0].satang // 100) for item in activities()]
+
+    import_pond(("สำรวจ", 10_000), ("ขุด", 30_000), ("ปลูกหญ้า", 5_000))
+    edit(product, activities()[1].uid, name="ขุดลอก")
+    edited = [("สำรวจ", 10_000), ("ขุดลอก", 30_000), ("ปลูกหญ้า", 5_000)]
+
+    import_pond(("สำรวจ", 12_000), ("ขุด", 30_000))
+    assert budgets() == edited
+
+    overwriting = import_pond(("สำรวจ", 12_000), ("ขุด", 30_000), overrides=True)
+    assert budgets() == [("สำรวจ", 12_000), ("ขุด", 30_000)]
+
+    undo(product.engine, overwriting, product.holder(WRITERS).actor)
+    assert budgets() == edited

@@ -24,6 +24,7 @@ from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.plans.content.checks.finding_types import CITATION_GAPS
 from saanphaen.workflows.plans.content.checks.findings import ContentFinding, Gap
 from saanphaen.workflows.plans.content.imports.lines import (
+    ACTIVITIES,
     REMOVE,
     TARGETS,
     Doubt,
@@ -296,6 +297,8 @@ def cell_title(field: str, kind: ListKind) -> str:
     """Return the title of a column in an imported list."""
     if kind == ListKind.ACTIVITIES and field in ("name", "project"):
         return str(KINDS[Kind.ACTIVITY if field == "name" else Kind.PROJECT])
+    if field == ACTIVITIES:
+        return str(KINDS[Kind.ACTIVITY])
     indicator_title = _INDICATOR_FIELDS.get(field) if kind == ListKind.INDICATORS else None
     return str(indicator_title or field_title(field))
 

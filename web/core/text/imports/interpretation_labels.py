@@ -28,6 +28,7 @@ ASPECTS: Final[Labels] = {
     Aspect.RECORD_START: _l("Where a record begins"),
     Aspect.MONEY_UNIT: _l("Unit of money"),
     Aspect.MONEY_COLUMNS: _l("Budget column"),
+    Aspect.REPEATED_NAMES: _l("Rows with the same project name"),
     Aspect.SEVERAL_YEARS: _l("One amount for several years"),
     Aspect.NAME_COLUMN: _l("Column of project names"),
     Aspect.ROWS_OF: _l("Whose rows are taken"),
@@ -106,6 +107,7 @@ VALUES: Final[Mapping[Aspect, Labels]] = {
         "last": _l("The last column"),
         "sum": _l("The sum of the columns"),
     },
+    Aspect.REPEATED_NAMES: {"activities": _l("Activities of one project"), "projects": _l("Separate projects")},
     Aspect.SEVERAL_YEARS: {
         "undivided": _l("A total without yearly amounts"),
         "evenly": _l("A total to divide evenly"),

@@ -218,12 +218,17 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "project_start": _l(
         "“%(text)s” at %(cell)s could be a new project or part of the one above it. Where does a project begin?"
     ),
+    "repeated_names": _l(
+        "“%(text)s” stands in %(count)s rows, beside activities such as %(other)s. "
+        "Are these rows activities of one project, or separate projects with that name?"
+    ),
     "repeated_labels": _l(
         "Is every column that tells the rows apart being read? "
         "Most rows repeat the labels of another row, first at %(cell)s."
     ),
     "repeated_project_names": _l(
-        "The names under “%(text)s” repeat, while those under “%(other)s” differ. Which column names the projects?"
+        "The names under “%(text)s” repeat (%(names)s), while those under “%(other)s” differ (%(details)s). "
+        "Which column names the projects?"
     ),
     "several_money_columns": _l("Several columns have amounts for the same year: %(text)s. Which one is the budget?"),
     "struck_name": _l("Cell %(cell)s is struck out, but the rest of its row is not. How should such cells be read?"),

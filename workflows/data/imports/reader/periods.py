@@ -47,9 +47,7 @@ _DAYS_IN_TITLE: Final = re.compile(rf"(?P<lead>(?:(?:ข้อมูล|ตั�
 _YEAR_AFTER_MONTH: Final = re.compile(rf"({MONTH_NAME}|/\d\d?(?=/))[ /]?{_YEAR_OF_DATE}")
 _LAST_DAYS: Final = range(28, 32)
 # The words and the day before the month of one date, as in "ณ วันที่ 30 ก.ย. 67".
-_DAY_BEFORE_MONTH: Final = re.compile(
-    rf"(?:(?:ข้อมูล ?)?(?<![ก-๙])ณ ?(?:วันที่ ?)?|as of ){_DAY} ?(?={MONTH_NAME})", re.IGNORECASE
-)
+_DAY_BEFORE_MONTH: Final = re.compile(rf"{AS_OF} ?(?:วันที่ ?)?{_DAY} ?(?={MONTH_NAME})", re.IGNORECASE)
 # A part of a year: a range of months or quarters, "first 6 months" or a half-year.
 _SPAN: Final = re.compile(
     rf"(?P<open>\( ?)?(?:(?:(?:ประจำ)?เดือน ?|(?<!\d)1 |(?={_DAY_RANGE})\d\d? ?)?"

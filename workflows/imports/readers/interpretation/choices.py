@@ -44,6 +44,7 @@ class Aspect(StrEnum):
     MONEY_UNIT = "money_unit"  # Optional subject: a column, a table's first row or both. baht, thousand or million
     MONEY_COLUMNS = "money_columns"  # Which of several money columns of one year to read: first, last or sum
     SEVERAL_YEARS = "several_years"  # What one amount for several years means: undivided, evenly or repeated
+    REPEATED_NAMES = "repeated_names"  # What the rows that repeat a project's name are: activities or projects
     NAME_COLUMN = "name_column"  # The letters of the column that names the projects, if two could
     OTHER_PROVINCES = "other_provinces"  # skip or read
     ROWS_OF = "rows_of"  # Subject: a province, a budget unit or empty; without one, all other owners. skip or read

@@ -440,18 +440,18 @@ def _find_unknown_header(table: SheetTable, kind: TableKind) -> int | None:
     worded: set[int] = set()
     for index, row in enumerate(rows[:-1]):
         words = {position: str(value) for position, value in enumerate(row.values) if _has_words(value)}
-        headings = {position: words[position] for position in (numeric - worded) & words.keys()}
-        numbers = {position for position, value in enumerate(row.values) if position not in words and _is_number(value)}
-        is_wordy = bool(headings) and len(words) > len(headings) and not numbers
-        if is_wordy and _may_be_headings(list(words.values())):
+        headings = {position: words[position] for position in words if position in numeric and position not in worded}
+        has_label = len(words) > len(headings)
+        if headings and has_label and not any(map(_is_number, row.values)) and _may_be_headings(list(words.values())):
             follows_break = _follows_break(rows[index - 1], row)
             below = rows[index + 1 :]
             numbers_end = not any(_is_number(other.cell(position)) for other in below for position in headings)
             if (follows_break and len(set(headings.values())) > 1) or (numbers_end and (follows_break or below[1:])):
                 return index
-        numeric |= numbers
-        if len(words) + len(numbers) > 1:
-            worded |= words.keys()
+        unknown = (position for position in range(len(row.values)) if position not in numeric and position not in words)
+        numeric.update(position for position in unknown if _is_number(row.values[position]))
+        if words and sum(value is not None for value in row.values) > 1:  # A title is in no column.
+            worded.update(words)
     return None
 
 

@@ -37,6 +37,7 @@ _CHECKABLE_ASPECTS: Final = (
     Aspect.DECIMAL_MARK,
     Aspect.NAME_COLUMN,
     Aspect.SEVERAL_YEARS,
+    Aspect.REPEATED_NAMES,
     Aspect.OTHER_TABLE,
     Aspect.SUBTOTALS,
 )

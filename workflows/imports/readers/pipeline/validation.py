@@ -38,6 +38,7 @@ ALLOWED_VALUES: Final[Mapping[Aspect, Sequence[str]]] = {
     Aspect.RECORD_START: ("row", "number", "amount"),
     Aspect.MONEY_UNIT: tuple(MONEY_UNITS),
     Aspect.MONEY_COLUMNS: ("first", "last", "sum"),
+    Aspect.REPEATED_NAMES: ("activities", "projects"),
     Aspect.SEVERAL_YEARS: ("undivided", "evenly", "repeated"),
     Aspect.OTHER_PROVINCES: ("skip", "read"),
     Aspect.ROWS_OF: ("skip", "read"),

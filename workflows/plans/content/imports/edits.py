@@ -15,6 +15,7 @@ from sqlalchemy import ColumnElement
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.plans.content.imports.lines import (
+    ACTIVITIES,
     MONEY,
     TARGETS,
     TOTAL,
@@ -126,7 +127,7 @@ def keep_manual_edits(
 
 
 def _changed_cells(entry: Entry, *, is_part: bool) -> Collection[str]:
-    """Return the list cells that a log entry changed. For an activity, a list holds only the amounts."""
+    """Return the list cells that a log entry changed. For an activity, these are the amounts and its own cell."""
     if entry.act is ChangeAction.MOVED:
         return ["set"] if not is_part and entry.old["parent"] != entry.new["parent"] else []
     old, new = entry.said
@@ -135,7 +136,8 @@ def _changed_cells(entry: Entry, *, is_part: bool) -> Collection[str]:
         {cell_and_value for field in fields for cell_and_value in _cell_values(field, side.get(field))}
         for side in (old, new)
     ]
-    return {cell for cell, _value in sides[0] ^ sides[1]}
+    cells = {cell for cell, _value in sides[0] ^ sides[1]}
+    return cells | {ACTIVITIES} if is_part else cells
 
 
 def _cell_values(field: str, value: Any) -> Iterator[tuple[str, str]]:

@@ -27,6 +27,7 @@ from saanphaen.workflows.plans.content.objects.values import Typed
 Value = str | int | Decimal | None
 """A cell's value. Money is in satang, a figure is a decimal, and an unreadable value is the typed text."""
 
+ACTIVITIES: Final = "activities"  # describes the activities that an office's list gives for a project
 MONEY = "money"
 VALUES = "values"
 TARGETS = "targets"
@@ -121,6 +122,7 @@ class ListRow:
     written: Mapping[str, str] = field(default_factory=dict)  # the amounts and figures before parsing
     same_as: str | None = None  # the uid of the project that the user paired it with, or `DIFFERENT`
     incomplete: Collection[str] = ()  # the yearly cells that lack an amount because it is unreadable
+    activities: Sequence[ListRow] = ()  # the rows that the cell `ACTIVITIES` describes
 
     def text(self, name: str) -> str:
         """Return a cell as text, or an empty string if the row lacks it."""
@@ -174,6 +176,7 @@ class RowOutcome:
     # each with the guessed name or the editor's name
     doubts: dict[str, tuple[Doubt, str]] = field(default_factory=dict)
     removes: bool = False
+    removed_parts: list[str] = field(default_factory=list)  # the project's activities that the list no longer has
     guesses: list[Guess] = field(default_factory=list)
 
     def accepts(self, guess: Guess, confirmed: Collection[str]) -> bool:

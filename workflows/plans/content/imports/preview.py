@@ -298,6 +298,7 @@ def _propose_projects_and_indicators(
     referenced_uids: set[str] = set()
     lines: list[ProposedRow] = []
     items: dict[str, Item[Body]] = {}
+    removed_parts: list[str] = []
     outcomes: list[tuple[ListRow, RowOutcome]] = []
 
     def restrict_outcome(row: ListRow, outcome: RowOutcome, cleared: Collection[str] = ()) -> RowOutcome:
@@ -346,9 +347,11 @@ def _propose_projects_and_indicators(
             row = replace(row, cells={**row.cells, **dict.fromkeys(cleared)})
             outcome = restrict_outcome(row, matchers[row.kind].outcome(row, content.items[outcome.uid]), cleared)
         items |= {item.uid: item for item in outcome.items if item != content.items.get(item.uid)}
+        removed_parts += outcome.removed_parts
         proposed = _build_proposed_row(row, outcome, findings_by_row[row.at], is_new=outcome.uid not in content.items)
         lines.append(replace(proposed, pair=pair) if pair else proposed)
     removed = [outcome.uid for row, outcome in outcomes if outcome.removes and row.at not in without]
+    removed += removed_parts
     after = _content_after(content, items.values(), removed)
     lacking = [kind for kind in projects.missing_kinds if any(row.text(kind) for row, _outcome in outcomes)]
     return ListImportProposal(

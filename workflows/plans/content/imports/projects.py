@@ -14,6 +14,7 @@ from typing import Any, Final, TypeVar
 
 from saanphaen.workflows.imports.readers.findings import Code
 from saanphaen.workflows.plans.content.imports.lines import (
+    ACTIVITIES,
     Doubt,
     Guess,
     ListRow,
@@ -21,7 +22,8 @@ from saanphaen.workflows.plans.content.imports.lines import (
     Value,
     comparable_text,
 )
-from saanphaen.workflows.plans.content.imports.project_money import money_cells, with_money
+from saanphaen.workflows.plans.content.imports.listed_activities import apply_activity_rows
+from saanphaen.workflows.plans.content.imports.project_money import SOURCE, money_cells, with_money
 from saanphaen.workflows.plans.content.imports.strategies import STRATEGY_TREE, StrategyMatcher
 from saanphaen.workflows.plans.content.objects.kinds import BODIES, Activity, Project, ProjectSet
 from saanphaen.workflows.plans.content.objects.name_matching import (
@@ -169,6 +171,12 @@ class ProjectRowMatcher:
         body = _with_point(row, self.with_office_and_place(row, body, outcome), outcome)
         body = self._with_strategies(row, body, outcome)
         activities = self._content.parts(project.uid, Activity)
+        if ACTIVITIES in row.cells:
+            activities = apply_activity_rows(row, activities, outcome, self.with_office_and_place)
+            # The activities have taken the row's source and amounts, so only its total is left to compare.
+            body, _activity = with_money(replace(row, cells={**row.cells, SOURCE: None}), body, activities, outcome)
+            outcome.items += [replace(project, body=body, parent=parent), *activities]
+            return outcome
         body, activity = with_money(row, body, activities, outcome)
         outcome.items.append(replace(project, body=body, parent=parent))
         if len(activities) == 1:

@@ -39,6 +39,7 @@ from saanphaen.workflows.plans.content.imports.lines import (
     ParsedList,
     Value,
 )
+from saanphaen.workflows.plans.content.imports.listed_activities import with_activity_rows
 from saanphaen.workflows.plans.content.imports.workbook import is_exported_workbook, read_workbook
 from saanphaen.workflows.plans.content.objects.tree import PlanFrame
 from saanphaen.workflows.plans.content.project_reader import read_projects
@@ -189,7 +190,8 @@ def _read_project_list(
                 skipped_rows.append(line.at)
                 continue
         incomplete = _incomplete_cells(line, cells, dict(continuation_cells[line.at]), is_total_read=is_total_read)
-        lines.append(ListRow(kind=ListKind.PROJECTS, at=line.at, cells=cells, area=line.area, incomplete=incomplete))
+        row = ListRow(kind=ListKind.PROJECTS, at=line.at, cells=cells, area=line.area, incomplete=incomplete)
+        lines.append(with_activity_rows(row, line))
     imported_rows = {line.at for line in lines}
     interpretation = project_list.interpretation
     findings = [

@@ -7,7 +7,9 @@ An entry is one classified row, and a finding is a problem that is reported to t
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from itertools import takewhile
+from typing import Final
 
 from saanphaen.workflows.core.money import format_whole_baht, to_baht
 from saanphaen.workflows.imports.readers.figures import PLACE
@@ -20,11 +22,14 @@ from saanphaen.workflows.imports.readers.values.outliers import find_outliers
 from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
 from saanphaen.workflows.plans.content.objects.funders import ASKED_OF
 from saanphaen.workflows.plans.content.project_reader import headings
+from saanphaen.workflows.plans.content.project_reader.budget_parts import budget_parts
 from saanphaen.workflows.plans.content.project_reader.budgets import RowMoney, sum_row_money
 from saanphaen.workflows.plans.content.project_reader.record_starts import CONTINUED, is_sub_item
 from saanphaen.workflows.plans.content.project_reader.records import ActivityLine, ProjectLine
 from saanphaen.workflows.plans.content.project_reader.row_kinds import ClassifiedRow
 from saanphaen.workflows.plans.content.project_reader.totals import RunningSums, Total
+
+_MARK_LENGTH: Final = 15  # The word for "activity" can follow a number or a bullet.
 
 Clues = tuple[Clue, ...]
 """The values that adjacent titles, or the name of a sheet, give for one field. The nearest title comes last."""
@@ -43,6 +48,8 @@ class ProjectDraft:
     money: RowMoney = field(default_factory=RowMoney)
     district: str | None = None
     """The area to use if the project names none."""
+    sub_items: Sequence[ClassifiedRow] = ()
+    """The rows below the project's own lines."""
 
     @property
     def at(self) -> RowLocation:
@@ -66,12 +73,12 @@ class ProjectDraft:
             (index for index, entry in enumerate(rest) if _is_part(entry, head, rows_with_money)), len(rest)
         )
         lines = [head, *rest[:first_part]]
-        parts = rest[first_part:]
+        parts = self.sub_items = rest[first_part:]
         self.texts = {**self.groups, **_join_texts(lines, parts)}
         self.money = sum_row_money(entry.money for entry in lines)
         amounts = _without_breakdowns([entry for entry in parts if entry.money.has_amount or entry.money.unreadable])
         parts_money = sum_row_money(amounts)
-        is_marked = bool(parts) and is_sub_item(parts[0], head)
+        is_marked = bool(parts) and is_sub_item(parts[0], head) and not head.repeats_project
         is_sum = self.money.amount == parts_money.amount and (
             len(amounts) > 1 or any(entry.activity for entry in parts)
         )
@@ -103,6 +110,7 @@ class ProjectDraft:
             findings.append(ReaderFinding(code=Code.MISSING, at=position, field=headings.NAME))
         if not self.money.unreadable:
             findings += _money_findings(position, texts.get(headings.NAME, ""), self.money)
+        parts = self._parts()
         place = _place_text(texts)
         area_match = areas.in_text(place or texts.get(headings.NAME, ""), may_be_bare=place is not None)
         if self.district and (area_match.area is None or area_match.doubt):
@@ -113,6 +121,9 @@ class ProjectDraft:
                 area_match = district_match
         if place and area_match.doubt:
             findings.append(ReaderFinding(code=area_match.doubt, at=position, field=PLACE, text=place))
+        if self.entries[0].repeats_project and (places := [part.place for part in parts if part.place]):
+            place = "\n".join(dict.fromkeys(places))
+            area_match = areas.in_text(" ".join(dict.fromkeys(places)))
         return ProjectLine(
             at=position,
             set=texts.get(headings.SET),
@@ -134,7 +145,63 @@ class ProjectDraft:
                 if name in texts
             },
             activities=_activity_lines(self.entries),
+            parts=budget_parts(parts, self.money),
         )
+
+    def _parts(self) -> list[ActivityLine]:
+        """Return the activities in the numbered or marked rows below the project, or else those in their column."""
+        head = self.entries[0]
+        named = [entry for entry in self.sub_items if entry.name and entry.name != head.name]
+        marked = [entry for entry in named if entry.number or "กิจกรรม" in entry.name[:_MARK_LENGTH]]
+        if marked:
+            outermost = min(map(_depth, marked))
+            groups = _with_further_lines(self.sub_items, [entry for entry in marked if _depth(entry) == outermost])
+            parts = [_sub_item_line(group) for group in groups]
+        else:
+            by_row = {entry.cells.at: entry for entry in self.entries}
+            parts = [_in_year_of(by_row[line.at], line) for line in _activity_lines(self.entries)]
+            parts = parts if parts[1:] else []  # One text only describes the project.
+        for name in ("place", "unit"):
+            if len({getattr(part, name) for part in parts}) == 1:
+                parts = [replace(part, place=None) if name == "place" else replace(part, unit=None) for part in parts]
+        return parts
+
+
+def _with_further_lines(entries: Sequence[ClassifiedRow], starts: Sequence[ClassifiedRow]) -> list[list[ClassifiedRow]]:
+    """Return each of some rows together with the rows below it, up to the next of them."""
+    start_rows = {entry.cells.at for entry in starts}
+    groups: list[list[ClassifiedRow]] = []
+    for entry in entries:
+        if entry.cells.at in start_rows:
+            groups.append([entry])
+        elif groups:
+            groups[-1].append(entry)
+    return groups
+
+
+def _sub_item_line(rows: Sequence[ClassifiedRow]) -> ActivityLine:
+    """Return an activity from its row and those below it, which continue its name or break its amount down."""
+    first, *rest = rows
+    wrapped = takewhile(lambda entry: not (entry.number or entry.money.has_amount or _depth(entry)[0]), rest)
+    money = first.money
+    if not money.has_amount:
+        money = sum_row_money(_without_breakdowns([entry for entry in rest if entry.money.has_amount]))
+    name = " ".join(entry.name for entry in (first, *wrapped) if entry.name)
+    line = ActivityLine(
+        at=first.cells.at,
+        name=name.removeprefix(first.number or "").lstrip(".) ") or name,
+        place=_place_text(first.texts),
+        money=money.years,
+        total=money.total,
+        unit=first.texts.get(headings.OFFICE),
+    )
+    return _in_year_of(first, line)
+
+
+def _in_year_of(entry: ClassifiedRow, line: ActivityLine) -> ActivityLine:
+    """Give an amount without a year the only year that its row names."""
+    is_undated = not any(line.money.values()) and len(entry.years) == 1
+    return replace(line, money={entry.years[0]: line.total}) if is_undated else line
 
 
 def _activity_lines(entries: Sequence[ClassifiedRow]) -> list[ActivityLine]:
@@ -151,6 +218,7 @@ def _activity_lines(entries: Sequence[ClassifiedRow]) -> list[ActivityLine]:
             place=_place_text(first.texts),
             money=first.money.years,
             total=first.money.total,
+            unit=first.texts.get(headings.OFFICE),
         )
         for first, *rest in groups
     ]

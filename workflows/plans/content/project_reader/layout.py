@@ -113,10 +113,15 @@ class Layout:
                 options=options,
                 text=names[0].heading,
                 other=detail.heading,
+                names=self._examples(names[0]),
+                details=self._examples(detail),
             )
             if options[answer] is detail:
                 self.columns.setdefault(headings.SET, names[0].at)
                 self.columns[headings.NAME] = self.columns.pop(headings.ACTIVITY)
+
+    def _examples(self, column: SheetColumn) -> str:
+        return ", ".join(f"“{text}”" for text in [*dict.fromkeys(self.guesses.sample(column.at))][:2])
 
     def _is_umbrella(self, name: SheetColumn, detail: SheetColumn) -> bool:
         """Return whether a few names repeat, while another column distinguishes the rows."""

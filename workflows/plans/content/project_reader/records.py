@@ -10,13 +10,14 @@ from saanphaen.workflows.imports.readers.findings import RowLocation
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ActivityLine:
-    """An entry in a project's column of activities. Its fields mean the same as those of the project."""
+    """An activity of a project. Its fields mean the same as those of the project."""
 
     at: RowLocation
     name: str
     place: str | None
     money: Mapping[int, int | None]
     total: int | None
+    unit: str | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -45,6 +46,12 @@ class ProjectLine:
     more: Mapping[str, str] = field(default_factory=dict)
     """The guideline, the coordinates and the texts of the brief, where the list has them."""
     activities: Sequence[ActivityLine] = field(default=(), compare=False)
+    """The entries of its column of activities, as they are written."""
+    parts: Sequence[ActivityLine] = field(default=(), compare=False)
+    """The activities that divide its budget, from that column or from rows such as 1.1.
+
+    A part has a place or an office only if the parts differ in it.
+    """
 
     @property
     def satang(self) -> int:

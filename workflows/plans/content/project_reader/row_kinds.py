@@ -75,6 +75,8 @@ class ClassifiedRow:
     """Whether the row's amount is included in that of the activity above."""
     is_activity: bool = False
     """Whether the amounts show that the row is part of the project above."""
+    repeats_project: bool = False
+    """Whether the row is one of several activities that each stand beside the name of their project."""
     is_subtotal: bool = False
     """Whether the amounts show that the row is the sum of other projects."""
     subtotal_groups: dict[str, str] = field(default_factory=dict)
@@ -252,6 +254,9 @@ class RowClassifier:
             entry.group = headings.parse_group_heading(name) or (headings.SET, name)
             return RowRole.HEADING
         has_activities = child.lstrip("0123456789.) ").startswith(("กิจกรรม", "ค่า"))
+        if child and self._next and PROJECT_PREFIX.match(name) and not PROJECT_PREFIX.match(child):
+            # In a list of only names and amounts, a project is no barer than its activities.
+            has_activities = has_activities or len(dict(self._labels(self._next.cells))) == 1
         if (
             not is_alone
             or has_activities

@@ -36,7 +36,7 @@ from saanphaen.workflows.imports.readers.owners.names import OwnerName, column_o
 from saanphaen.workflows.imports.readers.owners.places import provinces_of_places
 from saanphaen.workflows.imports.readers.owners.selection import OwnedRow, OwnerSelection
 from saanphaen.workflows.imports.readers.pipeline.counts import check_running_numbers
-from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, column_to_letters, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetTable, plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, named_scale, read_money
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup
@@ -50,6 +50,7 @@ from saanphaen.workflows.plans.content.project_reader.outline import ProjectShee
 from saanphaen.workflows.plans.content.project_reader.printed_lines import mark_printed_lines
 from saanphaen.workflows.plans.content.project_reader.record_starts import mark_project_starts, unmark_records_if_nested
 from saanphaen.workflows.plans.content.project_reader.records import ProjectLine
+from saanphaen.workflows.plans.content.project_reader.repeated_names import join_repeated_names
 from saanphaen.workflows.plans.content.project_reader.row_kinds import (
     PROJECT_PREFIX,
     ClassifiedRow,
@@ -117,9 +118,21 @@ class ProjectSheetReader:
             )
             for field in (YEAR, headings.OFFICE)
         }
-        lines = [line for layout, drafts in drafted for line in self._complete(drafts, layout, sections)]
+        lines: list[ProjectLine] = []
+        for layout, drafts in drafted:
+            completed = list(self._complete(drafts, layout, sections))
+            if any(line.parts and line.activities for line in completed):
+                self._mark_as_used(layout.columns[headings.ACTIVITY])
+            lines += completed
         self._report_unused_offices(parts, {line.unit for line in lines})
         return lines
+
+    def _mark_as_used(self, column: int) -> None:
+        """Withdraw the finding that nothing is imported from a column."""
+        unused = (Code.COLUMN_UNUSED, self._sheet.name, column_to_letters(column))
+        self._findings[:] = [
+            finding for finding in self._findings if (finding.code, finding.sheet, finding.column) != unused
+        ]
 
     def _report_unused_offices(self, parts: Sequence[_Part], used: Collection[str | None]) -> None:
         """Report each note that calls an office responsible if no project has that office.
@@ -249,7 +262,9 @@ class ProjectSheetReader:
         unmark_records_if_nested(entries, layout.guesses)
         entries = with_projects_first(entries, layout.guesses)
         self._findings += mark_subtotals(entries, layout, self._interpreter.checks)
-        is_numbered = mark_project_starts(entries, layout.guesses)
+        joined = join_repeated_names(entries, layout.guesses)
+        entries = joined or entries
+        is_numbered = mark_project_starts(entries, layout.guesses) and not joined  # The numbers count the activities.
         drafts = self._collect(entries, layout)
         for draft in drafts:
             checks, findings = draft.combine()
