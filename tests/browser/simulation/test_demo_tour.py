@@ -69,6 +69,7 @@ def consolidate(page, engine):
 
 
 def follow_the_process(page):
+    page.set_viewport_size({"width": 1280, "height": 800})
     click(page, "Follow the process")
     expect(page.locator("h1")).to_contain_text("provincial development plan")
     expect(page.locator("main")).to_contain_text("Sign the invitation")

@@ -284,7 +284,7 @@ def test_the_whole_process_shows_who_else_is_awaited_and_how_late_they_are(draft
     page = html.fromstring(as_(drafting, "demo-nu1-office").get(f"{NU1}?tab=diagram").text)
     (card,) = page.xpath("//*[@data-map-step='input_arrives'][@data-state='late']")
     assert "2 หน่วยงาน" in card.text_content()
-    assert card.xpath("*[@data-tone='late']/text()")[0].startswith("เกินกำหนด")
+    assert card.xpath(".//*[@data-tone='late']/text()")[0].startswith("เกินกำหนด")
 
 
 def test_a_moved_date_shows_the_first_one_and_the_reason(drafting: Product) -> None:

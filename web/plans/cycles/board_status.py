@@ -36,7 +36,7 @@ class StatusPhrase(NamedTuple):
 
 
 def describe_unit(unit: UnitPosition) -> StatusPhrase:
-    """Return a plan's delay, or else its setback, or else how its most urgent step or the plan itself stands."""
+    """Return a plan's delay, or else its setback or skipped review, or else how its next step or the plan stands."""
     row = unit.row
     step = unit.most_urgent
     tone = STATUS_TONES[row.overall_status]
@@ -44,7 +44,7 @@ def describe_unit(unit: UnitPosition) -> StatusPhrase:
         return _phrase(labels.STANDINGS[row.overall_status], tone)
     if step and step.state is CellState.LATE:
         return _phrase(_describe_delay(step), tone)
-    if row.plan_state in SETBACK_STATUSES:
+    if row.plan_state in SETBACK_STATUSES or row.has_skipped_review:
         return _phrase(labels.label(labels.PLAN_STANDINGS, row.plan_state), "due")
     if step and step.state is CellState.DUE_SOON:
         days = step.working_days

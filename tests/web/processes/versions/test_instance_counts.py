@@ -46,7 +46,8 @@ def test_each_number_leads_to_those_plans(office: Office, admin: Browser) -> Non
         "decide": [("1", f"/processes/{version}?stage=decide&call=&step=decide")],
     }
     (card,) = html.fromstring(admin.get(f"/processes/{version}?view=whole").text).xpath("//*[@data-map-step='draft']")
-    assert (card.xpath("a/@href"), card.xpath("*[@data-tone]/text()")) == ([address], ["ดำเนินการ 2", "เกินกำหนด 1"])
+    assert card.xpath("a/@href") == [address]
+    assert card.xpath(".//*[@data-tone]/text()") == ["2 เรื่อง", "เกินกำหนด 1 เรื่อง"]
     assert set(runs_in(admin.get(f"/processes/{version}?cases=all").text)) == {late, in_time, further.instance_id}
     everyone = admin.get(address).text
     assert runs_in(everyone) == [late, in_time]
@@ -89,7 +90,7 @@ def test_the_page_asks_again_and_is_answered_only_after_a_change(office: Office,
     changed = admin.get(unescape(asks[1]))
 
     assert (same.status_code, same.data) == (204, b"")
-    counted = html.fromstring(changed.text).xpath("//*[*/@data-tone]/@data-map-step")
+    counted = html.fromstring(changed.text).xpath("//*[.//@data-tone]/@data-map-step")
     assert (counted if view == "whole" else list(tokens(changed.text))) == ["decide"]
 
 
