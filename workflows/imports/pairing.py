@@ -33,6 +33,7 @@ _RESPELT: Final = 0.88
 _CLOSE: Final = 0.75
 _PARTLY_ALIKE: Final = 0.5
 """The shares of their characters that two names must have in common for these degrees of likeness."""
+_MAX_RESPELT_CHARACTERS: Final = 4  # in both names together; more can name another village
 _MIN_CONTAINED_LENGTH: Final = 5
 _MAX_NAME_LENGTH: Final = 300
 _MAX_REPLACED_IN_A_ROW: Final = 5
@@ -188,7 +189,12 @@ def _lead_of_agreeing_fields(values: Sequence[tuple[str, str]], old_fields: Mapp
 
 def _required_lead(first: str, second: str, likeness: float) -> int:
     """Return by how many the agreeing fields must outnumber the differing ones, for records with these names."""
-    if likeness >= _RESPELT and _NUMBER.findall(first) == _NUMBER.findall(second):
+    unshared = round((1 - likeness) * (len(first) + len(second)))
+    if (
+        likeness >= _RESPELT
+        and unshared <= _MAX_RESPELT_CHARACTERS
+        and _NUMBER.findall(first) == _NUMBER.findall(second)
+    ):
         return -1
     shorter, longer = (first, second) if len(first) < len(second) else (second, first)
     if likeness >= _CLOSE or (len(shorter) >= _MIN_CONTAINED_LENGTH and shorter in longer):

@@ -10,8 +10,8 @@ from saanphaen.workflows.plans.content.imports.preview import propose_list_impor
 from saanphaen.workflows.plans.content.imports.reading import read_list
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.tree import Content
-from tests.support.imports.corrected_lists import corrected, import_again
 from tests.support.imports.list_files import workbook
+from tests.support.imports.second_versions import corrected, import_again
 from tests.support.plans.content_files import AROUND, proposal_lines
 from tests.unit.plans.content.plans import FRAME, OFFICE, plan
 

@@ -78,8 +78,10 @@ def _records(version: Sequence[Item[Section]], uids: Collection[str], kept: Coll
             "last paragraph": paragraphs[-1],
         }
         anchors = [places[chapter.uid]] if chapter.uid in places else []
+        if paragraphs[0]:
+            anchors.append(f"text:{''.join(paragraphs)}")
         if len(longest := max(paragraphs, key=len)) >= _MIN_TELLING_LENGTH:
-            anchors.append(f"text:{longest}")
+            anchors.append(f"paragraph:{longest}")
         records.append(Record(chapter.uid, heading_key(chapter.body.name), fields, anchors))
     return records
 

@@ -1,8 +1,11 @@
-"""Makes second versions of project lists, and proposes them as changes to what the first version made."""
+"""Makes second versions of project lists and documents, and proposes them as changes to a plan."""
 
 from dataclasses import replace
 
+from saanphaen.workflows.imports.readers.formats.docx.passages import TextFragment
+from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices, propose_text
 from saanphaen.workflows.plans.content.imports.preview import propose_list_import
+from saanphaen.workflows.plans.content.objects.tree import Content
 from tests.support.plans.content_files import AROUND
 
 
@@ -37,3 +40,21 @@ def corrected(parsed, chance):
 def import_again(first, parsed):
     """Propose a list for the plan that the proposal `first` results in."""
     return propose_list_import(first.after, parsed, AROUND, earlier_lists=lambda: [[line.uid for line in first.lines]])
+
+
+def with_corrected_heading(text, position, chance):
+    """Return a document in which the heading at a position is reworded."""
+    passages = list(text.passages)
+    heading = passages[position - 1]
+    passages[position - 1] = replace(heading, pieces=[TextFragment(reworded(heading.text, chance))])
+    return replace(text, passages=passages)
+
+
+def propose_document(content, text, **choices):
+    return propose_text(content, text, TextImportChoices(**choices), share=None, as_printed=lambda *_asked: None)
+
+
+def after_text(content, proposal):
+    """Return the content with the chapters that a proposal adds or changes."""
+    changed = {change.item.uid: replace(change.item, revision=change.item.revision + 1) for change in proposal.changes}
+    return Content(content.frame, {**content.items, **changed}.values())
