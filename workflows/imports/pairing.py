@@ -216,6 +216,7 @@ def _candidates(gone: Sequence[Record], new: Sequence[Record]) -> Iterator[Colle
         yield from (range(len(gone)) for _record in new)
         return
     titles = sorted({title for old in gone for title in old.fields} & {title for row in new for title in row.fields})
+    anchors = {anchor for old in gone for anchor in old.anchors} & {anchor for row in new for anchor in row.anchors}
 
     def sort_keys(record: Record) -> Iterator[tuple[str, str]]:
         """Yield the name of each order that a record is in, and its key in that order."""
@@ -224,7 +225,7 @@ def _candidates(gone: Sequence[Record], new: Sequence[Record]) -> Iterator[Colle
         yield "name backwards", record.name[::-1]
         yield "fields", "\0".join((*values, record.name))
         yield "fields backwards", "\0".join((*reversed(values), record.name))
-        for anchor in record.anchors:
+        for anchor in anchors.intersection(record.anchors):
             yield f"anchor {anchor}", record.name
 
     entries: defaultdict[str, list[tuple[str, int]]] = defaultdict(list)

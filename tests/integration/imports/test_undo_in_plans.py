@@ -10,6 +10,7 @@ from saanphaen.engine import NotAuthorized
 from saanphaen.web.participation.opinions.import_store import OpinionReader, apply_opinions
 from saanphaen.web.plans.projects.importing.store import apply_text
 from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.pairing import DIFFERENT
 from saanphaen.workflows.imports.readers.formats.docx.passages import Passage, PassageKind, Text, TextFragment
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.imports.reading import read_table
@@ -233,7 +234,7 @@ def test_an_offer_prevents_the_undo_until_it_is_withdrawn(product):
 
 @pytest.mark.parametrize("row", [(POND, 900_000), (WEIR, 3_000_000)], ids=["added", "changed"])
 def test_a_later_import_that_lists_an_item_unchanged_is_undone_first(product, row):
-    first, second = import_projects(product), import_list(product, row, ("ตลาดส้ม", 400_000))
+    first, second = import_projects(product), import_list(product, row, ("ตลาดส้ม", 400_000), same_as=DIFFERENT)
     import_list(product, ("อบรมครู", 100_000))
     assert dependencies(product.engine, first) == [("listed", row[0])]
 

@@ -34,7 +34,7 @@ _HIDDEN = ("seen", "revision", "has_account", "confirms_layout")
 HEADS = ("ชื่อโครงการ", "หน่วยงาน", "พื้นที่ดำเนินการ", "ปี 2571 (บาท)", "ปี 2572 (บาท)", "รวม (บาท)")
 
 
-def import_list(product, *rows, headings=HEADINGS, overrides=False):
+def import_list(product, *rows, headings=HEADINGS, overrides=False, same_as=None):
     with round_transaction(product) as (uow, round_):
         reader = ListReader(frame_for_list(uow, PLAN), None)
         parsed = read_table(uow.session, reader, open_file(workbook(headings, *rows)), {})
@@ -42,6 +42,7 @@ def import_list(product, *rows, headings=HEADINGS, overrides=False):
             add_import(uow, ImportKind.CONTENT, str(round_.document.id), "a.xlsx", parsed),
             load_list(parsed.content),
         )
+        listed = replace(listed, lines=[replace(line, same_as=same_as) for line in listed.lines])
         apply_list(uow, stored, PLAN, listed, overriding=[line.at for line in listed.lines if overrides])
         return stored.id
 
