@@ -111,7 +111,7 @@ def sign(page):
     follow(page, "[data-row-link]")
     while page.get_by_text("is still being checked").count():  # The English picture is taken first.
         page.reload()
-    end_window_below(page, "form[data-draft]")
+    end_window_below(page, ".task-columns")
 
 
 def whole_process(page):

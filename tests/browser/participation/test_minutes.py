@@ -88,21 +88,21 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         expect(page.get_by_text("รอยืนยัน")).to_be_hidden()
 
         row, lines = ["ประชาชน", "", "แหล่งน้ำ", SAID], f'{SAID}\nข้อ ๒ "ด่วน"'
-        said.first.locator("textarea").focus()
+        said.first.locator("textarea:not([data-one-line])").focus()
         press_paste(page, from_excel([[lines]]))
-        expect(said.first.locator("textarea")).to_have_value(lines)
+        expect(said.first.locator("textarea:not([data-one-line])")).to_have_value(lines)
         keys(page, "Control+A", "Delete")
         first = [["ภาคส่วน", "ผู้ให้ความเห็น", "เรื่อง", "ความเห็น"], [*row[:3], f"1.\t{SAID}\n2.\tข้อ ๒"], *[row] * 4]
         paste(page, from_word("ความเห็นช่วงเช้า", first, "", [row] * 3))
-        expect(said.first.locator("textarea")).to_have_value(f"1. {SAID}\n2. ข้อ ๒")
+        expect(said.first.locator("textarea:not([data-one-line])")).to_have_value(f"1. {SAID}\n2. ข้อ ๒")
         expect(page.locator("[data-filled]")).to_contain_text("ความเห็นช่วงเช้า")
         expect(said).to_have_count(8)
         for _twice in range(2):
             paste(page, from_excel([[*row[:3], lines], ["อปท.", "อบจ.ลำพูน", "การค้าชายแดน", "ขอให้ขุดลอกคลอง"]]))
         expect(page.locator("[data-filled]")).to_contain_text("มี 2 บรรทัดที่อยู่ในรายการแล้ว")
         expect(said).to_have_count(10)
-        expect(said.nth(8).locator("textarea")).to_have_value(lines)
-        said.nth(9).locator("textarea").focus()
+        expect(said.nth(8).locator("textarea:not([data-one-line])")).to_have_value(lines)
+        said.nth(9).locator("textarea:not([data-one-line])").focus()
         for _more in range(2):
             keys(page, "Control+Enter", "End", "Tab", "Tab")
             page.keyboard.insert_text("ถนน")

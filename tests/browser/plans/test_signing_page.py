@@ -15,6 +15,7 @@ IS_UNCOVERED = """button => {
   const box = button.getBoundingClientRect();
   return [box.top + 2, box.bottom - 2].every((y) => button.contains(document.elementFromPoint(box.x + box.width / 2, y)));
 }"""
+CUT_OFF = "cells => cells.filter((cell) => cell.scrollHeight > cell.clientHeight + 1).map((cell) => cell.value)"
 
 
 def assert_buttons_in_view(page, language):
@@ -22,6 +23,7 @@ def assert_buttons_in_view(page, language):
     for size in ("phone", "desk"):
         page.set_viewport_size(dict(zip(("width", "height"), SIZES[size], strict=True)))
         page.evaluate("scrollTo(0, 0)")
+        expect(page.locator(".outcome .btn").first).to_be_visible()
         for button in page.locator(".outcome .btn").all():
             expect(button).to_be_in_viewport(ratio=1)
             assert button.evaluate(IS_UNCOVERED), (size, language)
@@ -33,6 +35,19 @@ def test_the_buttons_are_in_view_in_both_languages(desk, tmp_path_factory):
     with demo_app(tmp_path_factory) as app, served(app) as address:
         open_start_page(desk, address)
         click(desk, "Work an inbox")
+        expect(desk.locator("[data-inbox-pane] .outcome .btn")).to_be_in_viewport(ratio=1)
+        desk.goto(desk.locator("[data-row-link]").first.evaluate("link => link.href"))
+        assert_buttons_in_view(desk, "en")
+        click(desk, "ไทย")
+        assert_buttons_in_view(desk, "th")
+        desk.locator("[data-answer=invitations] .answer-change a").click()
+        expect(desk.locator("[data-entry-table]")).to_be_visible()
+        assert_buttons_in_view(desk, "th")
+        desk.set_viewport_size({"width": 360, "height": 740})
+        assert desk.locator("[data-one-line]").evaluate_all(CUT_OFF) == []
+        desk.set_viewport_size({"width": 1280, "height": 800})
+        click(desk, "English")
+        click(desk, "My work", "link")
         complete_first_task(desk)
         switch_to(desk, "Governor")
         with desk.expect_navigation():

@@ -241,6 +241,12 @@ class BoundForm:
                 name = row_labels.get(id(control), control.field.label if is_unnamed else "")
                 yield control, f"{name}: {control.error}" if name else control.error
 
+    def errors_in(self, answer: Control) -> list[FormError]:
+        """Return the errors of one field, list or widget, without the questions about it."""
+        html_ids = {control.first_input_id for control in answer.walk()}
+        html_ids.update(html_id for html_id, _message in (answer.widget.entries if answer.widget else ()))
+        return [error for error in self.errors if error.html_id in html_ids and not error.asked]
+
     @property
     def confirmation_id(self) -> str:
         """The HTML ID of the checkbox with which the user confirms the questioned answers."""

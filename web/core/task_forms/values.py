@@ -108,6 +108,8 @@ def _first_input(raw: RawInputs, name: str) -> str:
 def _read_text(field_input: FieldInput) -> object:
     field = field_input.field
     typed = _first_input(field_input.raw, field.name)
+    if field.scope and field.type is FieldType.TEXTFIELD:
+        typed = " ".join(typed.splitlines())  # A table shows it in a box that wraps, and so accepts line breaks.
     text = typed if field.text_kind == "password" else clean_text(typed)
     if not text:
         return None

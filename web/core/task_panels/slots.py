@@ -116,6 +116,12 @@ class Slots:
         request = next((fact for fact in self.facts if fact.has_answers), None)
         return [fact for fact in self.facts if fact is request or _SUBJECT_CODE.fullmatch(fact.code)]
 
+    def says_returned(self, task_id: str) -> bool:
+        """Return whether the request's state, or a concern with the code `returned`, tells of a return."""
+        if self.request_view:
+            return bool(self.request_view.is_returned_to(task_id))
+        return any(concern.code == "returned" for concern in self.concerns)
+
     def fact(self, code: str, url: str = "", *, label: str = "", essential: bool = False, caller: Body) -> str:
         """Add a line that the person must know. Of several facts with one code, the first is kept.
 

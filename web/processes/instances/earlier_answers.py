@@ -22,7 +22,7 @@ from saanphaen.web.core.composition import Reading, directory
 from saanphaen.web.core.display.instance_labels import element_names
 from saanphaen.web.core.permissions.partner_masking import is_partner_by_key
 from saanphaen.web.core.task_panels.slots import Contribution
-from saanphaen.web.core.text.labels import history_entry_label
+from saanphaen.web.core.text.labels import history_entry_label, shown_reason
 from saanphaen.web.processes.repairs.values import InstanceValues
 from saanphaen.web.processes.tasks.form_drafts.renamed_answers import answers_in_version
 from saanphaen.web.processes.text.expressions.instance_data import (
@@ -134,6 +134,7 @@ def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
         "changes": list(_changed_answers(process, task, shown, known_values)),
         "is_cut": len(history) > MAX_ENTRIES_SHOWN,
         "is_returned": is_returned,
+        "reason": shown_reason(last.details.get("comment")) if is_returned else "",
     }
     title = _("Answers from earlier steps")
     if is_returned:

@@ -69,6 +69,10 @@ class RequestView:
         )
         return [task for task in offered if can_work_on(self._read, task, actor)]
 
+    def is_returned_to(self, task_id: str) -> bool:
+        """Return whether an open task has to answer a return."""
+        return task_id in self._record.returns_to_correct
+
     @lazy_property
     def _holders(self) -> dict[str, str]:
         return describe_task_holders(self._read, self._record.open_tasks)

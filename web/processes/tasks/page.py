@@ -34,6 +34,7 @@ from saanphaen.web.core.permissions.partner_masking import hidden_office_label, 
 from saanphaen.web.core.permissions.visibility import visibility_of_user
 from saanphaen.web.core.task_forms import BoundForm, FormSchemaError, Option
 from saanphaen.web.core.task_forms.record_search import Lookup
+from saanphaen.web.core.task_forms.summary import SummaryLine, summarise
 from saanphaen.web.core.task_panels.registry import TaskSubject
 from saanphaen.web.core.task_panels.slots import Contribution, Slots, TaskDocument, fill_slots
 from saanphaen.web.core.users.current_user import Capacity, SignedIn
@@ -60,6 +61,7 @@ from saanphaen.web.processes.tasks.page_sections.other_signers import (
     own_work_elsewhere,
     own_work_warning,
 )
+from saanphaen.web.processes.tasks.page_sections.panel_answers import keys_answered_before
 from saanphaen.web.processes.tasks.page_sections.recorded_decisions import RecordedInTask, decisions_recorded_by
 from saanphaen.web.processes.tasks.page_sections.required_files import (
     EditionCheck,
@@ -128,6 +130,7 @@ class TaskPageView:
         self.back = back  # the list from which the task was opened
         self.back_fields = back_fields(back)
         self.slots = Slots()
+        self.wants_whole_form = False  # The user has asked for it instead of the summary of a returned form.
         self.withdrawal: WithdrawalOffer | None = None  # A view finds it beforehand, since that needs a trial.
         # The views set the next five attributes after a submission that did not complete the task. This one is the
         # submitted page's merge base, which lacks another window's changes.
@@ -288,10 +291,33 @@ class TaskPageView:
         """The document around which the page is arranged, while the task is open."""
         return self.slots.document if self.is_open and self.form and not self.slots.request_view else None
 
+    @lazy_property
+    def is_returned(self) -> bool:
+        """Whether the user corrects a form that was sent and came back. The slots must have been filled."""
+        has_reason = self.slots.says_returned(self.task.id)
+        return has_reason and self.can_act and bool(keys_answered_before(self._read, self.task))
+
+    @lazy_property
+    def returned_answers(self) -> list[SummaryLine]:
+        """The checked answers of a returned form."""
+        form = read_form_or_none(self._read, self.task) if self.is_returned else None
+        if form is None or self.form is None:
+            return []
+        return summarise(form, composition().panels.variables(self._read, self.task), self.form)
+
+    @lazy_property
+    def shows_summary(self) -> bool:
+        """Whether a returned form opens as a summary. It needs answers, and all of them must be valid."""
+        has_other_layout = self.slots.document or self.slots.form_fold or self.slots.replaces_form
+        if self.wants_whole_form or self._bound or self._preselected_records or has_other_layout:
+            return False
+        lines = self.returned_answers
+        return any(line.texts and line.can_change for line in lines) and not any(line.is_wrong for line in lines)
+
     @property
     def is_compact(self) -> bool:
         """Whether the page must fit on one screen, so that the task's holder, number and links follow the work."""
-        return self.can_act and self.document is not None
+        return self.can_act and (self.document is not None or self.shows_summary)
 
     @property
     def explained_choices(self) -> list[Option]:

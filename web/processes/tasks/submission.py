@@ -21,6 +21,10 @@ class TaskSubmission(Action):
     is_from_page = Button(name="check_answers")
     goes_back = Button(name=GO_BACK)
     is_from_reason_page = Button(name="reason_asked")
+    # A returned form is sent from its summary, from the page that changes one field, or from the whole form.
+    is_from_summary = Button(name="from_summary")
+    changed_field = Parameter(int)
+    is_from_whole_form = Button(name="from_whole_form")
     attaches = Button(name="attach_file")  # The user only saves the chosen files with the draft.
     has_omission_reason = Button(name=f"v:{OMISSION_REASON}")
     shown = Code()  # identifies the plan editions that the page displayed

@@ -22,7 +22,7 @@ from saanphaen.engine import (
     TaskNotFound,
 )
 from saanphaen.web.core.composition import Reading, composition, directory, present_user, reading, unit_of_work
-from saanphaen.web.core.inputs import Code
+from saanphaen.web.core.inputs import Code, Parameter
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.approvals import waiting_change_requests, waiting_proposals, waiting_repairs
@@ -83,6 +83,8 @@ class TaskQuery(ListQuery):
 
     detail = Code()
     edition = Code(limit=20)
+    change = Parameter(int)  # The index of the one field of a returned form that the user changes.
+    form = Code()  # "whole" shows a returned form instead of its summary.
 
 
 @blueprint.get("/")
@@ -206,7 +208,8 @@ def show(task_id: str) -> str:
     with reading() as read:
         page = build_page(read, present_user(), task, back=query.list_parameters(), chosen=chosen, opened=opened)
         page.withdrawal = withdrawal
-        return _render_task(read, page)
+        page.wants_whole_form = query.form == "whole" or detail == "all"
+        return _render_change(page, query.change) or _render_task(read, page)
 
 
 @blueprint.post("/tasks/<task_id>/claim")
@@ -258,6 +261,16 @@ def _build_task_pane(
     page = build_page(read, current_user, task, back={"pane": "1", **criteria.query()})
     page.withdrawal = withdrawal
     return page
+
+
+def _render_change(page: TaskPageView, field_index: int | None) -> str | None:
+    """Render the page that changes one answer, or return None if the form has no such answer."""
+    lines = page.returned_answers if field_index is not None else ()
+    line = next((line for line in lines if line.control.field.index == field_index and line.can_change), None)
+    if line is None:
+        return None
+    line.control.error = line.error if line.texts else ""  # An empty field is asked for, and is no mistake yet.
+    return render_template("tasks/change.html", page=page, task=page.task, control=line.control, is_refused=False)
 
 
 def _render_task(read: Reading, page: TaskPageView) -> str:

@@ -1,5 +1,5 @@
 // Editable tables in forms. Enter and the arrow keys move between rows, and an empty row is kept at the end.
-import { addRow, INPUTS } from "./lists.js";
+import { addRow, INPUTS, LONG_TEXT } from "./lists.js";
 
 export function startEntryTables() {
   document.addEventListener("keydown", (event) => {
@@ -57,7 +57,7 @@ function ensureEmptyRow(row) {
 // is at its edge.
 function rowOffsetForKey({ key, target, ctrlKey, metaKey }) {
   if (!target.matches(INPUTS)) return 0;
-  const isTextarea = target.matches("textarea");
+  const isTextarea = target.matches(LONG_TEXT);
   if (key === "Enter") return isTextarea && !ctrlKey && !metaKey ? 0 : 1;
   if (target.matches("select") || ctrlKey || metaKey) return 0;
   if (key === "ArrowDown") return !isTextarea || target.selectionStart === target.value.length ? 1 : 0;

@@ -3,6 +3,7 @@
 import { copiedTable, copiedText } from "./copied-table.js";
 
 export const INPUTS = "input:not([type=hidden]), select, textarea";
+export const LONG_TEXT = "textarea:not([data-one-line])"; // the other is a short text that wraps in its cell
 const ROW_ID_PLACEHOLDER = "__row__";
 
 export function startLists() {
@@ -19,7 +20,7 @@ export function startLists() {
 }
 
 function pasteText(event) {
-  const text = !event.defaultPrevented && event.target.matches?.("textarea:not([data-paste] *)") && event.clipboardData && copiedText(event.clipboardData);
+  const text = !event.defaultPrevented && event.target.matches?.(`${LONG_TEXT}:not([data-paste] *)`) && event.clipboardData && copiedText(event.clipboardData);
   if (text && document.execCommand("insertText", false, text)) event.preventDefault(); // Ctrl+Z can undo this
 }
 
@@ -32,7 +33,7 @@ function pasteLines(event) {
   const text = table || plain;
   // Paragraphs and numbered lists are one long text; only a table leaves the cell.
   const isCells = table || (inCell && !event.clipboardData.getData("text/html") && /[^\s.)•-]\t/.test(plain));
-  if (event.target.matches("textarea") ? !isCells || !(inCell || pasteBox.contains(event.target)) : !/[\t\n]/.test(text.trim())) return;
+  if (event.target.matches(LONG_TEXT) ? !isCells || !(inCell || pasteBox.contains(event.target)) : !/[\t\n]/.test(text.trim())) return;
   event.preventDefault();
   pasteBox.open = true;
   const positionInput = pasteBox.querySelector("[data-pasted-at]");

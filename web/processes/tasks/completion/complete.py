@@ -24,7 +24,9 @@ from saanphaen.web.core.http.request_limits import takes_files, takes_long_form
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.task_forms.summary import hidden_inputs
 from saanphaen.web.core.text import labels
+from saanphaen.web.processes.tasks.completion.change_answer import save_changed_answer
 from saanphaen.web.processes.tasks.completion.check_answers import ask_for_confirmation, complete_if_confirmed
 from saanphaen.web.processes.tasks.completion.confirmation import (
     MAX_OPEN_TASKS_READ,
@@ -57,6 +59,7 @@ from saanphaen.workflows.processes.tasks.drafts import prefetch_drafts
 _TASK_ID: Final = re.compile(r"[0-9]{1,18}")
 
 blueprint.add_app_template_global(is_irreversible)
+blueprint.add_app_template_global(hidden_inputs)
 
 
 def _prefetch_task(read: Reading, task_id: str) -> None:
@@ -84,8 +87,17 @@ def complete(task_id: str) -> ResponseReturnValue:
 
 def _handle(submitted: SubmittedForm) -> ResponseReturnValue:
     # A valid form goes on even if its task has ended, because it may repeat the submission that completed it.
-    if submitted.task.ended_at and (submitted.needs_review or submitted.only_saves or submitted.has_errors):
+    is_change = TaskSubmission().changed_field is not None
+    if submitted.task.ended_at and (
+        is_change or submitted.needs_review or submitted.only_saves or submitted.has_errors
+    ):
         return show_lost_race(submitted.task.id)
+    if is_change:  # A migration may have removed the form, but saving an answer never completes a task.
+        return save_changed_answer(submitted, submitted.bound) if submitted.bound else save_form(submitted)
+    return _handle_whole_form(submitted)
+
+
+def _handle_whole_form(submitted: SubmittedForm) -> ResponseReturnValue:
     if submitted.form and TaskSubmission().draft_keep == "take":
         return adopt_draft(submitted.task, submitted.form)
     if submitted.form and submitted.needs_review:

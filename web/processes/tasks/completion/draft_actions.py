@@ -28,7 +28,7 @@ from saanphaen.web.processes.tasks.form_drafts.others_drafts import answers_to_a
 from saanphaen.web.processes.tasks.form_drafts.rows import identify_answered_rows
 from saanphaen.web.processes.tasks.form_loading import read_form
 from saanphaen.web.processes.tasks.page import TaskPageView, build_page
-from saanphaen.web.processes.tasks.return_url import list_from_form, redirect_to_task
+from saanphaen.web.processes.tasks.return_url import list_from_form, redirect_to_full_page, redirect_to_task
 from saanphaen.web.processes.tasks.submission import TaskSubmission
 from saanphaen.workflows.processes.claiming import can_work_on, claim_for_work
 from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers
@@ -38,7 +38,10 @@ from saanphaen.workflows.processes.tasks.drafts import DraftTooLarge, StaleDraft
 def save_form(submitted: SubmittedForm) -> ResponseReturnValue:
     """Save the draft after the user has attached a file or left the confirmation page, and show the form again."""
     version = save_input(submitted)
-    if TaskSubmission().attaches:
+    sent = TaskSubmission()
+    if sent.attaches and sent.is_from_whole_form:
+        return redirect_to_full_page(submitted.task.id, form="whole")
+    if sent.attaches or sent.is_from_summary:
         return redirect_to_task(submitted.task.id)
     with reading() as read:
         return render_task_page(read, rebuild_page(read, submitted.task.id, submitted.bound, version))
@@ -50,7 +53,7 @@ def adopt_draft(task: Task, form: TaskForm) -> ResponseReturnValue:
         may_work = can_work_on(read, task, current_user.actor)
         answers = answers_to_adopt(read, task, form, current_user.person_id) if may_work else None
     if answers is not None:
-        _claim_and_save(task.id, answers, 0, force=True)
+        claim_and_save(task.id, answers, 0, force=True)
     return redirect_to_task(task.id, tab=TaskList.TO_DO)
 
 
@@ -70,7 +73,7 @@ def review_merge(submitted: SubmittedForm) -> ResponseReturnValue:
             ]
             return render_task_page(read, page, merge), status
     answers = merge.merged_answers if merge else submitted.answers
-    version = _claim_and_save(submitted.task.id, {**submitted.removed_inputs, **answers}, submitted.draft_version)
+    version = claim_and_save(submitted.task.id, {**submitted.removed_inputs, **answers}, submitted.draft_version)
     with reading() as read:
         page = _page_with_answers(read, submitted.task.id, answers, version)
         if TaskSubmission().draft_keep is None:
@@ -82,8 +85,8 @@ def save_input(submitted: SubmittedForm) -> int:
     """Claim the task, save the submitted form as its draft, and return the page's new draft version."""
     bound = submitted.bound
     if bound and (answers := {**submitted.removed_inputs, **(bound.typed or {})}):
-        return _claim_and_save(submitted.task.id, answers, submitted.draft_version, identify_answered_rows(bound))
-    return _claim_and_save(submitted.task.id, None, submitted.draft_version)
+        return claim_and_save(submitted.task.id, answers, submitted.draft_version, identify_answered_rows(bound))
+    return claim_and_save(submitted.task.id, None, submitted.draft_version)
 
 
 def rebuild_page(read: Reading, task_id: str, bound: BoundForm | None, version: int) -> TaskPageView:
@@ -116,7 +119,7 @@ def _page_with_answers(read: Reading, task_id: str, answers: DraftAnswers, versi
     return rebuild_page(read, task_id, bound, version)
 
 
-def _claim_and_save(
+def claim_and_save(
     task_id: str, answers: DraftAnswers | None, version: int, rows: DraftAnswers | None = None, *, force: bool = False
 ) -> int:
     """Claim a task and save its draft in one transaction. Return the page's new draft version.

@@ -80,7 +80,7 @@ def _without_margins(png: bytes) -> bytes:
             return _UNREADABLE
         page = image.convert("RGB")
     # The middle always stays, so that a page with one line is not magnified.
-    middle = (page.width // 5, page.height // 6, page.width * 4 // 5, page.height // 2)
+    middle = (page.width // 5, page.height // 6, page.width * 4 // 5, page.height * 3 // 5)
     left, top, right, bottom = zip(middle, ImageOps.invert(page).getbbox() or middle, strict=True)
     framed = ImageOps.expand(page.crop((min(left), min(top), max(right), max(bottom))), _MARGIN_PIXELS, "white")
     framed.quantize(_COLOURS, Image.Quantize.MAXCOVERAGE).save(file := io.BytesIO(), "PNG")

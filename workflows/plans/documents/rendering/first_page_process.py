@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 import sys
-from typing import Final
+from typing import Any, Final
 
 _SOURCE: Final = b"""#set page(width: auto, height: auto, margin: 0pt)
 #image("document.pdf", width: 1400pt)"""
@@ -21,8 +21,8 @@ def main(folder: str) -> None:
     import typst
 
     fonts = typst.Fonts(include_system_fonts=False, include_embedded_fonts=False)
-    picture = typst.compile(_SOURCE, root=folder, font_paths=fonts, format="png", ppi=_POINTS_PER_INCH)
-    sys.stdout.buffer.writelines(picture if isinstance(picture, list) else [picture])
+    compiler: Any = typst.Compiler(root=folder, font_paths=fonts)
+    sys.stdout.buffer.write(compiler.compile(_SOURCE, format="png", ppi=_POINTS_PER_INCH))
 
 
 if __name__ == "__main__":
