@@ -18,8 +18,10 @@ from tests.support.budget.ledger import PROJECTS, funded_year
 from tests.support.budget.progress_files import FAIR, FIRST, WEIR, fair, imported, sheet, submit, upload, weir
 from tests.support.budget.proposals import register_plan
 from tests.support.budget.spending import import_report
+from tests.support.imports.account import OPEN, send_account
 from tests.support.imports.list_files import workbook
 from tests.support.imports.project_lists import QUESTION, send_sheet_form
+from tests.support.pages.page_text import find_elements
 
 
 @pytest.fixture
@@ -148,7 +150,7 @@ def test_a_list_without_ranks_explains_y2_and_is_ranked_in_its_order(office):
     title = ["บัญชีโครงการ ปีงบประมาณ พ.ศ. 2569"]
     url = upload(office, [title, head, [1, WEIR, 2_000_000, "Y1", "N-01", "✓"], [2, FAIR, 500_000, "Y2", "N-02"]])
     page = html.fromstring(office.client.get(url).text)
-    labels = page.xpath("string(//thead)")
+    labels = page.xpath("string(//*[@id='sheet']//thead)")
     assert "รหัสโครงการ" in labels
     assert "ไม่นำเข้า" not in labels
     assert "500,000" in page.xpath("string(//*[@data-unfunded])")
@@ -307,7 +309,9 @@ def test_a_doubtful_amount_is_asked_about_after_another_answer(office):
 def test_an_unclear_amount_takes_an_offered_or_a_typed_answer(office, typed, paid):
     url = upload(office, paid_rows(2569, "236.000"))
 
-    answer(office, url, other=typed)
+    page = office.client.get(url)
+    (name,) = find_elements(page, f"{OPEN}//input[@type='text']/@name")
+    send_account(office.client, page, imports=False, **{name: typed})
 
     assert submit(office, url) == 303
     assert money(office)[-1] == 290_800 + paid

@@ -62,6 +62,9 @@ def test_files_are_imported_together_unless_they_change_a_value_or_have_a_questi
     planner = product.browser(PLANNER)
     page = upload(planner, HOTELS, HOTELS.replace("130", "131"), HOTELS.replace("โรงแรม", "วัด"), UNNAMED, "")
     assert "4.csv" in page.text
+    assert "ready" not in html.fromstring(page.text).xpath("//@data-file"), "nobody has confirmed the layout"
+    planner.post(*form_of(planner.get("/imports/1")))
+    page = planner.get(html.fromstring(page.text).xpath("//form[@data-import]/@action")[0])
     after = planner.get(planner.post(*form_of(page)).location)
     assert html.fromstring(after.text).xpath("//@data-file") == ["preview", "preview", "applied", "applied"]
     other_tab = form_of(page, form_token="another drawing")

@@ -10,6 +10,7 @@ from saanphaen.web.cli.importing.read import command
 from saanphaen.workflows.data.imports import reading
 from saanphaen.workflows.data.imports.exporting import exported_rows
 from tests.support.data.statistics import form_of, imported, upload
+from tests.support.imports.account import send_account
 from tests.support.organization.demo_people import PLANNER
 from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.product import Product
@@ -38,7 +39,7 @@ def sentences(page):
 
 
 def question(page):
-    return texts_at_xpath(page, "//@data-sheet-question")
+    return texts_at_xpath(page, "//@data-sheet-question | //@data-account-question")
 
 
 def correct(user, url, form="data-examples", **choices):
@@ -172,7 +173,7 @@ def test_figures_far_from_the_stored_ones_are_a_question(product):
     assert question(planner.get(other)) == ["stored_figures"]
     planner.post(*form_of(correct(planner, other, subject="ข้าว")))
     assert lampang(product) == {("ผลผลิต", "2024"): 1234, ("ผลผลิต (ข้าว)", "2024"): 5000}
-    planner.post(*form_of(correct(planner, revised, "data-sheet-question", stored_figures="accept")))
+    planner.post(*form_of(send_account(planner, planner.get(revised), {"stored_figures": "accept"}, imports=False)))
     assert lampang(product)["ผลผลิต", "2024"] == 5000
 
 
@@ -234,7 +235,7 @@ def test_a_new_measure_is_renamed_in_place_and_its_name_is_not_remembered(produc
         changes = {f"choice:measure_{aspect}:ผลผลิต": text for aspect, text in typed.items()}
         return planner.post(*form_of(page, **shown | changes))
 
-    assert texts_at_xpath(planner.get(url), "//*[@data-measures]/details[@open]//input/@value") == ["ผลผลิต", "ตัน"]
+    assert texts_at_xpath(planner.get(url), "//details[@data-measures][@open]//input/@value") == ["ผลผลิต", "ตัน"]
     assert submit(name="none").status_code == 422
     submit(name="ผลผลิตข้าว", unit="เกวียน")
     assert lampang(product) == {}

@@ -33,7 +33,7 @@ def test_the_printed_option_answers_the_question(run):
     assert f"{answer}  Million baht" in run().stdout
 
     assert questions(run("--json", *shlex.split(answer))) == []
-    assert "The file says 4,000,000 baht; we read 2" in run(*shlex.split(answer)).stdout
+    assert "We read 2 projects and 4,000,000 baht." in run(*shlex.split(answer)).stdout
 
 
 def test_a_refusal_asks_for_the_missing_column(run):
