@@ -114,6 +114,7 @@ class AccountForm:
 
     fields: ChoiceFields
     standing: LayoutStanding
+    further_meanings: Sequence[str] = ()
     is_requested: bool = False
     """Whether the user has asked to change a known layout."""
 
@@ -235,6 +236,10 @@ class AccountForm:
         question = self._questions.get(choices[0].key)
         choice = question.choice if question else choices[0]
         field = self.fields.field_for(choice)
+        if choice.aspect is Aspect.COLUMN:
+            further = {value: value_label(choice.aspect, value, self.fields.kind) for value in self.further_meanings}
+            field = replace(field, options={**field.options, **further})
+            meanings = [value for value in (*meanings, *further) if value in field.options]
         entries = self.fields.submitted.entries if self.fields.submitted else {}
         entry = entries.get(ANSWER_PREFIX + choice.key, self._proposal(choice))
         return AccountControl(
@@ -270,8 +275,7 @@ class AccountForm:
         question = self._questions.get(choice.key)
         if choice.aspect is Aspect.COLUMN:
             proposed = [value for value, _label, _result in self.fields.likely_answers(question)] if question else []
-            suitable = [value for value in meanings if value in self.fields.field_for(choice).options]
-            values = [*(value for value in (*proposed, *suitable, choice.value) if value != IGNORE), IGNORE]
+            values = [*(value for value in (*proposed, *meanings, choice.value) if value != IGNORE), IGNORE]
         elif question:
             return self.fields.likely_answers(question)
         else:

@@ -66,17 +66,19 @@ def _answer(importer: TableImporter, import_id: int, sheet: SheetPreview, entrie
         return AccountOutcome(is_held=True, entries=entries, errors=errors | check_errors)
     if not (meanings or verdicts):
         return AccountOutcome(is_held=True, errors=_unanswered(sheet.interpretation, sheet.interpretation))
+    kinds = importer.kinds_by_meaning
+    kind = next((kinds[value] for value in meanings.values() if value in kinds), sheet.kind)
     try:
         with reading() as read:
             stored = importer.find(read, import_id)
             require_preview(stored, revision)
             choices = merge_choices(sheet, meanings)
-            parsed = flow.read_again(read, importer, stored, choices) if meanings else None
+            parsed = flow.read_again(read, importer, stored, choices, kind=kind) if meanings else None
             if parsed:  # A verdict on a figure holds only while the question is the one that the user saw.
                 verdicts = _still_asked(verdicts, sheet.interpretation, parsed.interpretation)
             if verdicts or parsed is None:
                 choices = merge_choices(sheet, meanings | verdicts)
-                parsed = flow.read_again(read, importer, stored, choices)
+                parsed = flow.read_again(read, importer, stored, choices, kind=kind)
     except flow.ReadingRefused as refused:
         return AccountOutcome(is_held=True, entries=entries, errors={next(iter(meanings | verdicts)): refused.args[0]})
 

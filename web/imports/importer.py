@@ -187,6 +187,8 @@ class TableImporter(Importer):
     """The code of the province or cluster whose areas the preview offers."""
     table_kinds: ClassVar[Mapping[str, LazyString]] = {}
     """The labels of the kinds of table, if the user can choose between several."""
+    kinds_by_meaning: ClassVar[Mapping[str, str]] = {}
+    """The meanings that only one of these kinds has. Giving one to a column reads the file as that kind."""
     has_account: ClassVar[bool] = False
     """Whether the preview's form holds the account of the file's numbers. The importer then implements `outlook`."""
     templates: ClassVar[Sequence[Sequence[str]]] = ()

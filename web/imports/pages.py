@@ -124,6 +124,7 @@ def build_sheet_preview(read: Reading, importer: Importer, stored: StoredImport)
         opened=source,
         interpretation=interpretation,
         standing=standing,
+        further_meanings=tuple(importer.kinds_by_meaning),
         submitted=submitted if answered.entries or answered.errors else None,
         choices=choices_of(stored),
         kind=stored.table_kind,

@@ -101,13 +101,15 @@ class SheetPreview:
 
     standing: LayoutStanding | None = None
     """What the office has confirmed of the file, if its preview has an account."""
+    further_meanings: Sequence[str] = ()
+    """The meanings of columns that the account offers although they belong to another kind of table."""
 
     @cached_property
     def account(self) -> AccountForm | None:
         """The account of the file's numbers, unless another question or a correction comes first."""
         if self.standing is None or self.question or self.is_editing:
             return None
-        return AccountForm(self.fields, self.standing, is_requested=SheetQuery().shows_account)
+        return AccountForm(self.fields, self.standing, self.further_meanings, is_requested=SheetQuery().shows_account)
 
     @property
     def withholds_amounts(self) -> bool:

@@ -22,9 +22,13 @@ def test_several_files_are_imported(site, phone):
     files = [{"name": f"table-{n}.csv", "mimeType": "text/csv", "buffer": one.encode()} for n, one in enumerate(tables)]
     phone.locator("#file").set_input_files(files)
     button.click()
-    expect(phone.locator("[data-file=ready]")).to_have_count(2)
+    overview = phone.url
+    expect(phone.locator("[data-file=ready]")).to_have_count(0)
     assert flaws(phone) == []
+    phone.get_by_role("link", name="table-0.csv").click()
     button.click()
+    expect(phone.locator("[data-imported]")).to_be_visible()
+    phone.goto(overview)
     expect(phone.locator("[data-file=applied]")).to_have_count(1)
 
     phone.get_by_role("link", name="table-1.csv").click()

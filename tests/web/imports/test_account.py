@@ -5,7 +5,9 @@ from contextlib import closing
 import pytest
 
 from saanphaen.workflows.budget.monitoring.progress_sheet.matching import RowTargets
+from tests.support.budget import budget_pages
 from tests.support.budget.action_plans import ActionOffice
+from tests.support.budget.budget_pages import planner_with_year
 from tests.support.budget.progress_files import FAIR, WEIR, upload
 from tests.support.imports.account import ACCOUNT, import_button, is_known, open_reasons, selected, send_account
 from tests.support.pages.page_text import find_elements, texts_at
@@ -65,7 +67,7 @@ def test_a_missing_answer_stops_the_import_and_keeps_the_other_entries(office):
     assert is_imported(send_account(office.client, page, CONTRACTS))
 
 
-def test_an_answer_that_makes_a_figure_unusual_stops_the_import(office):
+def test_payments_under_an_unknown_heading_make_a_progress_sheet_whose_doubts_stop_the_import(office):
     page = preview(office, ["โครงการ", "งบประมาณ", "ก้อนที่สอง"], [WEIR, 900_000, 2_100_000], [FAIR, 500_000, 40_000])
 
     page = send_account(office.client, page, {"column:C": "paid"})
@@ -84,6 +86,20 @@ def test_a_known_layout_can_be_changed_and_a_stale_form_changes_nothing(office):
     assert selected(changed)["column:D"] == selected(stale)["column:D"] == "ignore"
     assert is_imported(send_account(office.client, changed, form_token="the first tab"))
     assert "ก้อนที่สอง (1,340,000)" in texts_at(preview(office, paid=1), "//dd")
+
+
+def test_a_new_question_stops_a_budget_file_and_keeps_its_details(office):
+    browser = planner_with_year(office, act=False)
+    rows = [("รายการ", "จำนวนเงิน (บาท)", "ก้อนที่สอง"), (WEIR, 4_000_000, 3.5), (FAIR, 800_000, 0.7)]
+    url = budget_pages.upload(browser, "bill", rows).location
+    page = browser.get(url)
+    details = {"v:reference": "นร 0716/12", "v:as_of:day": "1", "v:as_of:month": "9", "v:as_of:year": "2569"}
+    answers = {"column:B": "ignore", "column:C": selected(page)["column:B"]}
+
+    stopped = send_account(browser, page, answers, **details)
+
+    assert (stopped.status_code, open_reasons(stopped)) == (422, ["amounts_too_small"])
+    assert details.items() <= dict(find_elements(browser.get(url), ACCOUNT)[0].form_values()).items()
 
 
 def test_our_own_prefilled_sheet_is_known(office):

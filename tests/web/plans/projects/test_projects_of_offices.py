@@ -103,7 +103,8 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     address = upload(office, workbook(("ชุดโครงการ", *HEADS[:4], "ตัวชี้วัด"), *rows)).location
     for page in (office.get(address), take(office, address)):
         assert not texts_at(page, "//*[@data-lacking]")
-        assert ("1 โครงการ" in texts_at(page, "//*[@data-without-set]")[0], "ไม่นำเข้า" in page.text) == (True, False)
+        assert "1 โครงการ" in texts_at(page, "//*[@data-without-set]")[0]
+        assert not texts_at(page, "//*[not(self::option)][contains(text(), 'ไม่นำเข้า')]")
     assert (texts_at(page, "//*[@data-done]/*"), texts_at(page, "//*[@id='back']")) == (["เพิ่มใหม่ 2"], [])
     assert texts_at(page, "//*[@data-total]") == ["ขณะนี้หน่วยงานของท่านและส่วนที่ได้รับมอบหมายมี 5 โครงการ รวม 2,200,000 บาท"]
     figures = workbook(("ตัวชี้วัด", "2568", "2569"), ("แหล่งน้ำ", 3, 4), ("รายได้", 5, 6), ("ใหม่", 7, 8))
