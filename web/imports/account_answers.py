@@ -10,11 +10,11 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from flask import request
 from flask_babel import gettext as _
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.inputs import Action, ByKey
 from saanphaen.web.imports import flow
 from saanphaen.web.imports.importer import AccountOutcome, TableImporter
 from saanphaen.web.imports.pages import build_sheet_preview
@@ -29,14 +29,16 @@ if TYPE_CHECKING:
     from saanphaen.web.imports.sheet import SheetPreview
 
 
+class AccountEntries(Action):
+    """The entries of the account's controls, whose names begin with `ANSWER_PREFIX` or `OTHER_ANSWER_PREFIX`."""
+
+    entries = ByKey("account")
+
+
 def answer_account(importer: TableImporter, import_id: int) -> None:
     """Store the answers that the preview's form carries, and set `importer.answered` for `flow.apply`."""
-    from saanphaen.web.imports.account import ANSWER_PREFIX, OTHER_ANSWER_PREFIX
-
     action = flow.PreviewAction()
-    entries = {
-        name: text for name, text in request.form.items() if name.startswith((ANSWER_PREFIX, OTHER_ANSWER_PREFIX))
-    }
+    entries = {AccountEntries.entries.prefix + rest: text for rest, text in AccountEntries().entries.items()}
     with reading() as read:
         stored = importer.find(read, import_id)
         is_current = stored.is_preview and stored.revision == action.revision  # `flow.apply` refuses any other form.

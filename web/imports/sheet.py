@@ -155,7 +155,7 @@ class SheetPreview:
     def shows_cells(self) -> bool:
         """Whether the sheet is unfolded. An account stands in for it, but other previews show it after any doubt."""
         if self.account:
-            return any(name != SheetQuery.shows_account.name for name in request.args)
+            return bool(request.query_string) and not SheetQuery().shows_account
         has_doubts = self.question or self.rejected or self.differences
         return bool(has_doubts or self.choices or self.submitted or self.is_editing or SheetQuery().window())
 

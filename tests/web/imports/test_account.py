@@ -81,7 +81,7 @@ def test_a_known_layout_can_be_changed_and_a_stale_form_changes_nothing(office):
     whole = office.client.get(find_elements(known, f"{ACCOUNT}//a[.='Change']/@href")[0])
 
     changed = send_account(office.client, whole, {"column:D": "ignore"}, imports=False)
-    stale = send_account(office.client, whole, {"column:D": "unpaid"}, form_token="another tab")
+    stale = send_account(office.client, whole, {"column:D": "open_orders"}, form_token="another tab")
 
     assert selected(changed)["column:D"] == selected(stale)["column:D"] == "ignore"
     assert is_imported(send_account(office.client, changed, form_token="the first tab"))
@@ -93,7 +93,7 @@ def test_a_new_question_stops_a_budget_file_and_keeps_its_details(office):
     rows = [("รายการ", "จำนวนเงิน (บาท)", "ก้อนที่สอง"), (WEIR, 4_000_000, 3.5), (FAIR, 800_000, 0.7)]
     url = budget_pages.upload(browser, "bill", rows).location
     page = browser.get(url)
-    details = {"v:reference": "นร 0716/12", "v:as_of:day": "1", "v:as_of:month": "9", "v:as_of:year": "2569"}
+    details = {"v:reference": "นร 0716/12", "v:as_of:day": "1", "v:as_of:month": "9", "v:as_of:year": "2026"}
     answers = {"column:B": "ignore", "column:C": selected(page)["column:B"]}
 
     stopped = send_account(browser, page, answers, **details)

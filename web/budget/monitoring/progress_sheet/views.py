@@ -113,7 +113,7 @@ class SheetImporter(TableImporter):
     title = _l("Import a progress sheet")
     outdated_message = _l("Nothing was imported. Check the rows below and try again.")
     # A sheet whose headings of spending are all unknown is first taken for a project list.
-    kinds_by_meaning: ClassVar[Mapping[str, str]] = dict.fromkeys(("committed", "unpaid", "paid"), "progress")
+    kinds_by_meaning: ClassVar[Mapping[str, str]] = dict.fromkeys(("committed", "open_orders", "paid"), "progress")
     has_account = True
     templates = (PREFILLED_HEADINGS,)
     table_kinds: ClassVar[Mapping[str, LazyString]] = {
