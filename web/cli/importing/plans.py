@@ -242,6 +242,8 @@ def _to_cli_error(error: DomainError) -> click.ClickException:
     from saanphaen.workflows.imports.errors import QuestionsOpen
 
     field = str(error.facts.get("field", ""))
+    from saanphaen.web.core.text.imports.doubts import doubt_lines
+
     earlier = error.facts.get("registered")
     questions = error.questions if isinstance(error, QuestionsOpen) else ()
     for question in questions:
@@ -249,7 +251,11 @@ def _to_cli_error(error: DomainError) -> click.ClickException:
         choice = question.choice
         if field == "indicators":
             answers = (shlex.quote(f"{choice.key}={value}") for value in choice.options or [choice.value])
-            lines = [lines[0], *(f"  --choose-indicators {answer}" for answer in answers)]
+            lines = [
+                lines[0],
+                *(f"  - {row}" for row in doubt_lines(question.findings)),
+                *(f"  --choose-indicators {answer}" for answer in answers),
+            ]
         click.echo("\n".join(lines), err=True)
     option = f"--{field.replace('_', '-')}: " if field else ""
     message = describe_registration_error(error) if "file_name" in error.facts else error.message
