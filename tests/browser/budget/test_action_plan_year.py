@@ -10,8 +10,10 @@ from playwright.sync_api import expect
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
 from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.core.calendar import day_of
 from tests.support.budget.action_plans import MEETING, ActionOffice
 from tests.support.budget.proposals import WEIR, register_plan
+from tests.support.imports.account import type_missing_date
 from tests.support.imports.list_files import workbook
 from tests.support.pages.browser import ConsoleErrors, served
 from tests.support.pages.browser_person import Person
@@ -106,7 +108,7 @@ def record_review_and_screening(planner, secretary):
     planner.press("[data-confirm]")
 
 
-def import_and_match_act(planner, file):
+def import_and_match_act(planner, file, today):
     file.write_bytes(workbook(*ACT))
     planner.go(PLAN)
     planner.press("main a[href^='/budget/']")
@@ -114,6 +116,7 @@ def import_and_match_act(planner, file):
     planner.page.check("[value=act]")
     planner.page.set_input_files("[name=file]", file)
     planner.press()
+    type_missing_date(planner.page, today)
     planner.press("button:has-text('นำเข้ารายการงบประมาณ')")
     planner.press(".tabs a:text-is('งบประมาณ')")
     planner.page.locator("[data-more-actions] > summary").click()
@@ -189,7 +192,7 @@ def test_a_province_goes_from_the_call_to_a_funded_y2_project(sqlite_url, tmp_pa
         assert satang(office, "standby") == {"build": 2_000_000_25, "total": 2_000_000_25}
         assert satang(office, "budget") == {}
 
-        import_and_match_act(planner, tmp_path / "act.xlsx")
+        import_and_match_act(planner, tmp_path / "act.xlsx", day_of(office.clock.now()))
         act = {"pave": 6_500_000_75, "unassigned": 1_500_000_10, "total": 8_000_000_85}
         assert satang(office, "budget") == act
 

@@ -5,8 +5,10 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.core.calendar import day_of
 from tests.support.budget.budget_files import ACT, BILL
 from tests.support.budget.ledger import funded_year
+from tests.support.imports.account import type_missing_date
 from tests.support.imports.list_files import workbook
 from tests.support.pages.browser import choose_action, flaws, served, sign_in
 from tests.support.product import Product
@@ -26,6 +28,7 @@ def test_a_planner_imports_and_matches_the_budget(sqlite_url, tmp_path, phone):
             phone.locator("main .btn-primary").click()
             if stage == "act":
                 assert flaws(phone) == []
+            type_missing_date(phone, day_of(product.clock.now()))
             phone.get_by_role("button", name="นำเข้ารายการงบประมาณ").click()
             phone.wait_for_url("**/matching?*")
         assert flaws(phone) == []

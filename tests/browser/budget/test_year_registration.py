@@ -5,7 +5,9 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.core.calendar import day_of
 from tests.support.budget.progress_files import FIRST, fair, sheet, weir
+from tests.support.imports.account import type_missing_date
 from tests.support.imports.list_files import workbook
 from tests.support.pages.browser import flaws, served, sign_in
 from tests.support.product import Product
@@ -29,6 +31,7 @@ def test_a_planner_registers_a_running_year(sqlite_url, tmp_path, desk, phone):
             if rows is SECOND:
                 page.locator("#confirmed").check()
                 assert flaws(page) == []
+            type_missing_date(page, day_of(product.clock.now()))
             page.get_by_role("button", name="นำเข้าตารางนี้").click()
             page.get_by_role("link", name="งบประมาณ พ.ศ. 2569").click()
             expect(page.locator("main")).to_contain_text(paid)

@@ -46,7 +46,15 @@ def send_account(browser, page, answers=None, *, imports=True, **entries):
 def missing_date(browser, form):
     """Return the entries with which a planner types today's date, if the file has left that field of a form empty."""
     drawn = dict(form.form_values())
-    if "v:as_of:day" not in form.inputs.keys() or drawn.get("v:as_of:day"):
+    if "v:as_of:day" not in form.inputs or drawn.get("v:as_of:day"):
         return {}
     today = day_of(browser.client.application.extensions[EXTENSION].engine.clock.now())
     return {"v:as_of:day": today.day, "v:as_of:month": today.month, "v:as_of:year": today.year + 543}
+
+
+def type_missing_date(page, day):
+    """In a real browser, type the date of the figures if the file has left that field empty."""
+    if not page.input_value("[name='v:as_of:day']"):
+        page.fill("[name='v:as_of:day']", str(day.day))
+        page.select_option("[name='v:as_of:month']", str(day.month))
+        page.fill("[name='v:as_of:year']", str(day.year + 543))

@@ -367,7 +367,7 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
 
     old = workbook(HEADS[:1] + HEADS[3:], ("ทาง", 3_000, 2_000, 5_500), ("อบรม", 0.8, None, 0.8))
     address = upload(planner, old).location
-    answer_questions(planner, address, "0.8", "0.8")
+    answer_questions(planner, address, "accept", "accept")
     assert "“0.80” ต่ำกว่า 1,000 บาท" in texts_at(planner.get(f"{address}?show=odd"), "//*[@class='doubt']")[-1]
     small, wrong = texts_at(planner.get(address), "//*[@data-on-total]//li[not(@data-may-double)]")
     assert ("ล้านบาท (1)" in small, small[-1], "ผลรวมรายปี (1)" in wrong, wrong[-1]) == (True, "3", True, "2")
