@@ -53,10 +53,7 @@ def end_window_below(page, selector):
 def tasks(page):
     start_at(page, INBOX_STOP)
     page.wait_for_load_state("networkidle")
-    short_task = page.locator("[data-row-link]").nth(1)
-    short_task.click()
-    page.get_by_role("heading", name=short_task.inner_text().splitlines()[0]).first.wait_for()
-    end_window_below(page, "form[data-draft]")
+    page.mouse.move(0, 0)
 
 
 def write_plan(page):
