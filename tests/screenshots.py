@@ -54,6 +54,7 @@ def tasks(page):
     start_at(page, INBOX_STOP)
     page.wait_for_load_state("networkidle")
     page.mouse.move(0, 0)
+    end_window_below(page, ".task-columns")
 
 
 def write_plan(page):
