@@ -113,5 +113,5 @@ def test_an_odd_point_is_not_explained_as_millions(planner):
 
     page = planner.get(upload(planner, content).location)
 
-    assert "separate thousands or decimals" in texts_at(page, "//*[@data-on-total]")[0]
+    assert "either thousands or decimals" in texts_at(page, "//*[@data-account-question]")[0]
     assert "millions" not in page.text

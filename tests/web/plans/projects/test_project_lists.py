@@ -85,6 +85,9 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
     (seen,) = html.fromstring(asked.text).xpath("//input[@name='seen']/@value")
     shown = planner.get(planner.post(address, {"seen": seen, "act": "answer", "same-0": same}).location)
     assert texts_at(shown, "//*[@class='is-changed']/dd")[-1] == "4,000,000 → 4,500,000"
+    take(
+        planner, address, "answer", **{html.fromstring(shown.text).xpath("//*[@data-year-question]//@name")[0]: "keep"}
+    )
     take(planner, address)
     assert texts_at(planner.get(f"{LAMPANG}/projects"), "//*[@data-holds]") == ["2 โครงการ รวม 4,900,000 บาท"]
     phased = (f"{weir[0]} (ระยะที่ 1)", office, "อ.เถิน", 3_000_000, 1_500_000)
@@ -367,10 +370,12 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
 
     old = workbook(HEADS[:1] + HEADS[3:], ("ทาง", 3_000, 2_000, 5_500), ("อบรม", 0.8, None, 0.8))
     address = upload(planner, old).location
+    wrong, tiny = sorted(texts_at(planner.get(address), "//*[@data-doubts]/li"))
+    assert ("อบรม: 0.8" in tiny, "5,500" in wrong) == (True, True)
     answer_questions(planner, address, "accept", "accept")
     assert "“0.80” ต่ำกว่า 1,000 บาท" in texts_at(planner.get(f"{address}?show=odd"), "//*[@class='doubt']")[-1]
-    small, wrong = texts_at(planner.get(address), "//*[@data-on-total]//li[not(@data-may-double)]")
-    assert ("ล้านบาท (1)" in small, small[-1], "ผลรวมรายปี (1)" in wrong, wrong[-1]) == (True, "3", True, "2")
+    (small,) = texts_at(planner.get(address), "//*[@data-on-total]//li[not(@data-may-double)]")
+    assert ("ล้านบาท (1)" in small, small[-1]) == (True, "3")
     unitless = upload(planner, workbook(HEADS[:1] + HEADS[3:], ("อ่าง", 4.528, None, 4.528))).location
     millions = answer_questions(planner, unitless, "baht")
     assert "4.528" in " ".join(texts_at(millions, "//*[@class='doubt']"))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import re
 from pathlib import Path
 
 from lxml import html
@@ -36,6 +37,14 @@ from tests.support.product import Product
 LIST = (("ชื่อโครงการ", "หน่วยงาน", "ปี 2571", "รวม"), ("สร้างฝาย", "ชมรมชาวนา", "2.5 ล้านบาท", 2_600_000))
 
 
+def accepting_options(command: Command, file: Path) -> list[str]:
+    """Return the printed option that accepts the one doubt at which the import of a file stops."""
+    stopped = command("content", "import", str(file), "--plan", PLAN)
+    (option,) = re.findall(r"--choose doubt:\S+=accept", stopped.stderr)
+    assert stopped.exit_code == 1
+    return option.split()
+
+
 def test_the_command_imports_a_typed_outline_and_says_that_nobody_confirmed_it(
     drafting: Product, tmp_path: Path
 ) -> None:
@@ -62,12 +71,13 @@ def test_a_list_comes_in_once_is_shown_and_goes_out_again(drafting: Product, tmp
         return {state: count for state, count in said["counts"].items() if count}
 
     assert imported(given, "--dry-run") == {"new": 1, "doubtful": 2}
+    accepted = accepting_options(command, given)
     assert "but it has none" in command("content", "show", PLAN).stderr
-    assert imported(given) == {"new": 1, "doubtful": 2}
+    assert imported(given, *accepted) == {"new": 1, "doubtful": 2}
     shown = json.loads(command("content", "show", PLAN, "--edition", "1", "--json").stdout)
     assert [one["kind"] for one in shown["content"]["objects"]] == ["project", "activity"]
     assert [one["difference"] for one in shown["findings"] if one["code"] == "sum_mismatch"] == [10_000_000]
-    assert imported(given) == {"unchanged": 1, "doubtful": 2}
+    assert imported(given, *accepted) == {"unchanged": 1, "doubtful": 2}
     command("content", "export", PLAN, "--format", "xlsx", str(out))
     assert imported(out) == {"unchanged": 1}
     command("content", "export", PLAN, "--format", "json", str(out))
@@ -171,7 +181,7 @@ def test_who_signs_reads_it_on_a_page_with_its_sums_and_findings(drafting: Produ
     given.write_bytes(workbook(heads, *roads, weir))
     send(planner)
     command = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
-    command("content", "import", str(given), "--plan", PLAN)
+    command("content", "import", str(given), "--plan", PLAN, *accepting_options(command, given))
     with drafting.engine.unit_of_work(drafting.holder("province_strategy@TH-52").actor) as uow:
         commands.add(uow, PLAN, Section(name="บทนำ", blocks=(Block(id="a", runs=(Run(text="<i>ลำปาง</i>"),)),)))
     book, content = files_of(drafting)

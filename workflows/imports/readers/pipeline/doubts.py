@@ -8,7 +8,7 @@ user has not seen. The user either accepts the figures, or corrects their cells 
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -119,13 +119,14 @@ def _with_wrong_totals(
 
 
 class _EarlierAnswers:
-    """The choices with which the user has already answered for some doubts."""
+    """The choices and questions that already cover some doubts."""
 
-    def __init__(self, result: Interpretation, findings: Iterable[ReaderFinding], choices: Choices) -> None:
+    def __init__(self, result: Interpretation, findings: Sequence[ReaderFinding], choices: Choices) -> None:
         self._choices = choices
         self._skipped_sheets = {
             finding.sheet for finding in findings if finding.code in (Code.SHEET_SKIPPED, Code.REPEATED_SHEET)
         }
+        self._odd_cells = {finding.cell for finding in findings if finding.code is Code.ODD_NUMBER}
         self._sheets_with_unit = {
             choice.sheet
             for choice in result.choices
@@ -141,9 +142,11 @@ class _EarlierAnswers:
         }
 
     def cover(self, finding: ReaderFinding) -> bool:
-        """Return whether a question about the finding would repeat an earlier one."""
+        """Return whether a question about the finding would repeat another one."""
         sheet = _sheet_of(finding)
         if sheet in self._skipped_sheets:
+            return True
+        if finding.code is Code.TINY_AMOUNT and finding.cell in self._odd_cells:
             return True
         if finding.code is Code.SMALL_AMOUNTS:
             return sheet in self._sheets_with_unit
