@@ -176,7 +176,7 @@ class AccountForm:
     def corrections(self, check: AccountControl) -> list[AccountControl | None]:
         """Return the control that corrects each listed row of a doubt, for the rows that have one."""
         findings = check.question.findings[:MAX_DESCRIBED_ROWS] if check.question else ()
-        return [choice and self._correction(choice) for choice in map(correction_of, findings)]
+        return [self._correction(choice) if choice else None for choice in map(correction_of, findings)]
 
     @property
     def layout_controls(self) -> list[AccountControl]:

@@ -32,6 +32,7 @@ def test_a_list_comes_in_and_its_project_saves_itself(site: str, phone: Page, tm
     phone.locator("main .btn-primary").click()
     expect(phone.locator(".has-doubts")).to_have_count(2)
     found = flaws(phone)
+    phone.locator("[data-account-question] [value=accept]").check()
     phone.get_by_role("button", name="นำเข้าสู่แผน").click()
     phone.locator("main a.btn-primary").click()
     phone.get_by_role("link", name="สร้างฝาย").click()
