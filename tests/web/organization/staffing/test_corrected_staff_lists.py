@@ -14,7 +14,7 @@ from saanphaen.workflows.organization.staffing.undo import UndoStaffImport
 from tests.support.organization.staff_list_pages import fields, send, workbook
 from tests.support.organization.staff_lists import ANALYST
 from tests.support.organization.staffed_province import Province
-from tests.support.pages.page_text import words
+from tests.support.pages.page_text import text_of, words
 
 LAMPANG = "/people/import/TH-52"
 COMMERCE, MISSPELT = "สำนักงานพาณิชย์จังหวัดลำปาง", "สำนักงานพานิชย์จังหวัดลำปาง"
@@ -75,7 +75,7 @@ def test_a_pair_made_by_hand_gives_nobody_a_signer_s_account_without_an_administ
     (request,) = lampang.waiting()
     assert 'value="person:governor"' in preview
     assert (state(lampang), lampang.approvers(request)) == (before, {"admin"})
-    shown = words(lampang.admin().get(f"/approvals/{request}").text)
+    shown = text_of(lampang.admin().get(f"/approvals/{request}").text, "//main")
     assert all(value in shown for value in ("governor@example.go.th", "other@example.go.th", "นายวิบูลย์ รักน่าน"))
 
 
