@@ -63,7 +63,8 @@ def answer_sheet_question(browser, page, value):
     """Answer the first question, on its own form or in the account, and import nothing."""
     if keys := find_elements(page, f"{QUESTION}//input[@name='question']/@value"):
         return send_sheet_form(browser, page, QUESTION, {f"choice:{keys[0]}": value})
-    name = find_elements(page, f"{OPEN}//@name")[0]
+    offered = find_elements(page, f"{OPEN}//input[@type='radio'][@value='{value}']/@name")
+    name = (offered or find_elements(page, f"{OPEN}//@name"))[0]
     return send_account(browser, page, imports=False, **{name: value})
 
 
