@@ -223,7 +223,9 @@ def _decide(product: Product, desk: Desk) -> None:
     form.get_by_label("ประชุมครั้งที่").fill("2/2569")
     write_date(form, "วันที่มีมติ", product.day())
     form.get_by_role("button", name="ส่งกลับแก้ไข", exact=True).click()  # without the reason that it needs
-    expect(desk.page.get_by_role("alert")).to_be_focused()
+    expect(desk.page.locator("[data-reason]").get_by_label("เหตุผลหรือความเห็น")).to_be_visible()
+    assert_accessible(desk.page, "reason")
+    desk.page.get_by_role("button", name="ยกเลิก").click()
     form = desk.page.locator("form[data-draft]")
     expect(form.get_by_label("ประชุมครั้งที่")).to_have_value("2/2569")
     form.get_by_label("ข้อสังเกต").fill("ระบุข้อมูลฐานของตัวชี้วัดรายได้")

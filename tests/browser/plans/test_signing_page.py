@@ -53,7 +53,7 @@ def test_the_buttons_are_in_view_in_both_languages(desk, tmp_path_factory):
         with desk.expect_navigation():
             desk.locator("[data-row-link]").first.click()
 
-        desk.wait_for_function("() => document.querySelector('[data-first-page] img').naturalWidth > 0")
+        expect(desk.locator("[data-first-page] img")).not_to_have_js_property("naturalWidth", 0)
         for part in ("[data-first-page]", "[data-facts]", "[data-concerns]"):
             expect(desk.locator(part)).to_be_in_viewport(ratio=1)
         assert_buttons_in_view(desk, "en")

@@ -251,7 +251,8 @@ def test_time_contact_and_date_of_the_letter_are_told_alike_and_minutes_show_wha
     assert ("ยังไม่มีผู้รับเชิญจาก" in asked, "รับฟังความคิดเห็นต่อฉบับที่ 1 หรือไม่" in asked) == (True, True)
     product.clock.advance(days=2)
     governor, task = begin(product, key, "sign_invitation", GOVERNOR)
-    assert "6 มีนาคม 2569 เวลา 09:30 น. ณ หอประชุม จำนวน" in texts_in(governor.get(f"/tasks/{task}").text, "//main")[0]
+    (meeting,) = texts_in(governor.get(f"/tasks/{task}").text, "//*[@data-facts]/*[@data-meeting]")
+    assert [said for said in ("6 มีนาคม 2569", "09:30", "หอประชุม") if said not in meeting] == []
     dated = {"v:document_date:day": "27", "v:document_date:month": "2", "v:document_date:year": "2569"}
     assert "27 กุมภาพันธ์ 2569 อยู่ก่อนวันที่นำไฟล์ของแผนฉบับนี้เข้าระบบ" in send(governor, task, dated | {"v:outcome": "sign"})
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import threading
+from types import SimpleNamespace
 
 import pytest
 from lxml import html
@@ -14,6 +15,7 @@ from saanphaen.workflows.plans.documents.rendering import first_page
 from saanphaen.workflows.plans.documents.rendering.pdf import render_builtin_template
 from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
 from tests.support.organization.demo_people import browser_in_position
+from tests.support.pages.edit_forms import OpenForm
 from tests.support.pages.form_users import FormUsers
 from tests.support.pages.page_text import texts_in
 from tests.support.plans import task_steps
@@ -107,6 +109,9 @@ def test_a_return_asks_for_its_reason_instead_of_a_confirmation(product):
     asked = users.send(office, page, "/complete", outcome="return")
     assert asked.xpath("//form[@data-reason]//textarea")
     assert not asked.xpath("//*[@data-error-summary]")
+    left = OpenForm(browser_in_position(product, office), SimpleNamespace(text=html.tostring(asked)), "reason_asked")
+    assert left.send({"effects_leave": "1"}).status_code == 303, "Cancel returns to the task without an error"
+    asked = users.send(office, users.take(key, "sign_invitation")[1], "/complete", outcome="return")
     asked = users.send(office, asked, "/complete", {"comment": " "}, "return")
     assert asked.xpath("//*[@data-error-summary]")
     done = users.send(office, asked, "/complete", {"comment": "ระบุเวลาประชุม"}, "return")

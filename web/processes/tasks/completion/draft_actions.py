@@ -41,7 +41,7 @@ def save_form(submitted: SubmittedForm) -> ResponseReturnValue:
     sent = TaskSubmission()
     if sent.attaches and sent.is_from_whole_form:
         return redirect_to_full_page(submitted.task.id, form="whole")
-    if sent.attaches or sent.is_from_summary:
+    if sent.attaches or sent.is_from_summary or sent.is_from_reason_page:
         return redirect_to_task(submitted.task.id)
     with reading() as read:
         return render_task_page(read, rebuild_page(read, submitted.task.id, submitted.bound, version))

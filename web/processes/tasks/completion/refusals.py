@@ -94,8 +94,7 @@ def _ask_for_reason(page: TaskPageView, form: BoundForm, remark: Control) -> Res
     # The page's button sends the outcome, so that leaving the page chooses none.
     own_inputs = [remark.field.name, "reason_asked", *(decision.field.names() if decision else ())]
     sent = carried_inputs(page, dict.fromkeys(own_inputs, ""))
-    html = render_template("tasks/reason.html", page=page, task=page.task, remark=asked, sent=sent)
-    return html, 422 if is_repeated else 200
+    return render_template("tasks/reason.html", page=page, task=page.task, remark=asked, sent=sent), 422
 
 
 def show_lost_race(task_id: str) -> ResponseReturnValue:
