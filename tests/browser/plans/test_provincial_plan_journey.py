@@ -228,6 +228,7 @@ def _decide(product: Product, desk: Desk) -> None:
     desk.page.get_by_role("button", name="ยกเลิก").click()
     form = desk.page.locator("form[data-draft]")
     expect(form.get_by_label("ประชุมครั้งที่")).to_have_value("2/2569")
+    form.locator(".fields-fold > summary").click()
     form.get_by_label("ข้อสังเกต").fill("ระบุข้อมูลฐานของตัวชี้วัดรายได้")
     desk.send("เห็นชอบโดยมีข้อสังเกต")
 
