@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Final
 import click
 
 if TYPE_CHECKING:
+    from decimal import Decimal
+
     from rich.console import Console
 
 _PIPED_WIDTH: Final = 240  # so that tables are not wrapped when another program reads them
@@ -27,6 +29,11 @@ def print_line(text: str = "") -> None:
 def print_as_json(content: Mapping[str, object] | Sequence[object]) -> None:
     """Print a result as indented JSON."""
     click.echo(json.dumps(content, ensure_ascii=False, indent=2))
+
+
+def to_json_number(value: Decimal) -> int | float:
+    """Convert a value to a JSON number, which preserves 15 significant digits."""
+    return int(value) if value == int(value) else float(value)
 
 
 def print_table(

@@ -175,6 +175,7 @@ def test_what_is_odd_or_left_out_is_told() -> None:
         "jump 4 values.2026",
         "total_mismatch 5 values.2023",
         "question 5 mismatch",
+        "question 2 column:F",
     ]
     assert [(one.text, one.stated, one.summed) for one in found.findings if one.stated] == [("90", "390", "300")]
     found = read(csv_text(YEARS, ("งาว", 1, 2), ("หาดใหญ่", 3, 4), (None, 5, 6), ("งาว", 7, 8)))

@@ -151,22 +151,22 @@ def test_amounts_below_an_unknown_heading_are_a_question():
 def test_each_unknown_column_of_amounts_is_asked_about():
     rows = ("ที่|สิ่งที่จะทำ|ขอปีแรก|ขอปีที่สอง|กลุ่มที่ได้", "1|สร้างฝาย|40000|50000|1200", "2|ขุดสระ|20000|70000|1300")
 
-    assert result(read(rows, {"column:B": "name"})) == ([0, 0], ["column:C"])
-    assert result(read(rows, {"column:B": "name", "column:C": "year:2028"})) == ([40_000, 20_000], ["column:D"])
+    assert result(read(rows, {"column:B": "name"})) == ([0, 0], ["column:C", "column:D", "column:E"])
+    assert result(read(rows, {"column:B": "name", "column:C": "year:2028"})) == (
+        [40_000, 20_000],
+        ["column:D", "column:E"],
+    )
     assert result(read(rows, {"column:B": "name", "column:C": "year:2028", "column:D": "year:2029"})) == (
         [90_000, 90_000],
-        [],
+        ["column:E"],
     )
 
 
-@pytest.mark.parametrize(("figure", "asked"), [("0.75", ["column:D"]), ("350", ["column:D"]), ("7", [])])
-def test_small_numbers_may_be_the_only_money(figure, asked):
-    assert (
-        result(
-            read(("ที่|โครงการ|หน่วยงาน|ก้อนแรก", f"1|สร้างฝาย|กองช่าง|{figure}", "2|ขุดสระ|กองช่าง|4"), {"column:B": "name"})
-        )[1]
-        == asked
-    )
+@pytest.mark.parametrize("figure", ["0.75", "350", "7"])
+def test_small_numbers_may_be_the_only_money(figure):
+    assert result(
+        read(("ที่|โครงการ|หน่วยงาน|ก้อนแรก", f"1|สร้างฝาย|กองช่าง|{figure}", "2|ขุดสระ|กองช่าง|4"), {"column:B": "name"})
+    )[1] == ["column:D"]
 
 
 @pytest.mark.parametrize(

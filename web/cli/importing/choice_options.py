@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
 
 _PREFIX: Final = "choice_"
+_KINDS_WITH_YEAR_COLUMNS: Final = ("projects", "indicators")
 _OPTIONS: Final = {
     "sheet": ("NAME", "Read only this sheet. NAME=skip skips it instead."),
     "range": ("A3:K120", "The cells of the table, including its header."),
@@ -95,6 +96,13 @@ def answer_option(choice: InterpretationChoice, value: str) -> str:
     return f"{_flag(choice.aspect)} {shlex.quote(text if choice.sheet is None else f'{text}@{choice.sheet}')}"
 
 
+def proposal_of(question: InterpretationQuestion) -> str | None:
+    """Return the answer that the reader proposes. It proposes none for a column that nothing explains."""
+    from saanphaen.workflows.imports.readers.account.model import UNEXPLAINED_COLUMN
+
+    return None if question.reason == UNEXPLAINED_COLUMN else question.choice.value
+
+
 def question_lines(question: InterpretationQuestion, kind: str) -> list[str]:
     """Return a question, and a line for each answer with the option that gives it."""
     from flask_babel import gettext as _
@@ -110,13 +118,15 @@ def question_lines(question: InterpretationQuestion, kind: str) -> list[str]:
     lines += [f"  - {line}" for line in doubt_lines(question.findings)]
     for value in filter(None, dict.fromkeys([choice.value, *choice.options])):
         label = value_label(choice.aspect, value, kind)
-        if value == choice.value and choice.aspect != "doubt":
+        if value == proposal_of(question) and choice.aspect != "doubt":
             label = _("%(value)s (proposed)", value=label)
         if outcome := question.differing_outcomes.get(value):
             label = f"{label}: {describe_figures(kind, outcome.count, outcome.baht)}"
         lines.append(f"    {answer_option(choice, value)}  {label}")
     if not choice.options or choice.aspect in ("area", "period", "context"):
         lines.append(f"    {answer_option(choice, _OPTIONS.get(choice.aspect, ['VALUE'])[0])}")
+    if proposal_of(question) is None and kind in _KINDS_WITH_YEAR_COLUMNS:
+        lines.append(f"    {answer_option(choice, 'YEAR')}  {_('The figures of one year, such as 2571')}")
     corrections = filter(None, map(correction_of, question.findings[:MAX_DESCRIBED_ROWS]))
     for correction in dict.fromkeys(corrections):
         label = value_label(correction.aspect, correction.value, kind) or _("Text of that cell")

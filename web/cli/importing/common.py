@@ -45,9 +45,14 @@ def read_rows(
     if parsed.refusal is not None:
         raise parsed.refusal
     if parsed.interpretation.questions and not dry_run:
-        refusal = _("Nothing was imported. Answer the question about the file first.")
-        raise click.ClickException(f"{refusal} [{QuestionsOpen.code}]")
+        raise unanswered_error()
     return parsed
+
+
+def unanswered_error() -> click.ClickException:
+    """Return the error of an import that stops at a question about its file."""
+    refusal = _("Nothing was imported. Answer the question about the file first.")
+    return click.ClickException(f"{refusal} [{QuestionsOpen.code}]")
 
 
 def begin_import(uow: UnitOfWork, kind: ImportKind, scope: str, file: Path, parsed: ParsedFile) -> StoredImport:

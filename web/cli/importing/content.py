@@ -20,6 +20,7 @@ from saanphaen.web.cli.language import language_option, use_language
 
 if TYPE_CHECKING:
     from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+    from saanphaen.workflows.imports.store import ParsedFile
     from saanphaen.workflows.plans.content.imports.chapters import TextProposal
     from saanphaen.workflows.plans.content.imports.preview import ListImportProposal
     from saanphaen.workflows.plans.content.queries import EditionContent
@@ -137,7 +138,7 @@ def import_(
     If part of the file cannot be imported, the rest is imported and the exit status is 1.
     """
     from saanphaen.web.cli.importing import content_pairs
-    from saanphaen.web.cli.importing.common import report_unreadable
+    from saanphaen.web.cli.importing.common import report_unreadable, unanswered_error
     from saanphaen.web.cli.importing.content_reports import print_list_import, print_text_import
     from saanphaen.workflows.imports.readers.formats.format_detection import load_file
     from saanphaen.workflows.plans.content.document_reader.reader import is_document
@@ -150,14 +151,13 @@ def import_(
             questions = list(content_pairs.chapter_questions(proposal))
             print_text_import(plan, proposal, questions, is_applied=not (dry_run or questions), as_json=as_json)
         else:
-            proposal = _import_list(
-                content, file, plan, kind, confirm=confirm, same=same, choices=choices, dry_run=dry_run
-            )
+            parsed = _read_list(content, plan, kind, choices, dry_run=dry_run, as_json=as_json)
+            proposal = _import_list(parsed, file, plan, confirm=confirm, same=same, dry_run=dry_run)
             questions = list(content_pairs.project_questions(proposal))
-            print_list_import(proposal, questions, is_applied=not (dry_run or questions), as_json=as_json)
+            print_list_import(proposal, parsed, questions, is_applied=not (dry_run or questions), as_json=as_json)
         content_pairs.print_questions(questions)
         if questions and not dry_run:
-            raise content_pairs.unanswered_error()
+            raise unanswered_error()
     click.get_current_context().exit(0 if proposal.is_whole else 1)
 
 
@@ -388,41 +388,45 @@ def _import_text(
         return proposal
 
 
-def _import_list(
-    content: bytes,
-    file: Path,
-    plan: str,
-    kind: str | None,
-    *,
-    confirm: tuple[str, ...],
-    same: Mapping[str, str],
-    choices: Choices,
-    dry_run: bool,
-) -> ListImportProposal:
+def _read_list(
+    content: bytes, plan: str, kind: str | None, choices: Choices, *, dry_run: bool, as_json: bool
+) -> ParsedFile:
+    """Read a list and print its account. Only a dry run continues if a question about the file is open."""
     from saanphaen.web.cli.context import open_installation
-    from saanphaen.web.cli.importing.common import begin_import, read_rows
-    from saanphaen.web.cli.importing.content_pairs import require_same_projects, with_same_projects
-    from saanphaen.web.plans.projects.importing.store import ListReader, apply_list, load_list
-    from saanphaen.workflows.imports.errors import QuestionsOpen
-    from saanphaen.workflows.imports.models import ImportKind
+    from saanphaen.web.cli.importing.common import read_rows, unanswered_error
+    from saanphaen.web.cli.importing.content_reports import print_account, print_stopped_import
+    from saanphaen.web.plans.projects.importing.store import ListReader
     from saanphaen.workflows.imports.readers.formats.format_detection import open_file
     from saanphaen.workflows.imports.readers.interpretation.choices import reads_hidden
-    from saanphaen.workflows.plans.content.imports.applying import frame_for_list, preview_list_import
+    from saanphaen.workflows.plans.content.imports.applying import frame_for_list
+
+    with open_installation() as engine, engine.reading() as read:
+        # The frame holds the plan's unit and years, against which the list is read.
+        frame = frame_for_list(read, plan)
+        opened = open_file(content, with_hidden=reads_hidden(choices))
+        parsed = read_rows(read.session, ListReader(frame, kind), opened, choices, office=frame.unit, dry_run=True)
+    if not as_json:
+        print_account(parsed)
+    if parsed.interpretation.questions and not dry_run:
+        if as_json:
+            print_stopped_import(plan, parsed)
+        raise unanswered_error()
+    return parsed
+
+
+def _import_list(
+    parsed: ParsedFile, file: Path, plan: str, *, confirm: tuple[str, ...], same: Mapping[str, str], dry_run: bool
+) -> ListImportProposal:
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.cli.importing.common import begin_import
+    from saanphaen.web.cli.importing.content_pairs import require_same_projects, with_same_projects
+    from saanphaen.web.plans.projects.importing.store import apply_list, load_list
+    from saanphaen.workflows.imports.errors import QuestionsOpen
+    from saanphaen.workflows.imports.models import ImportKind
+    from saanphaen.workflows.plans.content.imports.applying import preview_list_import
     from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
 
     with open_installation() as engine:
-        with engine.reading() as read:
-            # The frame holds the plan's unit and years, against which the list is read.
-            frame = frame_for_list(read, plan)
-            reader = ListReader(frame, kind)
-            parsed = read_rows(
-                read.session,
-                reader,
-                open_file(content, with_hidden=reads_hidden(choices)),
-                choices,
-                office=frame.unit,
-                dry_run=dry_run,
-            )
         parsed_list = with_same_projects(load_list(parsed.content), same)
         with engine.reading() if dry_run else engine.unit_of_work() as uow:
             if "all" in confirm:

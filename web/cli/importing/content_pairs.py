@@ -21,7 +21,6 @@ from saanphaen.web.core.text.imports.interpretation import question_text, value_
 from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
 from saanphaen.web.plans.projects.importing.preview import ListReview
 from saanphaen.web.plans.projects.importing.word_questions import text_questions
-from saanphaen.workflows.imports.errors import QuestionsOpen
 from saanphaen.workflows.imports.pairing import DIFFERENT
 from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.formats.docx.passages import Text
@@ -134,12 +133,6 @@ def print_questions(questions: Sequence[PairQuestion]) -> None:
                 )
         for option, meaning in question.options.items():
             click.echo(f"  {option}  {meaning}", err=True)
-
-
-def unanswered_error() -> click.ClickException:
-    """Return the error of an import that has open questions."""
-    refusal = _("Nothing was imported. Answer the question about the file first.")
-    return click.ClickException(f"{refusal} [{QuestionsOpen.code}]")
 
 
 def _row_keys(locations: Sequence[RowLocation]) -> list[str]:

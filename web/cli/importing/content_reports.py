@@ -15,9 +15,11 @@ from collections.abc import Mapping, Sequence
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
+from saanphaen.web.cli.importing.account import account_lines
 from saanphaen.web.cli.importing.content_pairs import PairQuestion, pair_questions_as_json
 from saanphaen.web.cli.importing.read import findings_as_json, show_findings
 from saanphaen.web.cli.importing.read_documents import note_as_json, questions_as_json, show_questions
+from saanphaen.web.cli.importing.read_interpretation import account_and_questions_as_json
 from saanphaen.web.cli.output import print_as_json, print_line, print_table
 from saanphaen.web.core.text.finding_kinds import by_cause
 from saanphaen.web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, describe_row_location
@@ -38,7 +40,9 @@ from saanphaen.web.plans.projects.importing.word_preview import (
     summarise_text_import,
 )
 from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.imports.errors import QuestionsOpen
 from saanphaen.workflows.imports.readers.formats.docx.passages import Text
+from saanphaen.workflows.imports.store import ParsedFile
 from saanphaen.workflows.plans.content.checks.findings import ContentFinding, by_budget_impact, list_open_findings
 from saanphaen.workflows.plans.content.imports.chapters import TextProposal
 from saanphaen.workflows.plans.content.imports.lines import Doubt, Guess, ImportOutcomeState, ListKind
@@ -52,8 +56,25 @@ from saanphaen.workflows.plans.registration.queries import RegisteredPlan
 from saanphaen.workflows.plans.states import DocumentState
 
 
+def print_account(parsed: ParsedFile) -> None:
+    """Print what becomes of each column of numbers."""
+    for line in account_lines(parsed.interpretation.account, parsed.table_kind):
+        print_line(line)
+
+
+def print_stopped_import(plan: str, parsed: ParsedFile) -> None:
+    """Print the JSON of an import that has stopped at a question about its file."""
+    interpretation = account_and_questions_as_json(parsed.interpretation, parsed.table_kind)
+    print_as_json({"plan": plan, "done": False, "code": QuestionsOpen.code, "interpretation": interpretation})
+
+
 def print_list_import(
-    proposal: ListImportProposal, questions: Sequence[PairQuestion], *, is_applied: bool, as_json: bool
+    proposal: ListImportProposal,
+    parsed: ParsedFile,
+    questions: Sequence[PairQuestion],
+    *,
+    is_applied: bool,
+    as_json: bool,
 ) -> None:
     """Print what an imported list changes in each row and cell, and what then needs fixing in the plan."""
     counts = Counter(line.state for line in proposal.lines)
@@ -70,6 +91,7 @@ def print_list_import(
                 "guesses": [_guess_as_json(guess, lines, proposal) for guess, lines in proposal.guesses()],
                 "open_pairs": pair_questions_as_json(questions),
                 "not_in_plan": list(proposal.missing_kinds),
+                "interpretation": account_and_questions_as_json(parsed.interpretation, parsed.table_kind),
                 "list_findings": findings_as_json(proposal.findings),
                 "findings": list(map(_finding_as_json, list_open_findings(proposal.after))),
             }

@@ -141,14 +141,16 @@ def _import_file(
                     if applied.has_changes:
                         uow.session.add(stored)
                         uow.session.flush()
-                    return FileReport(file.name, applied, is_done=True, import_id=stored.id)
+                    return FileReport(
+                        file.name, applied, is_done=True, import_id=stored.id, interpretation=parsed.interpretation
+                    )
         except (QuestionsOpen, UnconfirmedJump) as error:
             report = failure_report(file.name, error)
         with engine.reading() as read:
             comparison = compare(read.session, reader.catalogue, file.name, parsed.content, now=read.now)
     except DomainError as error:
         return failure_report(file.name, error)
-    return report._replace(comparison=comparison)
+    return report._replace(comparison=comparison, interpretation=parsed.interpretation)
 
 
 @command.command()

@@ -5,15 +5,16 @@ from __future__ import annotations
 import json
 import sys
 from collections.abc import Iterable, Mapping, Sequence
-from decimal import Decimal
 from itertools import chain
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 import click
 from flask_babel import gettext as _
 
+from saanphaen.web.cli.importing.account import account_lines
 from saanphaen.web.cli.importing.read import findings_as_json
-from saanphaen.web.cli.output import print_line
+from saanphaen.web.cli.importing.read_interpretation import account_and_questions_as_json
+from saanphaen.web.cli.output import print_line, to_json_number
 from saanphaen.web.core.error_pages.field_errors import specific_error_message
 from saanphaen.web.core.text.imports.data_imports import COUNT_LABELS, import_notices
 from saanphaen.web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet, numeric_period_label
@@ -28,6 +29,9 @@ from saanphaen.workflows.data.observations import ObservationChange
 from saanphaen.workflows.data.periods import is_fiscal, period_kind_of
 from saanphaen.workflows.imports.errors import QuestionsOpen
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
+
+_KIND: Final = "indicators"
 
 
 class FileReport(NamedTuple):
@@ -39,6 +43,7 @@ class FileReport(NamedTuple):
     import_id: int | None = None
     code: str | None = None
     error: str | None = None
+    interpretation: Interpretation = Interpretation()
 
     @property
     def has_failed(self) -> bool:
@@ -60,13 +65,18 @@ def failure_report(file: str, error: DomainError) -> FileReport:
 
 
 def print_report(report: FileReport, *, err: bool = False) -> None:
-    """Print the counts, every change to a stored value, and the notices."""
-    if (comparison := report.comparison) is None or report.code == QuestionsOpen.code:
+    """Print the counts, the account, every change to a stored value, and the notices."""
+    if (comparison := report.comparison) is None:
+        return
+    account = account_lines(report.interpretation.account, _KIND)
+    if report.code == QuestionsOpen.code:
+        if account:
+            click.echo("\n  ".join([f"{report.file}:", *account]), err=err)
         return
     counts = ", ".join(f"{COUNT_LABELS[key]} {count:,}" for key, count in comparison.counts.items() if count)
     result = _("Saved as import %(id)s.", id=report.import_id) if report.import_id else _("Nothing has been changed.")
     lines = [*map(_change_line, comparison.to_review), *import_notices(comparison.table, comparison.changes), result]
-    click.echo("\n  ".join([f"{report.file}: {counts}", *lines]), err=err)
+    click.echo("\n  ".join([f"{report.file}: {counts}", *account, *lines]), err=err)
 
 
 def print_json(catalogue: str, reports: Sequence[FileReport]) -> None:
@@ -86,6 +96,7 @@ def print_json(catalogue: str, reports: Sequence[FileReport]) -> None:
             "error": report.error,
             "counts": comparison.counts if comparison else {},
             "findings": findings_as_json(comparison.table.findings) if comparison else [],
+            "interpretation": account_and_questions_as_json(report.interpretation, _KIND),
         }
         changes = comparison.changes.items if comparison else ()
         _print_rows(metadata, (_change_row(change, report.file) for change in changes))
@@ -104,14 +115,10 @@ def print_export(area: str, rows: Iterable[ExportedRow], *, as_json: bool) -> No
 
 def _print_rows(metadata: Mapping[str, object], rows: Iterable[Mapping[str, object]]) -> None:
     """Print an object with `rows`, one on each line, without holding them in memory."""
-    encode = json.JSONEncoder(ensure_ascii=False, default=_to_json_number).encode
+    encode = json.JSONEncoder(ensure_ascii=False, default=to_json_number).encode
     sys.stdout.write(json.dumps(metadata, ensure_ascii=False, indent=2).removesuffix("\n}") + ',\n  "rows": [')
     sys.stdout.writelines(f"{',' if index else ''}\n    {encode(row)}" for index, row in enumerate(rows))
     print_line("\n  ]\n}")
-
-
-def _to_json_number(number: Decimal) -> int | float:
-    return int(number) if number == int(number) else float(number)
 
 
 def _change_row(change: ObservationChange, file: str) -> dict[str, object]:

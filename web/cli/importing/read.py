@@ -13,12 +13,11 @@ import click
 
 from saanphaen.web.cli.importing.choice_options import choice_options, heading_option, question_lines
 from saanphaen.web.cli.language import language_option, use_language
-from saanphaen.web.cli.output import print_as_json, print_line, print_table
+from saanphaen.web.cli.output import print_as_json, print_line, print_table, to_json_number
 from saanphaen.workflows.core.numbers import format_trimmed
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
-    from decimal import Decimal
 
     from saanphaen.workflows.data.imports.reader import IndicatorLine, IndicatorList
     from saanphaen.workflows.data.imports.reader.series import ValueCell
@@ -402,7 +401,10 @@ def _project_as_json(line: ProjectLine) -> Mapping[str, object]:
 def _indicator_as_json(line: IndicatorLine) -> Mapping[str, object]:
     return {
         **_normalise_texts({"measure": line.measure, "unit": line.unit, "area": line.area, "place": line.place}),
-        "values": {figure.period.text: _to_json_number(figure.value) for figure in line.figures_by_date()},
+        "values": {
+            figure.period.text: None if figure.value is None else to_json_number(figure.value)
+            for figure in line.figures_by_date()
+        },
         "status": {figure.period.text: "provisional" for figure in line.figures_by_date() if figure.is_provisional},
         **_normalise_texts({"name": line.name, "source": line.source}),
         "dimensions": _normalise_texts(line.dimensions),
@@ -419,13 +421,6 @@ def _opinion_as_json(line: OpinionLine) -> Mapping[str, str | None]:
     return _normalise_texts(
         {"received": day, "sector": line.sector, "about": line.about, "text": line.text, "way": line.way}
     )
-
-
-def _to_json_number(value: Decimal | None) -> int | float | None:
-    """Convert a value to a JSON number, which preserves 15 significant digits."""
-    if value is None:
-        return None
-    return int(value) if value == int(value) else float(value)
 
 
 def _normalise_texts(texts: Mapping[str, str | None]) -> Mapping[str, str | None]:

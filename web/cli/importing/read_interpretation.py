@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from decimal import Decimal
 
 from flask_babel import gettext as _
 
-from saanphaen.web.cli.importing.choice_options import answer_option, question_lines
-from saanphaen.web.cli.output import print_line, print_table
+from saanphaen.web.cli.importing.account import account_as_json, account_lines
+from saanphaen.web.cli.importing.choice_options import answer_option, proposal_of, question_lines
+from saanphaen.web.cli.output import print_line, print_table, to_json_number
 from saanphaen.web.core.text.formatting import short_date
 from saanphaen.web.core.text.imports.dates import describe_dates
 from saanphaen.web.core.text.imports.doubts import describe_doubt
@@ -47,7 +47,7 @@ def show_interpretation(interpretation: Interpretation, kind: str) -> None:
     ]
     print_line("")
     print_table("", [_("Setting"), _("Read as"), _("Source"), _("Cell"), _("Key for --choose")], rows)
-    for line in owner_lines(interpretation, kind):
+    for line in (*account_lines(interpretation.account, kind), *owner_lines(interpretation, kind)):
         print_line(line)
     if interpretation.dates:
         day = agreed_day(interpretation.dates)
@@ -148,8 +148,8 @@ def interpretation_as_json(interpretation: Interpretation, kind: str) -> Mapping
             {
                 "kind": check.kind,
                 "source": _source_as_json(check.source),
-                "stated": _to_json_number(check.stated),
-                "read": _to_json_number(check.read),
+                "stated": to_json_number(check.stated),
+                "read": to_json_number(check.read),
                 "agrees": check.agrees,
                 "partial": check.is_partial,
             }
@@ -159,6 +159,14 @@ def interpretation_as_json(interpretation: Interpretation, kind: str) -> Mapping
             {"day": date.day.isoformat(), "source": _source_as_json(date.source), "text": date.text}
             for date in interpretation.dates
         ],
+        **account_and_questions_as_json(interpretation, kind),
+    }
+
+
+def account_and_questions_as_json(interpretation: Interpretation, kind: str) -> Mapping[str, object]:
+    """Return the part of `interpretation` that the commands that store print too."""
+    return {
+        "account": account_as_json(interpretation.account),
         "questions": [question_as_json(question, kind) for question in interpretation.questions],
     }
 
@@ -168,7 +176,7 @@ def question_as_json(question: InterpretationQuestion, kind: str) -> Mapping[str
     choice = question.choice
     return {
         "key": choice.key,
-        "proposal": choice.value,
+        "proposal": proposal_of(question),
         "options": list(choice.options),
         "outcomes": {value: _outcome_as_json(outcome) for value, outcome in question.outcomes.items()},
         "answers": {value: answer_option(choice, value) for value in (choice.value, *choice.options) if value},
@@ -179,11 +187,7 @@ def question_as_json(question: InterpretationQuestion, kind: str) -> Mapping[str
 
 
 def _outcome_as_json(outcome: InterpretationOutcome) -> Mapping[str, object]:
-    return {"count": outcome.count, "baht": None if outcome.baht is None else _to_json_number(outcome.baht)}
-
-
-def _to_json_number(value: Decimal) -> int | float:
-    return int(value) if value == int(value) else float(value)
+    return {"count": outcome.count, "baht": None if outcome.baht is None else to_json_number(outcome.baht)}
 
 
 def _source_as_json(cell: CellRef | None) -> Mapping[str, object] | None:

@@ -12,6 +12,7 @@ from flask import request
 
 from saanphaen.web.core.text.areas import find_area
 from saanphaen.web.core.text.imports.interpretation import choice_label, question_text, value_label
+from saanphaen.workflows.imports.readers.account.model import UNEXPLAINED_COLUMN
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, InterpretationChoice, split_key
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
 from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice, normalize
@@ -67,7 +68,10 @@ class ListQuestions:
     def is_typed(self) -> bool:
         """Whether the user may type another answer."""
         choice = self.question.choice if self.question else None
-        return choice is not None and (not choice.options or choice.aspect in (Aspect.AREA, Aspect.PERIOD))
+        may_hold_year = self.question is not None and self.question.reason == UNEXPLAINED_COLUMN
+        return choice is not None and (
+            may_hold_year or not choice.options or choice.aspect in (Aspect.AREA, Aspect.PERIOD)
+        )
 
     def describe(self, key: str) -> str:
         """Return an answer in words."""

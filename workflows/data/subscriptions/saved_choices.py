@@ -24,6 +24,7 @@ _VERSION_SPECIFIC_CHOICES: Final = frozenset(
         Aspect.ROW,
         Aspect.CELL,
         Aspect.OTHER_TABLE,
+        Aspect.SUBTOTALS,
         Aspect.MISMATCH,
         Aspect.DOUBT,
         Aspect.STORED_FIGURES,

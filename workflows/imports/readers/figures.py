@@ -18,7 +18,7 @@ from saanphaen.workflows.core.thai import canonical, tidy
 from saanphaen.workflows.core.typed_values.numbers import PLAIN_UNIT_WORD
 from saanphaen.workflows.imports.readers.cells.ditto import Dittos, has_dittos, is_ditto
 from saanphaen.workflows.imports.readers.errors import no_table
-from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RecordT, RowLocation
 from saanphaen.workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
@@ -31,7 +31,6 @@ from saanphaen.workflows.imports.readers.interpretation.model import RowRole
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
 from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number, without_number
-from saanphaen.workflows.imports.readers.pipeline.driver import RecordT
 from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
 from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
 from saanphaen.workflows.imports.readers.sheets import (

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from decimal import Decimal
 from enum import StrEnum
-from typing import Final
+from typing import Final, Protocol, TypeVar
 
 from saanphaen.workflows.core.numbers import format_trimmed
 from saanphaen.workflows.core.thai import shortened, tidy
@@ -39,6 +39,7 @@ class Code(StrEnum):
     LATE = "late"  # the expected end has passed, and the work is not done
     MARK_UNUSED = "mark_unused"  # marked values were read as final; `text` is the note about the mark, or the mark
     MISSING = "missing"  # a row lacks a required field
+    MONEY_LOST = "money_lost"  # the cells of a record or an unread row hold `difference` that is not imported
     NOTE_UNUSED = "note_unused"  # the note `text` speaks of provisional values or estimates, but of none that was read
     NO_MONEY = "no_money"  # a project without money in any year
     ODD_NUMBER = "odd_number"  # the point or comma of the number `text` is unlike the rest of its `column`
@@ -88,6 +89,7 @@ AMOUNT_DOUBTS: Final = frozenset(
     {
         Code.DUPLICATE,
         Code.JUMP,
+        Code.MONEY_LOST,
         Code.ODD_NUMBER,
         Code.POSSIBLE_TOTAL,
         Code.SMALL_AMOUNTS,
@@ -106,6 +108,17 @@ class RowLocation:
 
     sheet: str | None
     row: int
+
+
+class Located(Protocol):
+    """A record of a list."""
+
+    @property
+    def at(self) -> RowLocation:
+        """The row where the record begins."""
+
+
+RecordT = TypeVar("RecordT", bound=Located)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -50,6 +50,11 @@ WHOLE_TABLE_WORD: Final = re.compile("สิ้น|หมด|ทุก|grand", r
 """Finds the word that tells a grand total such as `รวมทั้งสิ้น` from a subtotal."""
 
 
+def names_part(label: str) -> bool:
+    """Return whether the label of a total names what it adds up, as `รวมค่าวัสดุ` does and `รวมทั้งสิ้น` does not."""
+    return bool(label) and not (BARE_TOTAL.fullmatch(label) or WHOLE_TABLE_WORD.search(label))
+
+
 def is_note(texts: Sequence[str]) -> bool:
     """Return whether a row is a note or a separator made of punctuation."""
     if len(texts) == 1 and not any(map(str.isalnum, texts[0])):

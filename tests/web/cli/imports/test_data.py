@@ -132,3 +132,24 @@ def test_a_table_of_another_province_gets_a_notice(data):
     file = data.file("รายการ,อำเภอ,2565\nโรงแรม,กะทู้,120\nโรงแรม,ถลาง,90\n", "a.csv")
     assert "another province" in data.command("data", "import", file, "--province", "TH-52").stdout
     assert "another province" not in data.command("data", "import", file, "--province", "TH-83").stdout
+
+
+def test_an_unexplained_column_stops_the_import_until_its_printed_option_is_given(data):
+    table = "รายการ,หน่วย,2565,2566,ก\nโรงแรม,แห่ง,120,130,77\n"
+
+    stopped = data.load(table, "--language", "en", status=1)
+
+    (question,) = stopped["interpretation"]["questions"]
+    assert (stopped["code"], question["proposal"], data.rows("value")) == ("import_questions_open", None, [])
+    assert "--column E=ignore  Not imported\n" in data.last.stderr
+    assert (
+        "E “ก”: 77 · unexplained"
+        in data.command("data", "import", data.file(table, "a.csv"), "--province", "TH-52", "--language", "en").stdout
+    )
+    account = data.load(table, *question["answers"]["ignore"].split())["interpretation"]["account"]
+    assert [(column["heading"], column["sum"], column["fate"], column["formula"]) for column in account] == [
+        ("2565", 120, "imported", None),
+        ("2566", 130, "imported", None),
+        ("ก", 77, "left_out", None),
+    ]
+    assert data.rows("value") == [(120,), (130,)]

@@ -61,6 +61,22 @@ def test_the_command_imports_a_typed_outline_and_says_that_nobody_confirmed_it(
     assert "consistent heading styles" in command(*arguments).stdout
 
 
+def test_the_command_prints_the_account_and_stores_nothing_while_a_column_is_unexplained(drafting, tmp_path) -> None:
+    command = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
+    file = tmp_path / "list.csv"
+    file.write_text("ชื่อโครงการ,ปี 2571,ก\nสร้างฝาย,400000,90000\n", "utf-8")
+    arguments = ("content", "import", str(file), "--plan", PLAN, "--language", "en")
+
+    stopped = command(*arguments)
+
+    assert (stopped.exit_code, "--column C=ignore" in stopped.stderr) == (1, True)
+    assert "B “ปี 2571”: 400,000 · imported as “B.E. 2571”" in stopped.stdout
+    done = json.loads(command(*arguments, "--json", "--column", "C=ignore").stdout)
+    assert (done["counts"]["new"], done["interpretation"]["account"][1]["fate"]) == (1, "left_out")
+    again = json.loads(command(*arguments, "--json").stdout)  # A script's answer is not remembered.
+    assert (again["done"], again["interpretation"]["account"][1]["fate"]) == (False, "unexplained")
+
+
 def test_a_list_comes_in_once_is_shown_and_goes_out_again(drafting: Product, tmp_path: Path) -> None:
     command = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
     given, out = tmp_path / "list.xlsx", tmp_path / "out"

@@ -124,6 +124,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "In some numbers, a point or comma may separate either thousands or decimals. "
         "They are read as written, so 236.000 is 236. Is that right?"
     ),
+    "doubt_money_lost": _l("Some rows hold money that would not be imported. Is that right?"),
     "doubt_possible_total": _l("Some rows look like totals, but are counted as items. Are they items?"),
     "doubt_small_amounts": _l("The file states no unit, and its amounts are very small. Are they really baht?"),
     "doubt_sum_mismatch": _l("In some rows, the years do not add up to the total. Are the years right?"),
@@ -153,7 +154,6 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "Is column %(column)s, “%(text)s”, the budget? "
         "It is not imported, but the balance in column %(balance)s equals %(formula)s in every row."
     ),
-    "unknown_money_column": _l("No budget column was recognised. What does the column “%(text)s” contain?"),
     "summary_sheet": _l(
         "The sheet “%(text)s” has the same total as all others together, so it may be a summary. Should it be read?"
     ),

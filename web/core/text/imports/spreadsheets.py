@@ -212,6 +212,7 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.SHEET_UNUSED: _l("No list of this kind was found on this sheet; it was left out."),
     Code.NO_YEAR: _l("The amount of %(text)s baht has no year, so the yearly totals leave it out."),
     Code.TINY_AMOUNT: _l("The amount is below 1,000 baht. If millions are meant, type ล้าน after it."),
+    Code.MONEY_LOST: _l("The cells hold %(difference)s baht that would not be imported."),
     Code.SMALL_AMOUNTS: _l(
         "The amounts were read as baht, but are very small; if they are millions, say so above them."
     ),

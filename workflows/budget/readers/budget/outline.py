@@ -19,6 +19,7 @@ from saanphaen.workflows.imports.readers.budget_names import category_of, folded
 from saanphaen.workflows.imports.readers.figures import RowCells
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
+from saanphaen.workflows.imports.readers.non_data_rows import names_part
 from saanphaen.workflows.imports.readers.pipeline.flat_tables import are_mostly_sums
 from saanphaen.workflows.imports.readers.subtotals.model import AmountRow, Divider
 from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses
@@ -266,6 +267,7 @@ def subtotal_checks(
             edges.add(running_totals[index])
         if entry.role is RowRole.DATA:
             groups.update({(entry.unit, entry.category): entry.amount, (entry.unit, entry.year): entry.amount})
+    line_counts = {total: count for count, total in enumerate(dict.fromkeys(running_totals))}
     by_group = set(groups.values())
     start = 0
     for index, entry in enumerate(entries):
@@ -277,7 +279,10 @@ def subtotal_checks(
             computed = entry.children_total
             count = len(entry.children)
         else:
+            # The total of a named part needs no edge after its lines, because the next line may stand alone.
+            lines_below = line_counts.get(running_total + stated, 0) - line_counts[running_total]
             fits = running_total - stated in edges or running_total + stated in edges or stated in by_group
+            fits = fits or (lines_below > 1 and names_part(entry.text))
             nearest = min(
                 (running_total - start or running_totals[-1], running_totals[-1]), key=lambda total: abs(total - stated)
             )

@@ -53,8 +53,6 @@ if TYPE_CHECKING:
     from saanphaen.workflows.budget.readers.budget.outline import OutlineEntry
     from saanphaen.workflows.budget.readers.budget.rows import TableRows
 
-_ACCOUNT: Final = AccountRules(amounts=(MONEY, CATEGORY_MONEY), knows_heading=is_other_money)
-
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class BudgetLine:
@@ -68,6 +66,11 @@ class BudgetLine:
     code: str = ""
     office: str = ""
     fiscal_year: int | None = None  # C.E.
+
+
+_ACCOUNT: Final = AccountRules[BudgetLine](
+    amounts=(MONEY, CATEGORY_MONEY), knows_heading=is_other_money, satang_of=lambda line: line.amount
+)
 
 
 def read_budget(

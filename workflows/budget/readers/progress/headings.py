@@ -11,6 +11,7 @@ from collections.abc import Collection
 from dataclasses import replace
 from typing import Final
 
+from saanphaen.workflows.budget.readers.progress.records import ProgressLine
 from saanphaen.workflows.core.typed_values.numbers import PLAIN_UNIT_WORD
 from saanphaen.workflows.imports.readers.account.rules import AccountRules
 from saanphaen.workflows.imports.readers.figures import (
@@ -169,9 +170,10 @@ TABLE_KIND: Final = TableKind(
     ignored_field=REMARK,
     text_fields=("unit",),
 )
-ACCOUNT: Final = AccountRules(
+ACCOUNT: Final = AccountRules[ProgressLine](
     amounts=(ALLOTTED,),
     spending=(COMMITTED, ORDERS, PAID, ON_BEHALF),
     other_figures=(STANDBY, PROGRESS),
     knows_heading=field_of,
+    satang_of=lambda line: line.allotted,
 )

@@ -83,8 +83,10 @@ _PERIODS_PER_YEAR: Final = {Frequency.QUARTER: 4, Frequency.MONTH: 12, Frequency
 _MEAN_DIGITS: Final = 4
 
 _TABLES_BY_HEADINGS: Final = figures_table_kind(field_of, identifies_indicator_table, LABEL_FIELDS, FIELDS, MEASURE)
-_ACCOUNT: Final = AccountRules(
-    amounts=(VALUE,), knows_heading=lambda heading: field_of(heading) in (OTHER, *LABEL_FIELDS)
+_ACCOUNT: Final = AccountRules[IndicatorLine](
+    amounts=(VALUE,),
+    knows_heading=lambda heading: field_of(heading) in (OTHER, *LABEL_FIELDS),
+    areas_of=lambda line: (((cell.at, cell.column), line.area) for cell in line.figures.values()),
 )
 _MAX_UNREADABLE: Final = 20  # A table with at most this many unreadable cells or rows is accepted.
 _TABLE_NUMBER: Final = re.compile(r"(?:ตาราง(?:ที่)?|table) ?\d[\d.-]*", re.IGNORECASE)

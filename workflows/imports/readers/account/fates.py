@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from dataclasses import replace
 from decimal import Decimal
 from math import fsum
-from typing import Final
+from typing import Any, Final
 
 from saanphaen.workflows.core.numbers import format_trimmed
-from saanphaen.workflows.core.thai import shortened
 from saanphaen.workflows.imports.readers.account.formulas import Formula, find_balance, find_formula
 from saanphaen.workflows.imports.readers.account.model import OTHER_BUDGET, UNEXPLAINED_COLUMN, AccountColumn, Fate
 from saanphaen.workflows.imports.readers.account.numbers import NumberColumn, NumberTable
@@ -17,24 +15,23 @@ from saanphaen.workflows.imports.readers.account.rules import AccountRules
 from saanphaen.workflows.imports.readers.columns import IGNORE, NOT_READ
 from saanphaen.workflows.imports.readers.interpretation.choices import ChoiceOrigin
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
-from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number
-from saanphaen.workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, plain_heading
 
 _CODE_MEANINGS: Final = ("number", "code", "area_code", "year", "mark")
-_MAX_HEADING_LENGTH: Final = 80  # characters
 
 
 class TableAccount:
-    """The account of one table. `dismissed` holds the keys of the columns that the reader has chosen to leave out."""
+    """The account of one table."""
 
-    def __init__(self, table: NumberTable, rules: AccountRules, dismissed: Collection[str]) -> None:
+    def __init__(self, table: NumberTable, rules: AccountRules[Any]) -> None:
         self._rules = rules
-        self._dismissed = dismissed
         self._listed = [column for column in table.columns if self._is_listed(column)]
         self._imported = [column for column in self._listed if self._holds_figures(column) and any(column.numbers)]
         self._unread = [column for column in self._listed if column.meaning == IGNORE and not column.holds_codes()]
         self._formulas = {
-            column: formula for column in self._unread if (formula := find_formula(column, self._imported, rules))
+            column: formula
+            for column in self._unread
+            if (formula := find_formula(column, self._imported, self._unread, rules))
         }
         self._balances = self._balances_of_unread_budgets()
         self._formulas |= self._balances
@@ -44,10 +41,10 @@ class TableAccount:
         return [
             AccountColumn(
                 choice=column.choice,
-                heading=_heading(column),
+                heading=column.heading,
                 sum=_sum(column),
                 fate=(fate := self._fate(column)),
-                formula=str(self._formulas[column]) if fate is Fate.DERIVED else "",
+                formula=self._formulas[column].text if fate is Fate.DERIVED else "",
                 meanings=self._rules.figures,
             )
             for column in self._listed
@@ -55,7 +52,7 @@ class TableAccount:
 
     def questions(self) -> list[InterpretationQuestion]:
         """Return a question for each unexplained column."""
-        return [self._question(column) for column in self._unread if self._fate(column) is Fate.UNEXPLAINED]
+        return [self._question(column) for column in self._listed if self._fate(column) is Fate.UNEXPLAINED]
 
     def _holds_figures(self, column: NumberColumn) -> bool:
         return self._rules.is_amount(column.meaning) or column.meaning in self._rules.figures
@@ -84,6 +81,8 @@ class TableAccount:
         return next((column for column, formula in self._balances.items() if formula.terms[0] is budget), None)
 
     def _fate(self, column: NumberColumn) -> Fate:
+        if self._lacks_its_year(column):
+            return Fate.UNEXPLAINED
         if column.meaning != IGNORE:
             return Fate.CODE if column.meaning in _CODE_MEANINGS else Fate.IMPORTED
         if column in self._formulas:
@@ -94,14 +93,24 @@ class TableAccount:
             return Fate.CODE
         return Fate.LEFT_OUT if self._is_known(column) and not self._balance_from(column) else Fate.UNEXPLAINED
 
+    def _lacks_its_year(self, column: NumberColumn) -> bool:
+        """Return whether a column passes for the total of the years only because it shares their upper heading."""
+        header = column.header
+        if column.meaning != self._rules.amounts[0] or header.is_chosen or not header.levels[1:]:
+            return False
+        years = [other for other in self._imported if other.meaning.startswith(YEAR_FIELD_PREFIX)]
+        is_beside_years = any(other.header.levels[:1] == header.levels[:1] for other in years)
+        return is_beside_years and any(column.numbers) and not find_formula(column, years, (), self._rules)
+
     def _is_known(self, column: NumberColumn) -> bool:
+        """Return whether the reader leaves a column out on purpose. That is no reason if it imports no figures."""
         header = column.header
         lowest_heading = plain_heading(header.levels[-1] if header.levels else header.heading)
-        is_dismissed = column.choice.key in self._dismissed or header.field == NOT_READ
-        return is_dismissed or bool(self._rules.knows_heading(lowest_heading))
+        is_known = column.is_dismissed or header.field == NOT_READ or self._rules.knows_heading(lowest_heading)
+        return bool(is_known and self._imported)
 
     def _question(self, column: NumberColumn) -> InterpretationQuestion:
-        facts = {"column": column.letters, "text": _heading(column) or "–", "sum": format_trimmed(_sum(column))}
+        facts = {"column": column.letters, "text": column.heading or "–", "sum": format_trimmed(_sum(column))}
         meanings = [meaning for meaning in self._rules.figures if meaning in column.choice.options]
         choice = replace(column.choice, options=(*meanings, IGNORE))
         if (balance := self._balance_from(column)) is None:
@@ -110,14 +119,8 @@ class TableAccount:
         return InterpretationQuestion(
             choice=replace(choice, value=budget, options=(budget, IGNORE)),
             reason=OTHER_BUDGET,
-            facts={**facts, "balance": balance.letters, "formula": str(self._balances[balance])},
+            facts={**facts, "balance": balance.letters, "formula": self._balances[balance].text},
         )
-
-
-def _heading(column: NumberColumn) -> str:
-    """Return a column's heading. A guessed header may be a record, so a phone or ID number is not quoted."""
-    heading = column.header.heading
-    return "" if find_personal_number(heading) else shortened(heading, _MAX_HEADING_LENGTH)
 
 
 def _sum(column: NumberColumn) -> Decimal:

@@ -7,51 +7,85 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from itertools import combinations, permutations
-from typing import Final
+from enum import Enum, auto
+from itertools import combinations, permutations, product
+from typing import Any, Final
 
 from saanphaen.workflows.imports.readers.account.numbers import NumberColumn
 from saanphaen.workflows.imports.readers.account.rules import AccountRules
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 
-TOLERANCE: Final = 0.011
-"""The difference that rounding to two decimals can cause."""
+_TOLERANCE: Final = 0.011  # Rounding to two decimals can cause this difference.
 _NEIGHBOURS: Final = 9  # A formula is sought among so many columns, which bounds the search.
 _MAX_TERMS: Final = 6
 _MIN_DISTINCT_RESULTS: Final = 2  # Round amounts often fit a formula by chance in a single row.
 
 
+class Operation(Enum):
+    """How a formula combines its columns."""
+
+    SUM = auto()
+    DIFFERENCE = auto()
+    MEAN = auto()
+    SHARE = auto()  # in per cent
+    GROWTH = auto()  # in per cent
+
+
 @dataclass(frozen=True, slots=True)
 class Formula:
-    """A sum, a difference or a percentage of columns."""
+    """An operation on some columns."""
 
-    operator: str  # +, - or /
+    operation: Operation
     terms: Sequence[NumberColumn]
 
-    def __str__(self) -> str:
-        text = f" {self.operator} ".join(term.letters for term in self.terms)
-        return f"{text} × 100" if self.operator == "/" else text
+    @property
+    def text(self) -> str:
+        """The formula with the letters of its columns, such as `D - F`."""
+        letters = [term.letters for term in self.terms]
+        first, last = letters[0], letters[-1]
+        return {
+            Operation.SUM: " + ".join(letters),
+            Operation.DIFFERENCE: " - ".join(letters),
+            Operation.MEAN: f"({' + '.join(letters)}) / {len(letters)}",
+            Operation.SHARE: f"{first} / {last} × 100",
+            Operation.GROWTH: f"({first} - {last}) / {last} × 100",
+        }[self.operation]
 
     def result(self, index: int) -> float:
         """Return the formula's value in one of the imported rows."""
-        first, *rest = (term.numbers[index] for term in self.terms)
-        if self.operator == "/":
-            return 100 * first / rest[0] if rest[0] else 0
-        return first + sum(rest) if self.operator == "+" else first - sum(rest)
+        first, *rest = numbers = [term.numbers[index] for term in self.terms]
+        match self.operation:
+            case Operation.SUM:
+                return sum(numbers)
+            case Operation.DIFFERENCE:
+                return first - sum(rest)
+            case Operation.MEAN:
+                return sum(numbers) / len(numbers)
+            case Operation.SHARE:
+                return 100 * first / rest[0] if rest[0] else 0
+            case Operation.GROWTH:
+                return 100 * first / rest[0] - 100 if rest[0] else 0
 
 
-def find_formula(target: NumberColumn, imported: Sequence[NumberColumn], rules: AccountRules) -> Formula | None:
-    """Return how the imported columns give a column, or None if it holds figures of its own."""
-    if len(set(target.numbers)) < _MIN_DISTINCT_RESULTS:
-        return None
+def find_formula(
+    target: NumberColumn, imported: Sequence[NumberColumn], unread: Sequence[NumberColumn], rules: AccountRules[Any]
+) -> Formula | None:
+    """Return how the imported columns give a column, or None if it holds figures of its own.
+
+    A percentage is no money, so it may also compare one of the `unread` columns with an imported one.
+    """
     near = _nearest(target, imported)
-    sums = [Formula("+", terms) for terms in (*_groups(near, smallest=2), imported) if terms[1:]]
-    if rules.spending and not any(rules.is_amount(column.meaning) for column in imported):
-        sums = []  # Without a budget, the sum of payments and contracts may be that budget.
-    shares = [Formula("/", pair) for pair in permutations(near, 2)]
-    return _first_fitting(target, [*sums, *_differences(near, rules)], TOLERANCE) or _first_fitting(
-        target, shares, _rounding(target.numbers)
-    )
+    exact = [*_sums(near, imported, rules), *_differences(near, rules)]
+    rounded = [Formula(Operation.SHARE, pair) for pair in permutations(near, 2)]
+    rounded += [Formula(Operation.SHARE, pair) for pair in product(_nearest(target, unread), near) if rules.spending]
+    if len(set(target.numbers)) < _MIN_DISTINCT_RESULTS:
+        # Only a percentage beside amounts of money is plain from a single row.
+        exact, rounded = [], rounded if rules.spending else []
+    else:
+        rounded += [Formula(Operation.GROWTH, pair) for pair in _later_and_earlier_years(near)]
+        if imported[1:] and imported[-1].header.at < target.header.at:  # A year between two others is often their mean.
+            rounded.append(Formula(Operation.MEAN, imported))
+    return _first_fitting(target, exact, _TOLERANCE) or _first_fitting(target, rounded, _last_digit(target.numbers))
 
 
 def find_balance(
@@ -59,17 +93,29 @@ def find_balance(
 ) -> Formula | None:
     """Return how a column is what remains of one of the `budgets` after some of the `spending`."""
     groups = list(_groups(_nearest(target, spending), smallest=1))
-    balances = [Formula("-", (budget, *spent)) for budget in _nearest(target, budgets) for spent in groups]
-    return _first_fitting(target, balances, TOLERANCE)
+    balances = [
+        Formula(Operation.DIFFERENCE, (budget, *spent)) for budget in _nearest(target, budgets) for spent in groups
+    ]
+    return _first_fitting(target, balances, _TOLERANCE)
 
 
-def _differences(columns: Sequence[NumberColumn], rules: AccountRules) -> Iterator[Formula]:
+def _sums(near: Sequence[NumberColumn], imported: Sequence[NumberColumn], rules: AccountRules[Any]) -> list[Formula]:
+    if not any(rules.is_amount(column.meaning) for column in imported):
+        return []  # In a table without a budget, the sum of payments and contracts may be that budget.
+    return [Formula(Operation.SUM, terms) for terms in (*_groups(near, smallest=2), imported) if terms[1:]]
+
+
+def _differences(columns: Sequence[NumberColumn], rules: AccountRules[Any]) -> Iterator[Formula]:
     """Yield the balances and the changes between two years. What a total has beyond its parts is another part."""
     for first in columns:
         spending = [column for column in columns if column.meaning in rules.spending and column is not first]
-        yield from (Formula("-", (first, *spent)) for spent in _groups(spending, smallest=1))
+        yield from (Formula(Operation.DIFFERENCE, (first, *spent)) for spent in _groups(spending, smallest=1))
+    yield from (Formula(Operation.DIFFERENCE, pair) for pair in _later_and_earlier_years(columns))
+
+
+def _later_and_earlier_years(columns: Sequence[NumberColumn]) -> list[tuple[NumberColumn, NumberColumn]]:
     years = [column for column in columns if column.meaning.startswith(YEAR_FIELD_PREFIX)]
-    yield from (Formula("-", pair) for pair in permutations(years, 2) if pair[0].meaning > pair[1].meaning)
+    return [(later, earlier) for later, earlier in permutations(years, 2) if later.meaning > earlier.meaning]
 
 
 def _nearest(target: NumberColumn, columns: Sequence[NumberColumn]) -> list[NumberColumn]:
@@ -97,7 +143,7 @@ def _first_fitting(target: NumberColumn, formulas: Sequence[Formula], tolerance:
     return None
 
 
-def _rounding(percentages: Sequence[float]) -> float:
-    """Return half of the last digit that percentages show, with a margin for floating-point error."""
-    digits = next((digits for digits in (0, 1) if all(round(number, digits) == number for number in percentages)), 2)
-    return 0.51 / float(10**digits)
+def _last_digit(numbers: Sequence[float]) -> float:
+    """Return just under the last digit that some numbers show. People cut further digits as often as they round."""
+    digits = next((digits for digits in (0, 1) if all(round(number, digits) == number for number in numbers)), 2)
+    return 0.99 / float(10**digits)

@@ -7,18 +7,22 @@ from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import pairwise, zip_longest
 from typing import Final
 
 from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole
 from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number
 from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, Value, column_to_letters, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_amount, read_number
+from saanphaen.workflows.imports.readers.values.scales import in_unit
 
 _PLAIN_NUMBER: Final = re.compile(r"(?:\d{1,20}|\d{1,3}(?:,\d{3}){1,5})(?:\.\d{1,20})?", re.ASCII)  # 1,250.50
 _BEGINS_LIKE_NUMBER: Final = re.compile(r"[-\u2212(฿.\s]{0,4}\d")
@@ -29,6 +33,7 @@ _MIN_IDENTIFIER: Final = 10**10
 _YEARS: Final = (range(2_540, 2_601), range(1_997, 2_058))
 _MIN_SHARE_OF_STEPS: Final = 0.8  # Deleted rows leave gaps in running numbers.
 _SAMPLED_CELLS: Final = 20
+_MAX_HEADING_LENGTH: Final = 80  # characters
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -37,9 +42,15 @@ class NumberColumn:
 
     header: SheetColumn
     choice: InterpretationChoice
+    meaning: str
+    """The field that the column is read as. It is `ignore` also if a later answer overrules the user's `choice`."""
+    is_dismissed: bool
+    """Whether the reader understands the column and leaves it out."""
     cells: Sequence[Value]
     numbers: Sequence[float]
     """The number in each of the `cells`, or 0."""
+    scale: int
+    """The unit of a column of money in baht, and otherwise 1."""
     is_mostly_text: bool
 
     @property
@@ -48,9 +59,9 @@ class NumberColumn:
         return column_to_letters(self.header.at)
 
     @property
-    def meaning(self) -> str:
-        """The field that the column is read as, or `ignore`."""
-        return self.choice.value
+    def heading(self) -> str:
+        """The heading to show. A guessed header may be a record, so a phone or ID number is not quoted."""
+        return "" if find_personal_number(self.header.heading) else shortened(self.header.heading, _MAX_HEADING_LENGTH)
 
     def holds_codes(self) -> bool:
         """Return whether the numbers are running numbers, years or identifiers. In doubt, they are amounts."""
@@ -78,20 +89,27 @@ class NumberTable:
     """The imported rows of one table, and the columns in which they have numbers."""
 
     sheet: Sheet
+    first_row: int
+    """The number of the first row, which is normally the header."""
     rows: Sequence[SheetRow]
     columns: Sequence[NumberColumn]
+    positions: Collection[int]
+    """The visible columns, with or without numbers."""
     total_rows: Sequence[SheetRow]
+    has_rejected_rows: bool
+    lists_only_records: bool
+    """Whether no row can be a total, because the user has chosen the flat layout or the application wrote the rows."""
 
 
-def number_tables(tables: Sequence[SheetTable], result: Interpretation) -> Iterator[NumberTable]:
-    """Yield the tables that have imported rows. `tables` holds the cells of each of the result's layouts."""
+def number_tables(interpreter: Interpreter, result: Interpretation) -> Iterator[NumberTable]:
+    """Yield the tables that have imported rows."""
     roles: defaultdict[str | None, dict[int, RowRole]] = defaultdict(dict)
     for place, role in result.roles.items():
         roles[place.sheet][place.row] = role
     corrections = _corrections(result)
     pages: defaultdict[object, list[SheetTable]] = defaultdict(list)
     choices: dict[object, Mapping[int, InterpretationChoice]] = {}
-    for table, layout in zip(tables, result.tables, strict=True):
+    for table, layout in zip(interpreter.table_cells, result.tables, strict=True):
         key = (layout.sheet, table.key_suffix, table.span)
         pages[key].append(table)
         choices[key] = {**layout.columns, **choices.get(key, {})}
@@ -107,15 +125,25 @@ def number_tables(tables: Sequence[SheetTable], result: Interpretation) -> Itera
         if imported := [row for row in rows if role_of(row.number) is RowRole.DATA]:
             yield NumberTable(
                 sheet=first.sheet,
+                first_row=min(first.header_rows, default=rows[0].number),
                 rows=imported,
-                columns=list(_number_columns(first, choices[shared_key], imported)),
+                columns=list(_number_columns(first, choices[shared_key], imported, interpreter)),
+                positions=choices[shared_key].keys(),
                 total_rows=[row for row in rows if role_of(row.number) is RowRole.TOTAL],
+                has_rejected_rows=any(role_of(row.number) is RowRole.REJECTED for row in rows),
+                lists_only_records=first.is_literal or bool(first.columns_with_field("mark")),
             )
 
 
-def number_in(value: Value) -> float | None:
-    """Return the number in a cell, also if a unit of money or a remark follows it."""
+def hundredths(number: float) -> int:
+    """Return a figure as a whole number, which can be added and compared exactly."""
+    return round(number * 100)
+
+
+def number_in(value: Value, scale: int) -> float | None:
+    """Return the number in a cell. An amount that names its own unit is converted to the `scale` of its column."""
     if not isinstance(value, str):
+        value = in_unit(value, scale)
         return float(value) if isinstance(value, int | float) else None
     if _PLAIN_NUMBER.fullmatch(value):
         return float(value.replace(",", ""))
@@ -123,27 +151,34 @@ def number_in(value: Value) -> float | None:
         return None
     if (number := read_number(value)) is not None:
         return float(number)
-    satang = read_amount(value, 1)
-    return None if satang is None else satang / SATANG_PER_BAHT
+    satang = read_amount(value, scale)
+    return None if satang is None else satang / SATANG_PER_BAHT / scale
 
 
 def _number_columns(
-    table: SheetTable, choices: Mapping[int, InterpretationChoice], rows: Sequence[SheetRow]
+    table: SheetTable, choices: Mapping[int, InterpretationChoice], rows: Sequence[SheetRow], interpreter: Interpreter
 ) -> Iterator[NumberColumn]:
     headers = {column.at: column for column in table.columns}
     for position, cells in enumerate(zip_longest(*(row.values for row in rows))):
         if position not in choices:
             continue
+        choice = choices[position]
+        scale = interpreter.scales.get(choice.key, 1)
+        is_dismissed = choice.key in interpreter.dismissed_columns
         counts = Counter(cells)
-        parsed = {value: number for value in counts if (number := number_in(value)) is not None}
+        parsed = {value: number for value in counts if (number := number_in(value, scale)) is not None}
         if not parsed:
             continue
-        texts = sum(count for value, count in counts.items() if value not in parsed and _is_text(value))
+        # A text that recurs among numbers, such as "no budget needed", counts once.
+        texts = sum(value not in parsed and _is_text(value) for value in counts)
         yield NumberColumn(
             header=headers.get(position, SheetColumn(position, "", None)),
-            choice=choices[position],
+            choice=choice,
+            meaning=IGNORE if is_dismissed and choice.origin is ChoiceOrigin.USER else choice.value,
+            is_dismissed=is_dismissed,
             cells=cells,
             numbers=[parsed.get(cell, 0.0) for cell in cells],
+            scale=scale,
             is_mostly_text=texts > sum(map(counts.__getitem__, parsed)),
         )
 

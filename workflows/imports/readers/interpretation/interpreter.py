@@ -44,6 +44,10 @@ class Interpreter:
         """The headings and rows of each of the `tables`."""
         self.dismissed_columns: set[str] = set()
         """The keys of the columns that the reader understands and leaves out, such as an earlier month's payments."""
+        self.scales: dict[str, int] = {}
+        """The unit of each column of money in baht, by its key. A column with several units has the smallest."""
+        self.possible_subtotals: set[RowLocation] = set()
+        """The rows of which the user is asked whether they add up others."""
         self.roles: dict[RowLocation, RowRole] = {}
         self.checks: list[Check] = []
         self.dates: list[StatedDate] = []

@@ -9,20 +9,19 @@ The Comptroller General's national spending report is rejected, because these re
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from decimal import Decimal
-from functools import lru_cache
-from typing import Final, Generic, Protocol, TypeVar
+from functools import lru_cache, partial
+from typing import Final, Generic
 
-from saanphaen.workflows.imports.readers.account.fates import TableAccount
-from saanphaen.workflows.imports.readers.account.numbers import number_tables
+from saanphaen.workflows.imports.readers.account.file_account import FileAccount
 from saanphaen.workflows.imports.readers.account.rules import AccountRules
 from saanphaen.workflows.imports.readers.cells.corrections import remaining_corrections, with_corrections
 from saanphaen.workflows.imports.readers.cells.joined_rows import with_joined_rows
 from saanphaen.workflows.imports.readers.cells.preparation import prepare_cells
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RecordT, RowLocation
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.imports.readers.hidden_data import unread_content_findings
 from saanphaen.workflows.imports.readers.interpretation.choices import (
@@ -60,6 +59,7 @@ from saanphaen.workflows.imports.readers.pipeline.validation import (
     validate_choices,
 )
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value, join_truncated
+from saanphaen.workflows.imports.readers.subtotals.finder import ask_about_subtotals
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
 
 _SPENDING_REPORT_PHRASES: Final = ("รหัสกรมจังหวัด", "ของจังหวัดที่ได้รับจัดสรรเงินงบประมาณ", "งบประมาณที่ส่วนกลางจัดสรรให้จังหวัด")
@@ -163,17 +163,6 @@ def _unclaimed_role(row: SheetRow, *, is_above: bool) -> RowRole:
     return RowRole.REJECTED
 
 
-class Located(Protocol):
-    """A record of a list."""
-
-    @property
-    def at(self) -> RowLocation:
-        """The row where the record begins."""
-
-
-RecordT = TypeVar("RecordT", bound=Located)
-
-
 @dataclass(frozen=True)
 class Reading(Generic[RecordT]):
     """The result of a pass over a file. The driver adds the interpretation."""
@@ -196,6 +185,10 @@ class _Pass(Generic[RecordT]):
 
     reading: Reading[RecordT]
     interpreter: Interpreter
+    joined: Mapping[RowLocation, RowLocation] = field(default_factory=dict)
+    """The rows that the user has joined to another, each with that row."""
+    corrections: Sequence[InterpretationChoice] = ()
+    """The user's corrections of cells that were applied before the reader ran."""
 
 
 def interpret(
@@ -207,7 +200,7 @@ def interpret(
     reads_series: bool = False,
     has_figures: bool = True,
     compare_records: Callable[[Sequence[RecordT]], Iterable[ReaderFinding]] = lambda _records: (),
-    account: AccountRules | None = None,
+    account: AccountRules[RecordT] | None = None,
 ) -> Reading[RecordT]:
     """Read a file. `read` makes one pass and must keep no state, because it is repeated with other choices.
 
@@ -215,7 +208,7 @@ def interpret(
     `reads_series` says that a record collects independent rows, so only rows that the user joins are continued.
     `has_figures` says that the records hold amounts or statistics, so that doubts about them become questions.
     `compare_records` returns further findings, such as duplicates. It runs once, on the final records.
-    With `account`, the interpretation lists the columns of numbers, and asks about those that nothing explains.
+    With `account`, the interpretation lists the columns of numbers, and the file's own arithmetic is checked.
 
     Raises:
         FileUnreadable: The file cannot be opened, or `read` found no table in it.
@@ -225,9 +218,44 @@ def interpret(
     refuse_spending_report(opened)
     user_choices = validate_choices(choices or {}, opened)
 
+    search = partial(_search, opened, read, keep_provisional_marks=keep_provisional_marks)
+    settled = _search_with_account(search, user_choices, account) if account else search(user_choices)
+    best, joined, corrections = settled.reading, settled.joined, settled.corrections
+    result = best.interpretation
+    if joined:
+        inherited = {place: result.roles.get(above, RowRole.REJECTED) for place, above in joined.items()}
+        result = replace(result, roles={**result.roles, **inherited})
+    starts = {line.at for line in best.lines}
+    continued = [place for place, role in result.roles.items() if role is RowRole.DATA and place not in starts]
+    if reads_series:
+        continued = [place for place in continued if place in joined]
+    result = replace(
+        result, continued_rows=continued, choices=[*_with_skipped_sheets(result, best.findings), *corrections]
+    )
+    findings = [*best.findings, *compare_records(best.lines)]
+    if has_figures:
+        result = with_doubt_questions(result, findings, user_choices)
+    findings += [
+        *(ReaderFinding(code=Code.JOINED, at=place, other=above, kind="record") for place, above in joined.items()),
+        *_assumption_findings(result),
+        *_unused_choice_findings(user_choices, result),
+        *map(question_finding, result.questions),
+    ]
+    return replace(best, findings=findings, interpretation=result)
+
+
+def _search(
+    opened: OpenedFile,
+    read: Callable[[OpenedFile, Interpreter], Reading[RecordT]],
+    user_choices: Choices,
+    *,
+    keep_provisional_marks: bool,
+) -> _Pass[RecordT]:
+    """Apply the user's corrections, and return the pass that fits the file's counts and totals best."""
+
     @lru_cache(maxsize=2)
     def read_with(*changes: tuple[str, str]) -> _Pass[RecordT]:
-        interpreter = Interpreter(user_choices | dict(changes))
+        interpreter = Interpreter({**user_choices, **dict(changes)})
         return _Pass(_read_once(opened, interpreter, read, keep_provisional_marks=keep_provisional_marks), interpreter)
 
     def attempt(changes: Choices) -> Interpretation:
@@ -254,42 +282,43 @@ def interpret(
     search = InterpretationSearch(first_pass.reading.interpretation, user_choices, attempt, passes)
     result = search.run()
     best_pass = read_with(*search.settled.items()) if search.settled else first_pass
-    best = best_pass.reading
-    if account:
-        result = _with_account(result, best_pass.interpreter, account)
-    if joined:
-        inherited = {place: result.roles.get(above, RowRole.REJECTED) for place, above in joined.items()}
-        result = replace(result, roles={**result.roles, **inherited})
-    starts = {line.at for line in best.lines}
-    continued = [place for place, role in result.roles.items() if role is RowRole.DATA and place not in starts]
-    if reads_series:
-        continued = [place for place in continued if place in joined]
-    result = replace(
-        result, continued_rows=continued, choices=[*_with_skipped_sheets(result, best.findings), *corrections]
-    )
-    findings = [*best.findings, *compare_records(best.lines)]
-    if has_figures:
-        result = with_doubt_questions(result, findings, user_choices)
-    findings += [
-        *(ReaderFinding(code=Code.JOINED, at=place, other=above, kind="record") for place, above in joined.items()),
-        *_assumption_findings(result),
-        *_unused_choice_findings(user_choices, result),
-        *map(question_finding, result.questions),
+    return _Pass(replace(best_pass.reading, interpretation=result), best_pass.interpreter, joined, corrections)
+
+
+def _search_with_account(
+    search: Callable[[Choices], _Pass[RecordT]], user_choices: Choices, rules: AccountRules[RecordT]
+) -> _Pass[RecordT]:
+    """Search, and add the account. If rows add up their neighbours, search again without those rows."""
+
+    def account_of(settled: _Pass[RecordT]) -> FileAccount[RecordT]:
+        return FileAccount(rules, settled.reading.lines, settled.reading.interpretation, settled.interpreter)
+
+    settled = search(user_choices)
+    account = account_of(settled)
+    outcomes = {"read": settled.reading.interpretation.outcome}
+    answers = Interpreter(user_choices)
+    totals = [
+        RowLocation(sheet, row)
+        for sheet, rows in account.sum_rows().items()
+        if ask_about_subtotals(answers, sheet, rows, "subtotals", propose_subtotal=True)
+        for row in rows
     ]
-    return replace(best, findings=findings, interpretation=result)
-
-
-def _with_account(result: Interpretation, interpreter: Interpreter, rules: AccountRules) -> Interpretation:
-    """Add the columns of numbers. A column about which the reader already asks gets no second question."""
-    tables = number_tables(interpreter.table_cells, result)
-    accounts = [TableAccount(table, rules, interpreter.dismissed_columns) for table in tables]
-    asked = {question.choice.key for question in result.questions}
-    questions = [question for account in accounts for question in account.questions()]
-    return replace(
+    if totals:  # Their parts are known, so the reader skips them like notes instead of looking for parts again.
+        notes = {choice_key(Aspect.ROW, str(place.row), place.sheet): RowRole.NOTE.value for place in totals}
+        settled = search({**user_choices, **notes})
+        account = account_of(settled)
+    reading = settled.reading
+    result = reading.interpretation
+    about_sums = answers.result(result.outcome)
+    outcomes = {"skip": result.outcome, **outcomes} if len(about_sums.choices) == 1 else {}
+    result = replace(
         result,
-        account=[column for account in accounts for column in account.columns()],
-        questions=[*result.questions, *(question for question in questions if question.choice.key not in asked)],
+        roles={**result.roles, **dict.fromkeys(totals, RowRole.TOTAL)} if totals else result.roles,
+        choices=[*result.choices, *about_sums.choices],
+        questions=[*(replace(question, outcomes=outcomes) for question in about_sums.questions), *result.questions],
     )
+    findings = [*reading.findings, *account.doubts(reading.findings)]
+    return replace(settled, reading=replace(reading, findings=findings, interpretation=account.with_columns(result)))
 
 
 def _with_skipped_sheets(result: Interpretation, findings: Sequence[ReaderFinding]) -> list[InterpretationChoice]:

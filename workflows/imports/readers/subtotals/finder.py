@@ -21,6 +21,7 @@ from math import gcd
 from typing import Final
 
 from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
@@ -411,6 +412,7 @@ def ask_about_subtotals(
 ) -> bool:
     """Ask one question for several rows, and return whether they count as subtotals."""
     ordered = sorted(rows)
+    interpreter.possible_subtotals.update(RowLocation(sheet, row) for row in ordered)
     proposal = InterpretationChoice(
         aspect=Aspect.SUBTOTALS,
         subject=str(ordered[0]),

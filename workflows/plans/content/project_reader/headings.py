@@ -153,6 +153,10 @@ field_for_heading: Final = field_finder(
     )
 )
 
+# Headings of money that is not a budget, such as payments, balances and unit prices.
+NO_BUDGET: Final = re.compile(
+    r"(?<!แผนการ)(?<!แผน)เบิก|จ่ายจริง|ใช้จริง|ใช้ไป|ผลการ|เหลือ|สัญญา|ก่อหนี้|ราคากลาง|ต่อหน่วย|ปรับลด|โอนลด|โอนเพิ่ม|paid|spent|balance"
+)
 _GROUP_HEADING: Final = re.compile(
     r"(?:\d[\d.]*\)?\s*|[ก-จ]\. ?)?(?:(?P<set>(?:ชุด|กลุ่ม)โครงการ(?:สำคัญ)?|โครงการสำคัญ(?=\s*(?:ที่|:)))"
     r"|(?P<issue>ประเด็น(?:การพัฒนา)?|ยุทธศาสตร์)"

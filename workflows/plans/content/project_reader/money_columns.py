@@ -33,10 +33,6 @@ SUM = "sum"
 
 # Headings of targets, quantities, percentages, durations and codes.
 _NO_MONEY: Final = re.compile(r"เป้าหมาย|ผลผลิต|ตัวชี้วัด|ปริมาณ|หน่วยนับ|จำนวน(?!เงิน)|ร้อยละ|%|ระยะเวลา|รหัส|target")
-# Headings of money that is not a budget, such as payments, balances and unit prices.
-_NO_BUDGET: Final = re.compile(
-    r"(?<!แผนการ)(?<!แผน)เบิก|จ่ายจริง|ใช้จริง|ใช้ไป|ผลการ|เหลือ|สัญญา|ก่อหนี้|ราคากลาง|ต่อหน่วย|ปรับลด|โอนลด|โอนเพิ่ม|paid|spent|balance"
-)
 _ENACTED: Final = re.compile(r"บัญญัติ|พรบ|ได้รับ|จัดสรร|อนุมัติ|หลังโอน|approved|enacted")
 _REQUESTED: Final = re.compile(r"ขอ(?!ง)|ตามแผน")
 _SCHEDULE: Final = re.compile(rf"(?:(?:เดือน)?{PLAIN_MONTH_NAME}|\d){{1,8}}|(?:ไตรมาส|งวด|q[1-4]).*")
@@ -126,7 +122,7 @@ def _is_budget(column: SheetColumn) -> bool:
     if not is_called_money and _NO_MONEY.search(lowest_heading if named_scale(column.heading) else column.heading):
         return False
     is_named_stage = _REQUESTED.search(lowest_heading) or _ENACTED.search(lowest_heading)
-    return not _NO_BUDGET.search(plain_heading(lowest_heading if is_named_stage else column.heading))
+    return not known_headings.NO_BUDGET.search(plain_heading(lowest_heading if is_named_stage else column.heading))
 
 
 def _is_enacted(column: SheetColumn) -> bool:

@@ -14,7 +14,7 @@ from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.figures import OF_DISTRICT, YEAR
 from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
-from saanphaen.workflows.imports.readers.non_data_rows import CARRIED_FORWARD
+from saanphaen.workflows.imports.readers.non_data_rows import CARRIED_FORWARD, names_part
 from saanphaen.workflows.imports.readers.tables import SheetTable
 from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, read_number
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup
@@ -180,6 +180,7 @@ class ProjectSheetOutline:
         total = self._read_total(entry)
         count = len(self._drafts)
         level = next((candidate for candidate in reversed(_LEVELS) if self._group_starts.get(candidate) == count), None)
+        total.first_below = count if names_part(total.text) else None
         if level and not CARRIED_FORWARD.match(total.text):
             self._add_pending_total(level, total)
             total.may_cover_file = count == self._group_starts[_ALL]

@@ -68,7 +68,11 @@ _FIELDS: Final = (*headings.LABELS, ROW_NUMBER, YEAR, headings.MONEY, headings.T
 _BASE_TABLE_KIND: Final = figures_table_kind(
     headings.field_for_heading, headings.is_project_header, headings.LABELS, _FIELDS, headings.NAME
 )
-_ACCOUNT: Final = AccountRules(amounts=(headings.MONEY, headings.TOTAL), knows_heading=headings.field_for_heading)
+_ACCOUNT: Final = AccountRules[ProjectLine](
+    amounts=(headings.MONEY, headings.TOTAL),
+    knows_heading=lambda heading: headings.field_for_heading(heading) or headings.NO_BUDGET.search(heading),
+    satang_of=lambda line: line.satang,
+)
 
 
 def sheets_to_skip(lines: Sequence[ProjectLine], interpreter: Interpreter) -> set[str]:

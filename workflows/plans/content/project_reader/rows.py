@@ -16,7 +16,6 @@ from typing import Final
 
 from saanphaen.workflows.core.money import SATANG_PER_BAHT, format_whole_baht, to_baht
 from saanphaen.workflows.core.thai import tidy
-from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.figures import (
     OF_PROVINCE,
     PLACE,
@@ -38,7 +37,7 @@ from saanphaen.workflows.imports.readers.owners.selection import OwnedRow, Owner
 from saanphaen.workflows.imports.readers.pipeline.counts import check_running_numbers
 from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, column_to_letters, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetTable, plain_heading
-from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, named_scale, read_money
+from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, named_scale
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 from saanphaen.workflows.plans.content.project_reader import headings
 from saanphaen.workflows.plans.content.project_reader.budgets import shifted_field
@@ -69,7 +68,6 @@ from saanphaen.workflows.plans.content.project_reader.suggested_choices import K
 from saanphaen.workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales, unit_clues
 
 # a leading zero marks a code rather than an amount
-_CODE: Final = re.compile(r"0\d")
 _MEANT_AS_AMOUNT: Final = re.compile(r"\d|^#")
 
 _MIN_BLANK_SHARE: Final = 0.25
@@ -257,7 +255,6 @@ class ProjectSheetReader:
                 self._findings.append(ReaderFinding(code=Code.SMALL_AMOUNTS, sheet=self._sheet.name, quote=quote))
 
     def _build_drafts(self, entries: Sequence[ClassifiedRow], layout: Layout) -> list[ProjectDraft]:
-        ask_for_money_column(layout)
         ask_about_rows(entries)
         unmark_records_if_nested(entries, layout.guesses)
         entries = with_projects_first(entries, layout.guesses)
@@ -525,35 +522,6 @@ def skip_summary(entries: Sequence[ClassifiedRow]) -> list[ReaderFinding]:
                 entry.number = None
             return [unused_row(entry.cells.at, [entry.name]) for entry in block]
     return []
-
-
-def ask_for_money_column(layout: Layout) -> None:
-    """If no heading names money, ask about each unknown column of large numbers, or else about one of smaller ones."""
-    guesses = layout.guesses
-    if any(not column.is_chosen for column in guesses.table.columns if column.at in layout.year_by_money_column):
-        return
-    large = []
-    small = []
-    for column in guesses.table.columns:
-        cells = [] if column.field or column.is_hidden or "รหัส" in column.heading else guesses.sample(column.at)
-        numbers = (read_money(cell) or 0 for cell in cells if not _CODE.match(cell))
-        amounts = [amount for amount in numbers if 0 < amount < IMPOSSIBLE_BAHT * SATANG_PER_BAHT]
-        if 2 * sum(amount >= 10 * MIN_PROJECT_SATANG for amount in amounts) > len(cells):
-            large.append(column)
-        elif 2 * len(amounts) > len(cells) and any(
-            amount % SATANG_PER_BAHT or amount >= MIN_PROJECT_SATANG // 10 for amount in amounts
-        ):
-            small.append(column)  # These may be thousands or millions.
-    for column in (large if layout.year_by_money_column else large or small)[:1]:
-        guesses.ask(
-            "unknown_money_column",
-            Aspect.COLUMN,
-            IGNORE,
-            guesses.heading_of(column),
-            subject=guesses.table.subject(column.at),
-            options=(headings.MONEY, IGNORE),
-            text=column.heading,
-        )
 
 
 def ask_about_rows(entries: Sequence[ClassifiedRow]) -> None:

@@ -156,10 +156,18 @@ class TableGuesses:
         """Record the meanings that the columns have after their cells were considered."""
         refine_columns(self._interpreter, self.table, meanings)
         self._interpreter.dismissed_columns.update(
-            choice_key(Aspect.COLUMN, self.table.subject(position), self._sheet)
-            for position, meaning in meanings.items()
-            if meaning == IGNORE
+            self._column_key(position) for position, meaning in meanings.items() if meaning == IGNORE
         )
+
+    def record_scales(self, scales: Mapping[int, int]) -> None:
+        """Record the units of the money columns for the account."""
+        recorded = self._interpreter.scales
+        for position, scale in scales.items():
+            key = self._column_key(position)
+            recorded[key] = min(scale, recorded.get(key, scale))
+
+    def _column_key(self, position: int) -> str:
+        return choice_key(Aspect.COLUMN, self.table.subject(position), self._sheet)
 
     def decide(
         self,

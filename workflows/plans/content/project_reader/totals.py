@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from decimal import Decimal
@@ -35,6 +36,8 @@ class Total:
     scale: int = 1
     spans: list[Span] = field(default_factory=list)
     may_cover_file: bool = False
+    first_below: int | None = None
+    """The index of the next project, if the total names a part of the list and may stand above that part."""
 
     def shift_years(self, shift: int) -> None:
         """Move the figures of each year by a number of years."""
@@ -85,7 +88,7 @@ class RunningSums:
         accumulated_error = 0  # A grand total may add up the subtotals as they are written.
         for total in totals:
             spans = [*([self._all] if total.may_cover_file else []), *sorted(set(total.spans))]
-            spans = [(first, end) for first, end in spans if first < end]
+            spans = [(first, end) for first, end in (*spans, *self._span_below(total)) if first < end]
             for kind, comparison in self._compare(total, spans) if spans else ():
                 if kind is CheckKind.MONEY and comparison.error:
                     if comparison.stated - comparison.read == accumulated_error and comparison.span[0] == spans[0][0]:
@@ -95,6 +98,15 @@ class RunningSums:
                 source = total.source if comparison.column is None else replace(total.source, column=comparison.column)
                 checks.append(self._check(kind, source, comparison))
         return checks, findings
+
+    def _span_below(self, total: Total) -> list[Span]:
+        """Return the span of several projects directly below a total that add up to it, if there is one."""
+        if (first := total.first_below) is None:
+            return []
+        target = self._sum("total", (0, first)) + total.money.amount
+        end = bisect_left(self._sums, target, lo=first, key=lambda sums: sums.get("total", 0))
+        is_exact = first + 1 < end < len(self._sums) and self._sum("total", (0, end)) == target
+        return [(first, end)] if is_exact else []
 
     def _compare(self, total: Total, spans: Sequence[Span]) -> Iterator[tuple[CheckKind, _Comparison]]:
         if total.money.has_amount:

@@ -69,10 +69,12 @@ def decide_scales(
     differing = {index: clue for index, clue in headed.items() if clue.value != common[0].value}
     shared = [column.at for column in columns if column.at not in differing]
     scales = dict.fromkeys(shared, _decide_scale(shared, rows, common, section, guesses)) if shared else {}
-    return scales | {
+    scales |= {
         index: _decide_scale([index], rows, [clue], column_to_letters(index) + section, guesses)
         for index, clue in differing.items()
     }
+    guesses.record_scales(scales)
+    return scales
 
 
 def confirm_units(totals: Sequence[Total], interpreter: Interpreter) -> None:
