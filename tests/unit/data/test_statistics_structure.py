@@ -154,6 +154,7 @@ def test_a_name_has_a_whole_range_of_dates_or_none_of_it(dates, kept):
     reading = read(f"จุดความร้อน {dates}|จังหวัด,จำนวน|ลำปาง,14|น่าน,22")
     line = reading.lines[0]
     assert (line.name, [period.year for period in line.figures]) == (f"จุดความร้อน{kept}", [2025])
+    assert line.measure == line.name
 
 
 def test_a_range_of_dates_leaves_no_day_in_the_name_of_a_column():
@@ -185,3 +186,15 @@ def test_an_indicator_with_words_for_values_begins_no_other_table():
     reading = read(f"{INDICATORS}|ด้านสังคม|การรับรอง,ระดับ,ผ่าน,ผ่าน|ผู้เรียน,คน,70,75")
     assert "other_list" not in reasons(reading)
     assert reading.lines[-1].values == {2023: 70, 2024: 75}
+
+
+def test_codes_in_a_short_table_are_asked_about_but_small_counts_are_not():
+    assert reasons(read("ปี 2567|จังหวัด,KND,พืช,ผลผลิต|ลำปาง,1,ข้าว,905|ลำปาง,1,ยาง,412|ลำปาง,2,ปาล์ม,77")) == [
+        "code_or_value"
+    ]
+    assert not reasons(read("ปี 2567|จังหวัด,โรงพยาบาล,เตียง|ลำปาง,2,905|น่าน,1,412|แพร่,2,77"))
+
+
+def test_a_target_in_words_is_no_part_of_a_name():
+    reading = read("ตัวชี้วัด,เป้าหมาย,2566,2567|รายได้,เพิ่มขึ้น,510,640|หนี้สิน,ลดลง,93,98")
+    assert [line.measure for line in reading.lines] == ["รายได้", "หนี้สิน"]

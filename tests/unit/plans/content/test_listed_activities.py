@@ -124,3 +124,16 @@ def test_namesakes_that_are_apart_or_of_other_offices_are_asked_about(rows):
 def test_a_stated_count_tells_what_the_namesakes_are():
     assert len(budgets(f"{numbered(ROWS)}\n,รวม 3 โครงการ,,,,120000")[0]) == 3
     assert len(budgets(f"{numbered(ROWS)}\n,รวม 2 โครงการ,,,,120000")[0]) == 2
+
+
+def test_an_inserted_or_replacing_activity_takes_nothing_from_another():
+    content = propose(NUMBERED).after
+    survey, works = content.parts(content.every(Project)[0].uid, Activity)
+
+    inserted = propose(NUMBERED.replace("40000", "46000").replace("|1.2,", "|1.2,อบรม,6000,|1.3,"), content)
+    assert [inserted.after.items[item.uid] for item in (survey, works)] == [survey, works]
+    assert ("อบรม", {2028: 6_000}) in activities(inserted.after)
+
+    replaced = propose(NUMBERED.replace("สำรวจ", "อบรม"), content)
+    assert replaced.removed == [survey.uid]
+    assert activities(replaced.after) == [WEIR[1], ("อบรม", {2028: 10_000})]

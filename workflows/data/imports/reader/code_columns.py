@@ -11,19 +11,26 @@ from typing import Final
 from saanphaen.workflows.imports.readers.sheets import Value, format_cell_value
 
 _MIN_ROWS: Final = 6  # In a shorter table, numbers recur by chance.
+_MAX_SHORT_DIGITS: Final = 2
 
 
 def has_recurring_whole_numbers(cells: Sequence[Value]) -> bool:
-    """Return whether a column has several whole numbers, each in two rows or more on average."""
+    """Return whether a column has several whole numbers, each in two rows or more on average.
+
+    A short table has no room for that, so one repeat of a small number is enough there.
+    """
     filled = [cell for cell in cells if cell is not None]
     distinct = set(filled)
-    is_repetitive = len(filled) >= _MIN_ROWS and 1 < len(distinct) <= len(filled) // 2
-    return is_repetitive and all(format_cell_value(cell).strip().isdecimal() for cell in distinct)
+    is_short = len(filled) < _MIN_ROWS
+    if not 1 < len(distinct) <= (len(filled) - 1 if is_short else len(filled) // 2):
+        return False
+    texts = (format_cell_value(cell).strip() for cell in distinct)
+    return all(text.isdecimal() and not (is_short and len(text) > _MAX_SHORT_DIGITS) for text in texts)
 
 
 def follows_labels(cells: Sequence[Value], label_columns: Mapping[int, Sequence[Value]]) -> bool:
     """Return whether the label in another column always has the same number, whatever the row's area or period."""
-    return any(_is_determined(cells, labels) for labels in label_columns.values())
+    return len(cells) >= _MIN_ROWS and any(_is_determined(cells, labels) for labels in label_columns.values())
 
 
 def _is_determined(cells: Sequence[Value], labels: Sequence[Value]) -> bool:

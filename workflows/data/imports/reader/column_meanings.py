@@ -731,8 +731,9 @@ class ColumnMeanings:
             other.field == UNIT for other in self.columns.values()
         ):
             return UNIT
-        is_undated_value = VALUE_ROLE.fullmatch(column.heading) and self._most_cells_match(
-            position, lambda text: shared_unit([text])
+        # Words under "target" or "result", such as "more than last year", describe a value and name no series.
+        is_undated_value = VALUE_ROLE.fullmatch(column.heading) and (
+            MEASURE in earlier_fields.values() or self._most_cells_match(position, lambda text: shared_unit([text]))
         )
         if (
             is_undated_value

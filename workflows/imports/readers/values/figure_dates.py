@@ -28,13 +28,20 @@ _FILLER: Final = rf"(?:[ :]|วันที่|{WEEKDAY},?|สิ้น(?:สุ
 _THROUGH: Final = r"ถึง|สิ้นสุด|[-–—]|\b(?:to|until|through)\b"
 # These match the words just before a date.
 _INTRODUCES: Final = re.compile(rf"(?:{AS_OF}|{_THROUGH}|เดือน){_FILLER}$", re.IGNORECASE)
-_STARTS_RANGE: Final = re.compile(rf"(?:ตั้งแต่|ระหว่าง|\b(?:from|since)){_FILLER}$", re.IGNORECASE)
+_STARTS_RANGE: Final = re.compile(
+    rf"(?:(?:ตั้ง|นับ)แต่|จาก|เริ่ม(?:ต้น)?|ระหว่าง|\b(?:from|since|starting)){_FILLER}$", re.IGNORECASE
+)
+_SETS_DEADLINE: Final = re.compile(rf"(?:ภายใน|ก่อน|หลัง|\b(?:by|before|after)){_FILLER}$", re.IGNORECASE)
+# A resolution, meeting, letter, order or approval has its own date, as in "ตามมติ ครม. 5 พ.ย. 2568".
+_NAMES_EVENT: Final = re.compile(r"(?<!สม)มติ|ประชุม|หนังสือ|คำสั่ง|อนุมัติ|\bmeeting\b", re.IGNORECASE)
 _DATES_PAPER: Final = re.compile(
     rf"(?:(?:พิมพ์|เรียก|ออก|จัดทำ)(?:รายงาน|ข้อมูล)? ?(?:ณ|เมื่อ)?|{ISSUED_ON}|\bprinted(?: on)?){_FILLER}$", re.IGNORECASE
 )
 # This matches the words after the start of a range.
 _CONTINUES_RANGE: Final = re.compile(
-    rf" ?(?:จน)?(?:{_THROUGH}){_FILLER}(?:\d|{MONTH_NAME}|{AS_OF}|ปัจจุบัน|date|now|present)", re.IGNORECASE
+    rf" ?(?:จน)?(?:{_THROUGH}){_FILLER}(?:\d|{MONTH_NAME}|{AS_OF}|ปัจจุบัน|date|now|present)"
+    r"| ?(?:เป็นต้น(?:มา|ไป)|onwards?)",
+    re.IGNORECASE,
 )
 _MAX_TEXT: Final = 1_000
 _MAX_INTRODUCTION: Final = 50
@@ -59,7 +66,7 @@ def usable_day(dates: Sequence[StatedDate], today: dt.date) -> dt.date | None:
 
 
 def dates_of_figures(text: str) -> list[PartialDate]:
-    """Return the days and months for which a text states figures. The dates of letters and of printing do not count.
+    """Return the days and months for which a text states figures. Deadlines and the dates of papers do not count.
 
     A range gives its end. A whole fiscal year is returned in full, so that an earlier date can narrow it down.
     """
@@ -80,11 +87,11 @@ def _dates_in(text: str) -> Iterator[PartialDate]:
         before = text[max(0, match.start() - _MAX_INTRODUCTION) : match.start()]
         if _CONTINUES_RANGE.match(text, match.end()):
             range_start = date
-        elif date is None or _STARTS_RANGE.search(before) or _DATES_PAPER.search(before):
+        elif date is None or any(words.search(before) for words in (_STARTS_RANGE, _SETS_DEADLINE, _DATES_PAPER)):
             continue
         elif start and start.first.month == FIRST_FISCAL_MONTH == date.last.month + 1:
             yield PartialDate(start.first, date.last)
-        elif _INTRODUCES.search(before) or read_date_cell(text) == date:
+        elif _INTRODUCES.search(before) or (read_date_cell(text) == date and not _NAMES_EVENT.search(before)):
             yield date
 
 

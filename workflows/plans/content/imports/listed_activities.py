@@ -11,6 +11,7 @@ from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.imports.pairing import Record, pair_records
 from saanphaen.workflows.plans.content.imports.lines import (
     ACTIVITIES,
     MONEY,
@@ -65,7 +66,7 @@ def apply_activity_rows(
     outcome.before = {**outcome.before, ACTIVITIES: _describe(described)}
     years = row.cells_by_year(MONEY)
     activities = []
-    paired = _pair(row.activities, existing)
+    paired = _pair(row, existing)
     for listed, old in zip(row.activities, paired, strict=True):
         item = old or Item(uid=new_uid(), body=Activity(), parent=outcome.uid)
         own = RowOutcome(item.uid, money_cells(Project(), [item]))
@@ -101,12 +102,17 @@ def _activity_row(project: ListRow, name: str, money: Mapping[int, Value], **tex
     return ListRow(kind=ListKind.ACTIVITIES, at=project.at, cells=cells)
 
 
-def _pair(rows: Sequence[ListRow], existing: Sequence[Item[Activity]]) -> list[Item[Activity] | None]:
-    """Return the existing activity of each row: the one with its name and place, or its name, or else the next."""
+def _pair(project: ListRow, existing: Sequence[Item[Activity]]) -> list[Item[Activity] | None]:
+    """Return the existing activity of each listed one: that with its name and place, or its name, or a similar one.
+
+    An unrelated activity is never reused, because its office, its other years and its payments would pass to the row.
+    """
+    rows = project.activities
+    if len(existing) == 1 and matching_key(existing[0].body.name) in ("", matching_key(project.text("name"))):
+        return [existing[0], *[None] * len(rows[1:])]  # It holds a budget that was not divided so far.
     keys: Sequence[Callable[[str, str], Hashable]] = (
         lambda name, place: (matching_key(name), matching_key(place)),
         lambda name, _place: matching_key(name),
-        lambda _name, _place: None,
     )
     paired: list[Item[Activity] | None] = [None] * len(rows)
     for key_of in keys:
@@ -117,6 +123,15 @@ def _pair(rows: Sequence[ListRow], existing: Sequence[Item[Activity]]) -> list[I
         for index, row in enumerate(rows):
             if paired[index] is None and (candidates := free[key_of(row.text("name"), row.text("place"))]):
                 paired[index] = candidates.popleft()
+    taken = {item.uid for item in paired if item}
+    gone = {item.uid: item for item in existing if item.uid not in taken}
+    pairs = pair_records(
+        [Record(uid, matching_key(item.body.name)) for uid, item in gone.items()],
+        [Record(str(index), matching_key(row.text("name"))) for index, row in enumerate(rows) if not paired[index]],
+        {},
+    )
+    for pair in pairs.values():
+        paired[int(pair.new)] = gone[pair.gone]
     return paired
 
 

@@ -149,7 +149,12 @@ class RowSubjects:
             for dimension, text in row.name_parts
         )
         prefix = "" if is_named else title_measure
-        texts = (text for dimension, text in name_parts if dimension != YEAR_PART_DIMENSION or text not in prefix)
+        prefix_span = split_span(prefix)[1]  # A title keeps its range of days, which already names the months.
+        texts = (
+            text
+            for dimension, text in name_parts
+            if dimension != YEAR_PART_DIMENSION or not (text in prefix or text.strip("() ") in prefix_span)
+        )
         measure = " ".join([prefix, *texts]).strip()
         headings = (
             self._context.group_title.measure,
