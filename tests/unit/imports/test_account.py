@@ -255,3 +255,36 @@ def test_a_reader_that_loses_money_is_noticed(monkeypatch):
         "doubt_money_lost",
         [],
     )
+
+
+@pytest.mark.parametrize("cells", [("1", "2", "3"), ("", "2000", ""), ("รอประกาศผล", "250000", "อยู่ระหว่างร่างขอบเขตงาน")])
+def test_a_few_amounts_do_not_pass_for_codes_or_text(cells):
+    rows = ("ฝาย|500000|1000", "ตลาด|600000|3000", "ถนน|900000|4000")
+
+    found = read(read_progress, f"{PROGRESS}|ก", *map("|".join, zip(rows, cells, strict=True)))
+
+    assert asked(found) == [("unexplained_column", "column:D")]
+
+
+def test_a_subtotal_above_its_parts_may_have_an_unpaid_part():
+    rows = ("รวมค่าอบรม|75000|20000", "ค่าอาหาร|50000|20000", "ค่าวิทยากร|25000|0", "ค่าเช่ารถ|110000|5000")
+
+    found = read(read_progress, PROGRESS, *rows)
+
+    assert (found.baht, asked(found)) == (185_000, [])
+
+
+def test_a_sheet_that_differs_by_one_unknown_heading_is_not_dropped_unasked():
+    other = {"B": [("โครงการ", "งบประมาณ", "ก"), ("สระ", 700_000, 1_500), ("ป่า", 650_000, 3_500)]}
+    file = workbook(PROGRESS.split("|"), ("ฝาย", 500_000, 1_000), ("ตลาด", 600_000, 3_000), more=other)
+
+    def answered(choices):
+        return read_progress(file, province="TH-52", choices=choices)
+
+    assert asked(answered({})) == [("other_headings_unknown", "column:A@B")]
+    assert asked(answered({"column:A@B": "name"})) == [("unexplained_column", "column:C@B")]
+    assert [line.paid for line in answered({"column:A@B": "name", "column:C@B": "paid"}).lines[2:]] == [
+        150_000,
+        350_000,
+    ]
+    assert asked(answered({"column:A@B": "ignore"})) == asked(answered({"sheet@B": "skip"})) == []

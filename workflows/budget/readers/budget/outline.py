@@ -267,7 +267,7 @@ def subtotal_checks(
             edges.add(running_totals[index])
         if entry.role is RowRole.DATA:
             groups.update({(entry.unit, entry.category): entry.amount, (entry.unit, entry.year): entry.amount})
-    line_counts = {total: count for count, total in enumerate(dict.fromkeys(running_totals))}
+    last_index = {total: index for index, total in enumerate(running_totals)}
     by_group = set(groups.values())
     start = 0
     for index, entry in enumerate(entries):
@@ -280,7 +280,7 @@ def subtotal_checks(
             count = len(entry.children)
         else:
             # The total of a named part needs no edge after its lines, because the next line may stand alone.
-            lines_below = line_counts.get(running_total + stated, 0) - line_counts[running_total]
+            lines_below = last_index.get(running_total + stated, 0) - index - 1  # They include lines of 0 baht.
             fits = running_total - stated in edges or running_total + stated in edges or stated in by_group
             fits = fits or (lines_below > 1 and names_part(entry.text))
             nearest = min(

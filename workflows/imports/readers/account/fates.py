@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from decimal import Decimal
-from math import fsum
+from math import fsum, inf
 from typing import Any, Final
 
 from saanphaen.workflows.core.numbers import format_trimmed
@@ -18,6 +18,7 @@ from saanphaen.workflows.imports.readers.interpretation.model import Interpretat
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, plain_heading
 
 _CODE_MEANINGS: Final = ("number", "code", "area_code", "year", "mark")
+_MIN_AMOUNT_AMONG_TEXT: Final = 10_000
 
 
 class TableAccount:
@@ -27,7 +28,12 @@ class TableAccount:
         self._rules = rules
         self._listed = [column for column in table.columns if self._is_listed(column)]
         self._imported = [column for column in self._listed if self._holds_figures(column) and any(column.numbers)]
-        self._unread = [column for column in self._listed if column.meaning == IGNORE and not column.holds_codes()]
+        first_figures = min((column.header.at for column in self._imported), default=inf)
+        self._unread = [
+            column
+            for column in self._listed
+            if column.meaning == IGNORE and not column.holds_codes(follows_figures=column.header.at > first_figures)
+        ]
         self._formulas = {
             column: formula
             for column in self._unread
@@ -60,7 +66,10 @@ class TableAccount:
     def _is_listed(self, column: NumberColumn) -> bool:
         if self._holds_figures(column):
             return True
-        return any(column.numbers) and not column.is_mostly_text and not column.holds_personal_numbers()
+        # A column of contracts may hold one amount among remarks such as "tender under way".
+        may_hold_money = column.meaning == IGNORE and max(column.numbers) >= _MIN_AMOUNT_AMONG_TEXT
+        is_text = column.is_mostly_text and not may_hold_money
+        return any(column.numbers) and not is_text and not column.holds_personal_numbers()
 
     def _balances_of_unread_budgets(self) -> dict[NumberColumn, Formula]:
         """Return the balances that start from an unread column, which is therefore the budget that counts."""

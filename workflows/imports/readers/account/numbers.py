@@ -32,6 +32,8 @@ _LEADING_ZERO: Final = re.compile(r"0\d+")
 _MIN_IDENTIFIER: Final = 10**10
 _YEARS: Final = (range(2_540, 2_601), range(1_997, 2_058))
 _MIN_SHARE_OF_STEPS: Final = 0.8  # Deleted rows leave gaps in running numbers.
+_MIN_CODES: Final = 5
+_ROUND_STEP: Final = 50
 _SAMPLED_CELLS: Final = 20
 _MAX_HEADING_LENGTH: Final = 80  # characters
 
@@ -63,8 +65,11 @@ class NumberColumn:
         """The heading to show. A guessed header may be a record, so a phone or ID number is not quoted."""
         return "" if find_personal_number(self.header.heading) else shortened(self.header.heading, _MAX_HEADING_LENGTH)
 
-    def holds_codes(self) -> bool:
-        """Return whether the numbers are running numbers, years or identifiers. In doubt, they are amounts."""
+    def holds_codes(self, *, follows_figures: bool) -> bool:
+        """Return whether the numbers are running numbers, years or identifiers. In doubt, they are amounts.
+
+        To the right of imported figures, a few numbers such as 1, 2, 3 or 2,000 may as well be further amounts.
+        """
         numbers = list(filter(None, self.numbers))
         if not numbers or not all(map(float.is_integer, numbers)):
             return False
@@ -72,7 +77,10 @@ class NumberColumn:
         is_running = steps >= _MIN_SHARE_OF_STEPS * (len(numbers) - 1) if numbers[1:] else numbers == [1]
         are_years = any(all(int(number) in years for number in numbers) for years in _YEARS)
         are_long = min(numbers) >= _MIN_IDENTIFIER and len(f"{min(numbers):.0f}") == len(f"{max(numbers):.0f}")
-        return is_running or are_years or are_long or any(map(_LEADING_ZERO.fullmatch, self._sample()))
+        are_round = not any(number % _ROUND_STEP for number in numbers)
+        are_enough = not follows_figures or len(numbers) >= _MIN_CODES
+        is_pattern = are_enough and (is_running or (are_years and not are_round))
+        return is_pattern or are_long or any(map(_LEADING_ZERO.fullmatch, self._sample()))
 
     def holds_personal_numbers(self) -> bool:
         """Return whether most cells are phone or ID numbers, which a sum of few rows would disclose."""

@@ -47,7 +47,11 @@ from saanphaen.workflows.imports.readers.owners.report import OwnerReport
 from saanphaen.workflows.imports.readers.pipeline.doubts import with_doubt_questions
 from saanphaen.workflows.imports.readers.pipeline.equal_headings import combined_columns
 from saanphaen.workflows.imports.readers.pipeline.flat_tables import confirm_flat_tables
-from saanphaen.workflows.imports.readers.pipeline.found_tables import closest_table, quote_first_row
+from saanphaen.workflows.imports.readers.pipeline.found_tables import (
+    closest_table,
+    quote_first_row,
+    sheets_like_read_ones,
+)
 from saanphaen.workflows.imports.readers.pipeline.odd_numbers import odd_numbers
 from saanphaen.workflows.imports.readers.pipeline.possible_totals import possible_totals
 from saanphaen.workflows.imports.readers.pipeline.search import InterpretationSearch
@@ -389,10 +393,12 @@ def _read_once(
         for question in result.questions
         if question.choice.sheet not in unused_sheets or _can_add_rows(question)
     ]
+    lookalikes = sheets_like_read_ones(interpreter.table_cells, unused_sheets)
     questions += [
         question
         for question in interpreter.unknown_table_questions
         if _sheet_choice(interpreter, question.choice.sheet) == "read"
+        or (question.choice.sheet in lookalikes and question.reason == "other_headings_unknown")
     ]
     repeated = {finding.sheet for finding in findings if finding.code is Code.REPEATED_SHEET}
     questions = [

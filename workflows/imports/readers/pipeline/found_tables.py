@@ -1,8 +1,11 @@
-"""Describes the table of a refused file, so that the refusal says what was found and what is missing."""
+"""Describes the table of a refused file, so that the refusal says what was found and what is missing.
+
+It also finds the unread sheets that resemble an imported one.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Sequence
 from typing import Final
 
 from saanphaen.workflows.core.thai import shortened
@@ -11,7 +14,7 @@ from saanphaen.workflows.imports.readers.interpretation.interpreter import Inter
 from saanphaen.workflows.imports.readers.interpretation.model import FoundTable, TableGap
 from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number, mask_numbers
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, format_cell_value, join_truncated
-from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.tables import SheetTable, plain_heading
 
 _MAX_HEADING_LENGTH: Final = 40
 
@@ -54,3 +57,18 @@ def quote_first_row(opened: OpenedFile) -> str:
 
 def _quote(texts: Iterable[str]) -> str:
     return join_truncated([f"“{shortened(text, _MAX_HEADING_LENGTH)}”" for text in texts])
+
+
+def sheets_like_read_ones(tables: Sequence[SheetTable], unused_sheets: Collection[str | None]) -> set[str | None]:
+    """Return the unused sheets that have most headings of an imported table in the same places."""
+    headings = [
+        (table.sheet.name, frozenset((column.at, plain_heading(column.heading)) for column in table.columns))
+        for table in tables
+    ]
+    imported = {columns for sheet, columns in headings if sheet not in unused_sheets}
+    return {
+        sheet
+        for sheet, columns in headings
+        if sheet in unused_sheets
+        and any(2 * len(columns & other) > max(len(columns), len(other)) for other in imported)
+    }
