@@ -7,10 +7,11 @@ from typing import Final
 
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.values.areas import DISTRICT, AreaLookup
+from saanphaen.workflows.imports.readers.values.as_of import AS_OF
 from saanphaen.workflows.imports.readers.values.years import split_years
 
 _REPORT_OR_REGULATION_DATE: Final = re.compile(
-    r"(?:วันที่|ข้อมูล ?ณ|ครั้งที่|ฉบับที่ ?\d+ ?/|ระเบียบ|พระราช)(?:(?!ปี).){0,80}?25\d\d"
+    rf"(?:วันที่|{AS_OF}|ครั้งที่|ฉบับที่ ?\d+ ?/|ระเบียบ|พระราช)(?:(?!ปี).){{0,80}}?25\d\d"
 )
 _FISCAL: Final = re.compile(r"(?:ประจำปี|ปีงบ)[^\d]{0,20}\d{2,4}(?: ?(?:[-–—]|ถึง)[^\d]{0,8}\d{2,4})?")
 _YEAR_RANGE: Final = re.compile(r"\d{2,4} ?(?:[-–—]|ถึง)[^\d]{0,20}\d{2,4}")

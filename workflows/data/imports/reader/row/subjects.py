@@ -149,11 +149,12 @@ class RowSubjects:
             for dimension, text in row.name_parts
         )
         prefix = "" if is_named else title_measure
-        prefix_span = split_span(prefix)[1]  # A title keeps its range of days, which already names the months.
+        # A title keeps its range of days, which already names the months.
+        title_spans = (self._context.group_title.span, self._context.title.span) if split_span(prefix)[1] else ()
         texts = (
             text
             for dimension, text in name_parts
-            if dimension != YEAR_PART_DIMENSION or not (text in prefix or text.strip("() ") in prefix_span)
+            if dimension != YEAR_PART_DIMENSION or not (text in prefix or text in title_spans)
         )
         measure = " ".join([prefix, *texts]).strip()
         headings = (
