@@ -66,6 +66,10 @@ class FileAccount(Generic[RecordT]):
             checked[check.source.sheet].add(check.source.row or 0)
         # One wrong total spoils those that include it.
         with_wrong_totals = {check.source.sheet for check in money_checks if not check.agrees}
+        # `lost_money` needs the rows of each record to be neighbours.
+        with_scattered_records = self._sheets_with(Aspect.YEARLY_VALUE, "sum") | self._sheets_with(
+            Aspect.REPEATED_NAMES, "activities"
+        )
         for finding in reported:
             if finding.at and (finding.code in AMOUNT_DOUBTS or finding.code is Code.UNREADABLE):
                 doubted[finding.at.sheet].add(finding.at.row)
@@ -75,7 +79,7 @@ class FileAccount(Generic[RecordT]):
                 yield from wrong_totals(
                     table, self._money(table), checked_rows=checked[sheet], file_sums=self._file_sums
                 )
-            if (budget := self._budget(table)) and sheet not in self._sheets_with(Aspect.YEARLY_VALUE, "sum"):
+            if (budget := self._budget(table)) and sheet not in with_scattered_records:
                 yield from lost_money(table, budget, self._satang_by_index(table), doubted[sheet])
         yield from self._money_above_tables(reported)
 
