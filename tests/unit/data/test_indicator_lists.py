@@ -180,7 +180,8 @@ def test_what_is_odd_or_left_out_is_told() -> None:
     assert [(one.text, one.stated, one.summed) for one in found.findings if one.stated] == [("90", "390", "300")]
     found = read(csv_text(YEARS, ("งาว", 1, 2), ("หาดใหญ่", 3, 4), (None, 5, 6), ("งาว", 7, 8)))
     assert [(line.area, line.place) for line in found.lines] == [("5205", None), (None, "หาดใหญ่"), ("5205", None)]
-    assert odd(found)[:4] == ["unknown_area 3 area", "row_unused 4", "duplicate 2", "missing 2 measure"]
+    conflicts = ["duplicate 2"] * 2  # one for each year
+    assert odd(found)[:5] == ["unknown_area 3 area", "row_unused 4", *conflicts, "missing 2 measure"]
 
 
 @pytest.mark.parametrize(
