@@ -83,8 +83,16 @@ def describe_answer(control: Control, *, recorded: bool = False) -> str:
         return str(_("Yes"))
     if texts and control.field.is_upload:
         return option_labels.get(texts[0], str(_("Attached file")))
-    date_text = _format_date_parts(texts) if control.field.type is FieldType.DATETIME else ""
-    return date_text or " ".join(option_labels.get(text, text) for text in texts)
+    if control.field.type is FieldType.DATETIME and (date_text := _format_date_parts(texts[:3])):
+        return " ".join([date_text, *texts[3:]])  # The time follows the day, month and year.
+    separator = ", " if control.field.type is FieldType.CHECKLIST else " "
+    return separator.join(option_labels.get(text, text) for text in texts)
+
+
+def describe_with_unit(control: Control) -> str:
+    """Return a recorded answer between its field's prefix and unit, such as "12,500 baht"."""
+    text = describe_answer(control, recorded=True)
+    return " ".join(filter(None, (control.field.prefix, text, control.field.unit))) if text else ""
 
 
 def _input_texts(control: Control) -> list[str]:

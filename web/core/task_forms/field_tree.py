@@ -143,11 +143,14 @@ class Tree:
         )
 
     def initial_value(self, form_field: Field, scope: Mapping[str, object]) -> object:
-        """Return the initial value of a field from its variable, its source expression or its default."""
+        """Return the initial value of a field from its variable, its source expression or its default.
+
+        A null variable gets no default, because it is how a cleared answer is stored.
+        """
         value = scope.get(form_field.key)
         if value is None and form_field.source:
             value = self._evaluate(form_field.source.removeprefix("="), {**self._variables, **scope})
-        return form_field.default if value is None else value
+        return form_field.default if value is None and form_field.key not in scope else value
 
 
 def submitted_row_ids(parent: Field, typed: RawInputs) -> list[str]:

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from saanphaen.web.core.task_forms.binding import TaskForm
 from saanphaen.web.core.task_forms.bound_form import BoundForm, Control
-from saanphaen.web.core.task_forms.descriptions import describe_answer
+from saanphaen.web.core.task_forms.descriptions import describe_with_unit
 from saanphaen.web.core.task_forms.schema import FieldType
 
 
@@ -110,10 +110,10 @@ def _describe_cell(control: Control) -> str:
         return ""
     if field.shown or field.type is FieldType.TEXT:
         return control.text
-    text = describe_answer(control, recorded=True)
+    text = describe_with_unit(control)
     if text and field.type is FieldType.CHECKBOX and field.scope:
         return field.label  # A bare "Yes" would say nothing in a row.
-    return " ".join(filter(None, [field.prefix, text, field.unit])) if text else ""
+    return text
 
 
 def _describe_row(row: Control) -> str:

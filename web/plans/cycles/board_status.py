@@ -61,6 +61,8 @@ def describe_group(units: Sequence[UnitPosition]) -> StatusPhrase:
     if len(late) == 1 and late[0].level == PlanLevel.PROVINCE:
         return _phrase(_("%(province)s is late", province=translated(late[0].name)), "late")
     counts = Counter(unit.row.overall_status for unit in units)
+    # A plan that is not yet announced has another overall status, but its row names the skipped review.
+    counts[UnitBoardStatus.REVIEW_SKIPPED] = sum(unit.row.has_skipped_review for unit in units)
     for status, describe in _TROUBLES.items():
         if counts[status]:
             return _phrase(describe(counts[status]), STATUS_TONES[status])

@@ -13,7 +13,7 @@ from saanphaen.engine import Task
 from saanphaen.web.core.composition import evaluate
 from saanphaen.web.core.task_forms import FormSchemaError, TaskForm, parse_form
 from saanphaen.web.core.task_forms.bound_form import Control
-from saanphaen.web.core.task_forms.descriptions import describe_answer
+from saanphaen.web.core.task_forms.descriptions import describe_with_unit
 from saanphaen.web.core.task_forms.schema import FieldType
 from saanphaen.web.core.task_forms.translation import translated_form
 from saanphaen.web.core.text.formatting import bangkok_date
@@ -182,13 +182,7 @@ def _describe_table(control: Control) -> Answer:
 
 
 def _describe_value(control: Control) -> str:
-    field = control.field
-    if field.type is FieldType.CHECKLIST:
-        return ", ".join(option.label for option in control.options if control.has(option))
-    text = describe_answer(control, recorded=True)
-    if field.type is FieldType.CHECKBOX:
-        return text or str(_("No"))
-    return " ".join(filter(None, (field.prefix, text, field.unit))) if text else ""
+    return describe_with_unit(control) or (str(_("No")) if control.field.type is FieldType.CHECKBOX else "")
 
 
 def _compared(answers: Sequence[Answer], earlier: Sequence[Answer]) -> list[Answer]:

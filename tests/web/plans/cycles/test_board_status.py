@@ -54,3 +54,9 @@ def test_a_group_counts_its_worst_trouble():
     }
 
     assert {group: describe_group(list(map(unit, group))).text for group in expected} == expected
+
+
+def test_a_group_names_a_skipped_review_as_its_rows_do():
+    units = [unit("on_time", "on_time", 9, "skipped_to_publish"), unit("review_skipped", plan="skipped_published")]
+
+    assert describe_group(units).text == "2 skipped a review"

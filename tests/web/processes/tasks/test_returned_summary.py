@@ -123,3 +123,26 @@ def test_a_change_after_the_task_has_ended_is_kept_for_its_author(trip):
     assert refused.status_code == 409
     assert "Asia" in html.fromstring(refused.text).xpath("string(//*[@data-kept])")
     assert trip.variables["hotel"] == "Wiang"
+
+
+def test_a_cleared_answer_does_not_get_its_default_back(shared_product):
+    trip = TripRequest(shared_product, HOTEL | {"defaultValue": "Wiang"})
+    assert trip.form()["v:hotel"] == "Wiang"
+    trip.send({"v:comment": "A day trip", "v:hotel": ""})
+    trip.give_back()
+
+    assert shown(trip) == {"comment": "A day trip"}
+    summary_form(trip).send()
+    assert trip.variables["hotel"] is None
+
+
+def test_several_choices_and_a_date_with_a_time_are_readable(shared_product):
+    options = [{"value": "air", "label": "Air fare"}, {"value": "car", "label": "Hired car"}]
+    costs = {"type": "checklist", "key": "costs", "label": "Costs", "values": options}
+    leaves = {"type": "datetime", "subtype": "datetime", "key": "leaves", "dateLabel": "Leaves"}
+    trip = TripRequest(shared_product, costs, leaves)
+    parts = {"day": "3", "month": "4", "year": "2570", "time": "09:30"}
+    trip.send({"v:costs": ["air", "car"]} | {f"v:leaves:{part}": text for part, text in parts.items()})
+    trip.give_back()
+
+    assert shown(trip) == {"costs": "Air fare, Hired car", "leaves": "3 เมษายน 2570 09:30"}
