@@ -16,7 +16,7 @@ from saanphaen.workflows.organization.geography import provinces
 from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind, group, split_group
 from saanphaen.workflows.organization.staff_import.names import name_key
 from saanphaen.workflows.organization.staff_import.national_bodies import find_national_body, may_be_national
-from saanphaen.workflows.organization.staff_import.office_pairs import open_offices, suggest_offices
+from saanphaen.workflows.organization.staff_import.pairs.offices import open_offices, suggest_offices
 from saanphaen.workflows.organization.staff_import.questions import (
     SKIP_LINES,
     QuestionKind,

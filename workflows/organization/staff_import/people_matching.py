@@ -14,7 +14,7 @@ from saanphaen.engine import fold
 from saanphaen.workflows.imports.pairing import DIFFERENT, pair_records
 from saanphaen.workflows.organization.roles import needs_known_identity, split_group
 from saanphaen.workflows.organization.staff_import.names import NameKey, name_key
-from saanphaen.workflows.organization.staff_import.people_pairs import (
+from saanphaen.workflows.organization.staff_import.pairs.people import (
     MALE_TITLE,
     GonePerson,
     find_gone_people,

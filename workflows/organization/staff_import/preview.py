@@ -30,13 +30,13 @@ from saanphaen.workflows.organization.staff_import.office_matching import (
     RenamedOffice,
     match_positions,
 )
+from saanphaen.workflows.organization.staff_import.pairs.people import GonePerson
 from saanphaen.workflows.organization.staff_import.people_matching import (
     ListedPerson,
     PeopleMatches,
     differing_fields,
     match_people,
 )
-from saanphaen.workflows.organization.staff_import.people_pairs import GonePerson
 from saanphaen.workflows.organization.staff_import.planners import PlannerFinder, Planners
 from saanphaen.workflows.organization.staff_import.proposed_term import (
     AppointmentChangeKind,

@@ -15,8 +15,8 @@ from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.organization.positions.dates import last_day
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.organization.staff_import.office_matching import RENAME
+from saanphaen.workflows.organization.staff_import.pairs.people import GonePerson
 from saanphaen.workflows.organization.staff_import.people_matching import written_name
-from saanphaen.workflows.organization.staff_import.people_pairs import GonePerson
 from saanphaen.workflows.organization.staff_import.preview import StaffImportProposal
 from saanphaen.workflows.organization.staff_import.questions import QuestionKind, StaffImportQuestion
 

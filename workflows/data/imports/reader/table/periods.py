@@ -13,7 +13,7 @@ from saanphaen.workflows.data.imports.reader.layout import Layout
 from saanphaen.workflows.data.imports.reader.measures import FORECAST, Title
 from saanphaen.workflows.data.imports.reader.periods import ParsedPeriod, combine_periods, split_period
 from saanphaen.workflows.data.imports.reader.sheet_context import SheetContext, header_row, title_cell
-from saanphaen.workflows.data.imports.reader.title_periods import PeriodClue
+from saanphaen.workflows.data.imports.reader.table.title_periods import PeriodClue
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
