@@ -77,6 +77,10 @@ _COMMAND_LINES = {
     "edited": ("migration preview committee-meeting 1 3",),
 }
 """The command lines for each database. They run in this order, so an export shows what an import has added."""
+_UPGRADE_STEPS = {
+    f"content import inputs/projects.csv --plan {PLAN}": "--choose doubt:sum_mismatch/1fe5e6c6=accept",
+}
+"""The options that the changelog tells a script to add to these command lines."""
 
 
 def record(release, interface, work_dir):
@@ -111,7 +115,7 @@ def _upgraded_copy(release, database, work_dir):
 
 
 def _fields(run, line):
-    result = run(*line.split(), "--json")
+    result = run(*line.split(), *_UPGRADE_STEPS.get(line, "").split(), "--json")
     assert result.stdout, f"{line}: {result.output}"
     output = json.loads(result.stdout)
     if line.startswith("backup "):
