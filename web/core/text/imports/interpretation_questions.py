@@ -219,7 +219,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "“%(text)s” at %(cell)s could be a new project or part of the one above it. Where does a project begin?"
     ),
     "repeated_names": _l(
-        "“%(text)s” stands in %(count)s rows, beside activities such as %(other)s. "
+        "“%(text)s” appears in %(count)s rows, beside activities such as %(other)s. "
         "Are these rows activities of one project, or separate projects with that name?"
     ),
     "repeated_labels": _l(
