@@ -111,7 +111,9 @@ def test_a_return_asks_for_its_reason_instead_of_a_confirmation(product):
     assert not asked.xpath("//*[@data-error-summary]")
     left = OpenForm(browser_in_position(product, office), SimpleNamespace(text=html.tostring(asked)), "reason_asked")
     assert left.send({"effects_leave": "1"}).status_code == 303, "Cancel returns to the task without an error"
-    asked = users.send(office, users.take(key, "sign_invitation")[1], "/complete", outcome="return")
+    page = users.take(key, "sign_invitation")[1]
+    assert page.xpath("//*[@class='outcome-choices']/*[contains(@class, 'btn-primary')]/@value") == ["sign"]
+    asked = users.send(office, page, "/complete", outcome="return")
     asked = users.send(office, asked, "/complete", {"comment": " "}, "return")
     assert asked.xpath("//*[@data-error-summary]")
     done = users.send(office, asked, "/complete", {"comment": "ระบุเวลาประชุม"}, "return")

@@ -84,7 +84,9 @@ def review_merge(submitted: SubmittedForm) -> ResponseReturnValue:
 def save_input(submitted: SubmittedForm) -> int:
     """Claim the task, save the submitted form as its draft, and return the page's new draft version."""
     bound = submitted.bound
-    if bound and (answers := {**submitted.removed_inputs, **(bound.typed or {})}):
+    answers = {**submitted.removed_inputs, **(bound.typed if bound else {})}
+    # Cancel on the page that asks for a reason may send no answer, and must still clear the draft's outcome.
+    if bound and (answers or TaskSubmission().is_from_reason_page):
         return claim_and_save(submitted.task.id, answers, submitted.draft_version, identify_answered_rows(bound))
     return claim_and_save(submitted.task.id, None, submitted.draft_version)
 
