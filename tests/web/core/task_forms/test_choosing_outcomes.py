@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from lxml import html
 
 from saanphaen.workflows.plans.errors import ObservationRequired
 from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
@@ -31,7 +32,8 @@ def test_a_refused_form_is_all_there_with_its_button_when_it_is_opened_again(bod
     refused = bodies.send(task, {"v:outcome": "approve_with_observations", "v:comment": "ดูแล้ว"})
 
     assert refused.status_code == 422
-    assert "ข้อสังเกต (บรรทัดละหนึ่งข้อ)”</a>" in refused.text
+    asked = html.fromstring(refused.text).xpath("string(//form[@data-reason]//label)")
+    assert "ข้อสังเกต (บรรทัดละหนึ่งข้อ)" in asked
     again = bodies.page(task)
     assert fields_of(again)["v:comment"] == "ดูแล้ว"
     assert "ท่านเลือก “เห็นชอบโดยมีข้อสังเกต” ไว้" in again.text
