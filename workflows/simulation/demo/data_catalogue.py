@@ -41,9 +41,9 @@ REQUEST_UNIT: Final = "TH-58"
 """The province whose agricultural office has not yet answered the data request."""
 # The indicator that the demo's guided tour shows.
 TOUR_INDICATOR: Final = invented_uid(UNIT, "k1")
-SOURCE: Final = "ข้อมูลสมมติสำหรับการสาธิต (invented demo data)"
+SOURCE: Final = "ข้อมูลสมมติสำหรับการสาธิต"
 _ORIGIN: Final = ObservationOrigin(Channel.MANUAL, SOURCE, invented=True)
-_MEANING: Final = "ตัวเลขสมมติสำหรับการสาธิต ไม่ใช่สถิติจริง / Invented for the demo; not real statistics."
+_MEANING: Final = "ตัวเลขสมมติสำหรับการสาธิต ไม่ใช่สถิติจริง"
 _REQUESTED_MEASURE_KEYS: Final = ("harvest", "farms")
 _DELAY_DAYS: Final = 300
 """The measures' publication delay, which is long enough that no further value expires during the tour."""
