@@ -28,6 +28,7 @@ def assert_buttons_in_view(page, language):
             expect(button).to_be_in_viewport(ratio=1)
             assert button.evaluate(IS_UNCOVERED), (size, language)
         assert overflow(page) <= 0
+        assert page.locator(".topbar").bounding_box()["height"] <= 60
     assert flaws(page) == []
 
 
@@ -40,7 +41,9 @@ def test_the_buttons_are_in_view_in_both_languages(desk, tmp_path_factory):
         assert_buttons_in_view(desk, "en")
         click(desk, "ไทย")
         assert_buttons_in_view(desk, "th")
+        expect(desk.locator(".task-actions")).to_have_count(0)
         desk.locator("[data-answer=invitations] .answer-change a").click()
+        expect(desk.get_by_role("link", name="เลือกผู้รับเชิญจากทะเบียน")).to_be_visible()
         expect(desk.locator("[data-entry-table]")).to_be_visible()
         assert_buttons_in_view(desk, "th")
         desk.set_viewport_size({"width": 360, "height": 740})

@@ -58,6 +58,7 @@ class ActionLink(NamedTuple):
     url: str
     code: str
     is_main: bool
+    fills_table: bool = False  # A returned form offers such a link with its table, and not with its summary.
 
 
 class TaskDocument(NamedTuple):
@@ -143,9 +144,19 @@ class Slots:
             self.concerns.insert(0 if first else len(self.concerns), Concern(Severity(severity), text, url, code))
         return ""
 
-    def action(self, label: str, url: str, code: str, *, main: bool = False, replaces_form: bool = False) -> str:
+    def action(
+        self,
+        label: str,
+        url: str,
+        code: str,
+        *,
+        main: bool = False,
+        replaces_form: bool = False,
+        fills_table: bool = False,
+    ) -> str:
         """Add a link above the form. Only the first main action is emphasized."""
-        self.actions.append(ActionLink(label, url, code, main and not any(action.is_main for action in self.actions)))
+        is_main = main and not any(action.is_main for action in self.actions)
+        self.actions.append(ActionLink(label, url, code, is_main, fills_table))
         self.replaces_form |= replaces_form
         return ""
 
