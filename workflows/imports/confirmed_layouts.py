@@ -3,6 +3,8 @@
 The account lists what an import does with each column of numbers. A confirmation stores the meaning of each of these
 columns and the unit of money, under hashes of the headings without their dates. Only a person who was shown the whole
 account confirms it. The rows are remembered choices of the import, so withdrawing that import deletes them.
+
+A layout that gains or loses a column must be confirmed anew, but starts from the answers of the earlier one.
 """
 
 from __future__ import annotations
@@ -30,6 +32,9 @@ CONFIRMED: Final = "confirmed"
 """The aspect of the remembered choices that make up a confirmation."""
 _KEY_COLUMNS: Final = ("office", "kind", "layout", "aspect", "heading")
 _UNIT_PREFIX: Final = "unit/"
+_MAX_COMPARED_ROWS: Final = 1_000
+_MIN_SHARED_COLUMNS: Final = 0.75
+"""The share of a confirmed layout's columns of numbers that a later version of it still has."""
 _PROVEN_ORIGINS: Final = (ChoiceOrigin.FILE, ChoiceOrigin.CHECKED)
 
 _Place = tuple[str, str]
@@ -94,20 +99,21 @@ def layout_standing(
     own_keys = {layout_of_headings(headings).key for headings in templates}
     if all(key in own_keys and choice.origin is not ChoiceOrigin.USER for (key, _heading), _value, choice in meanings):
         return LayoutStanding(is_known=is_settled)
-    confirmed = _load_confirmed(session, office, kind, layouts.keys)
+    confirmed = _load_confirmed(session, office, kind, layouts.by_key)
     open_units = [entry for entry in layouts.units() if entry[2].origin not in _PROVEN_ORIGINS]
     is_unchanged = all(
         place in confirmed and confirmed[place].value == value
         for place, value in _by_place([*meanings, *open_units]).items()
     )
-    known_keys = {key for key, _heading in confirmed}
+    inherited = layouts.load_inherited(session, office, kind)
+    known_keys = {key for key, _heading in inherited}
     return LayoutStanding(
         is_known=is_settled
         and is_unchanged
         and all(has_similar_amounts(interpretation, confirmed[place]) for place, _value, _choice in open_units),
         confirmed_at=max((row.changed_at for row in confirmed.values()), default=None),
         new_columns={
-            choice.key for place, _value, choice in meanings if place[0] in known_keys and place not in confirmed
+            choice.key for place, _value, choice in meanings if place[0] in known_keys and place not in inherited
         },
     )
 
@@ -118,8 +124,32 @@ def confirmed_units(
     """Return each unit of money that the file leaves open, with the one that the office confirmed for its place."""
     layouts = _Layouts(opened, interpretation)
     assumed = [(place, choice) for place, _value, choice in layouts.units() if choice.origin is ChoiceOrigin.ASSUMED]
-    confirmed = _load_confirmed(session, office, kind, {key for (key, _heading), _choice in assumed})
+    confirmed = layouts.load_inherited(session, office, kind) if assumed else {}
     return [(choice, confirmed[place]) for place, choice in assumed if place in confirmed]
+
+
+def earlier_versions(session: Session, office: str, kind: str, layouts: Iterable[HeaderLayout]) -> dict[str, str]:
+    """Return, by the key of each unconfirmed undated layout, the key of the confirmed one that it most resembles."""
+    query = (
+        select(RememberedChoice.layout, RememberedChoice.heading)
+        .filter_by(office=office, kind=kind, aspect=CONFIRMED)
+        .where(~RememberedChoice.heading.startswith(_UNIT_PREFIX))
+        .order_by(RememberedChoice.changed_at.desc())
+        .limit(_MAX_COMPARED_ROWS)
+    )
+    confirmed: defaultdict[str, set[str]] = defaultdict(set)
+    for key, heading in session.execute(query):
+        confirmed[key].add(heading)
+    versions = {}
+    for key, headings in {layout.key: set(layout.headings.values()) for layout in layouts}.items():
+        shared = {
+            earlier: len(columns & headings)
+            for earlier, columns in confirmed.items()
+            if len(columns & headings) >= _MIN_SHARED_COLUMNS * len(columns)
+        }
+        if shared and key not in confirmed:
+            versions[key] = max(shared, key=shared.__getitem__)  # Of equals, this is the latest.
+    return versions
 
 
 def magnitude_of(interpretation: Interpretation) -> int | None:
@@ -146,13 +176,24 @@ class _Layouts:
         self._interpretation = interpretation
         self._column_places: dict[str, _Place] = {}
         self._first_of_sheet: dict[str | None, HeaderLayout] = {}
-        self.keys: set[str] = set()
+        self.by_key: dict[str, HeaderLayout] = {}
         for table, layout in undated_layouts(opened, interpretation):
-            self.keys.add(layout.key)
+            self.by_key[layout.key] = layout
             self._first_of_sheet.setdefault(table.sheet, layout)
             for column, choice in table.columns.items():
                 letters = column_to_letters(column)
                 self._column_places.setdefault(choice.key, (layout.key, layout.headings.get(letters, letters)))
+
+    def load_inherited(self, session: Session, office: str, kind: str) -> dict[_Place, RememberedChoice]:
+        """Return what the office has confirmed for each place, in its layout or else in an earlier version of that."""
+        sources = {key: key for key in self.by_key} | earlier_versions(session, office, kind, self.by_key.values())
+        confirmed = _load_confirmed(session, office, kind, set(sources.values()))
+        return {
+            (key, heading): row
+            for key, source in sources.items()
+            for (layout, heading), row in confirmed.items()
+            if layout == source
+        }
 
     def meanings(self) -> Iterator[tuple[_Place, str, InterpretationChoice]]:
         """Yield the place of each column of numbers, with its meaning. All years count as one meaning."""
@@ -184,4 +225,6 @@ def _load_confirmed(
     if not keys:
         return {}
     query = select(RememberedChoice).filter_by(office=office, kind=kind, aspect=CONFIRMED)
-    return {(row.layout, row.heading): row for row in session.scalars(query.where(RememberedChoice.layout.in_(keys)))}
+    return {
+        (row.layout, row.heading): row for row in session.scalars(query.where(RememberedChoice.layout.in_(list(keys))))
+    }

@@ -37,6 +37,12 @@ class HeaderLayout:
     """The hash of each heading, by the letters of its column."""
     undated: HeaderLayout | None = field(default=None, kw_only=True)
     """The same layout without the dates and numbers in its headings."""
+    years: Sequence[int] = field(default=(), kw_only=True)
+    """The years that the sheet's name, titles and headings state, in order."""
+
+    def key_with_years(self, undated_key: str) -> str:
+        """Return the key of an undated layout in a sheet that states these years."""
+        return _hash(f"{undated_key}|{list(self.years)}")
 
 
 def header_layouts(opened: OpenedFile, interpretation: Interpretation) -> dict[str | None, HeaderLayout]:
@@ -46,7 +52,9 @@ def header_layouts(opened: OpenedFile, interpretation: Interpretation) -> dict[s
     for sheet in opened.sheets:
         table_headings = _headings(sheet, tables[sheet.name])
         if table_headings and table_headings[0] and all(other == table_headings[0] for other in table_headings):
-            layouts[sheet.name] = replace(_layout(table_headings[0]), undated=_undated_layout(table_headings[0]))
+            headings = table_headings[0]
+            years = _stated_years(sheet, tables[sheet.name][0], headings)
+            layouts[sheet.name] = replace(_layout(headings), undated=_undated_layout(headings), years=years)
     return layouts
 
 
@@ -75,6 +83,13 @@ def _tables_by_sheet(interpretation: Interpretation) -> defaultdict[str | None, 
     for table in interpretation.tables:
         tables[table.sheet].append(table)
     return tables
+
+
+def _stated_years(sheet: Sheet, table: TableLayout, headings: Mapping[int, str]) -> list[int]:
+    first_row = min(table.header_rows, default=table.range.first_row)
+    titles = (value for row in sheet.rows[:_SEARCHED_ROWS] if row.number < first_row for value in row.values if value)
+    texts = (sheet.name or "", *map(format_cell_value, titles), *headings.values())
+    return [year for text in texts for year in split_years(text)[0]]
 
 
 def _row_text(values: Sequence[Value]) -> str:

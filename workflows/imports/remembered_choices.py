@@ -8,15 +8,17 @@ files with one layout, such as the area, is only offered. A unit of money is app
 layout (see `confirmed_layouts`), as long as the amounts keep their magnitude.
 
 Names and years belong to one file, so they are neither applied nor suggested. An earlier correction of one only makes
-the import ask again. Whose rows were taken is not stored.
+the import ask again. The one exception is the year of a column, which is applied to the same heading in a sheet that
+states the same years. Whose rows were taken is not stored.
 """
 
 from __future__ import annotations
 
 import datetime as dt
 import hashlib
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Final
 
 from sqlalchemy import delete, select
@@ -24,7 +26,13 @@ from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.imports.confirmed_layouts import CONFIRMED, confirmed_units, has_similar_amounts, magnitude_of
+from saanphaen.workflows.imports.confirmed_layouts import (
+    CONFIRMED,
+    confirmed_units,
+    earlier_versions,
+    has_similar_amounts,
+    magnitude_of,
+)
 from saanphaen.workflows.imports.layouts import HeaderLayout, header_candidates, header_layouts, undated_layouts
 from saanphaen.workflows.imports.models import RememberedChoice
 from saanphaen.workflows.imports.readers.interpretation.choices import (
@@ -43,6 +51,7 @@ from saanphaen.workflows.imports.readers.values.scales import MONEY_UNITS
 
 Interpret = Callable[[Choices], Interpretation]
 _Layouts = Mapping[str | None, HeaderLayout]
+_EarlierVersions = Callable[[Iterable[HeaderLayout]], Mapping[str, str]]
 
 _APPLIED_ASPECTS: Final = (Aspect.RECORD_START, Aspect.DATE_ORDER, Aspect.MONEY_COLUMNS)
 _OFFERED_ASPECTS: Final = (Aspect.AREA, Aspect.DECIMAL_MARK, Aspect.MONEY_UNIT, Aspect.SUBJECT, Aspect.UNIT)
@@ -63,7 +72,7 @@ class RecalledChoices:
 
 
 def is_name_or_year(key: str, value: str) -> bool:
-    """Return whether a choice describes one file's content, and so never carries over to another file."""
+    """Return whether a choice describes one file's content, so that the layout alone cannot carry it over."""
     aspect = split_key(key)[0]
     return aspect in (Aspect.SUBJECT, Aspect.PERIOD) or (
         aspect is Aspect.COLUMN and value.startswith(YEAR_FIELD_PREFIX)
@@ -136,7 +145,8 @@ def recall_choices(
 ) -> RecalledChoices:
     """Return the remembered choices for a file. `interpret` reads the file with the given choices."""
     rows = _load_remembered(session, office, kind)
-    recalled = _recall_corrections(rows, opened, interpret) if rows else RecalledChoices()
+    versions = partial(earlier_versions, session, office, kind)
+    recalled = _recall_corrections(rows, versions, opened, interpret) if rows else RecalledChoices()
     current = interpret(recalled.applied)
     confirmed = [
         (choice, row)
@@ -158,14 +168,16 @@ def recall_choices(
     return replace(recalled, doubted_units=units)
 
 
-def _recall_corrections(rows: Sequence[RememberedChoice], opened: OpenedFile, interpret: Interpret) -> RecalledChoices:
+def _recall_corrections(
+    rows: Sequence[RememberedChoice], versions: _EarlierVersions, opened: OpenedFile, interpret: Interpret
+) -> RecalledChoices:
     proposal = interpret({})
     switched = _recall_flat_or_printed(rows, opened, proposal, interpret)
     trial = interpret(switched) if switched else proposal
     if switched and (_is_worse(trial, proposal) or _ignores_statements(trial, proposal)):
-        recalled = _recall_within_tables(rows, opened, proposal, interpret)
+        recalled = _recall_within_tables(rows, versions, opened, proposal, interpret)
         return RecalledChoices(recalled.applied, {**switched, **recalled.offered})
-    recalled = _recall_within_tables(rows, opened, trial, lambda choices: interpret({**switched, **choices}))
+    recalled = _recall_within_tables(rows, versions, opened, trial, lambda choices: interpret({**switched, **choices}))
     return RecalledChoices({**switched, **recalled.applied}, recalled.offered)
 
 
@@ -198,7 +210,11 @@ def _ignores_statements(trial: Interpretation, before: Interpretation) -> bool:
 
 
 def _recall_within_tables(
-    rows: Sequence[RememberedChoice], opened: OpenedFile, current: Interpretation, interpret: Interpret
+    rows: Sequence[RememberedChoice],
+    versions: _EarlierVersions,
+    opened: OpenedFile,
+    current: Interpretation,
+    interpret: Interpret,
 ) -> RecalledChoices:
     """Return the remembered header rows, columns and other choices that fit the `current` interpretation."""
     headers = _find_remembered_headers(rows, opened)
@@ -208,9 +224,11 @@ def _recall_within_tables(
     }
     with_headers = interpret(applied) if applied else current
     layouts = header_layouts(opened, with_headers)
-    columns, is_safe = _recall_column_meanings(rows, layouts, with_headers)
-    years = {key: value for key, value in columns.items() if is_name_or_year(key, value)}
-    applied |= {key: value for key, value in columns.items() if key not in years}
+    earlier = versions(layout.undated for layout in layouts.values() if layout.undated)
+    columns, is_safe = _recall_column_meanings(rows, layouts, earlier, with_headers)
+    same_years = _recall_same_years(rows, layouts, earlier)
+    years = {key: value for key, value in columns.items() if is_name_or_year(key, value) and key not in same_years}
+    applied |= {key: value for key, value in columns.items() if key not in years} | same_years
     data_rows = (place for place, role in current.roles.items() if role is RowRole.DATA and place.sheet in headers)
     drops_rows = any(place.row < headers[place.sheet][0] for place in data_rows)
     if applied:
@@ -247,7 +265,10 @@ def _load_remembered(session: Session, office: str, kind: str) -> Sequence[Remem
 
 def _layout_keys(layouts: _Layouts) -> set[str]:
     undated = {layout.undated.key for layout in layouts.values() if layout.undated}
-    return {key for layout in layouts.values() for key in (layout.key, layout.exact_key)} | undated
+    dated = {
+        layout.key_with_years(layout.undated.key) for layout in layouts.values() if layout.undated and layout.years
+    }
+    return {key for layout in layouts.values() for key in (layout.key, layout.exact_key)} | undated | dated
 
 
 def _title_key(choice: InterpretationChoice) -> str:
@@ -299,10 +320,13 @@ def _entries(choice: InterpretationChoice, opened: OpenedFile, layouts: _Layouts
             *_OFFERED_ASPECTS,
         ):
             yield layout.key, heading, choice.value
-            if choice.aspect is Aspect.COLUMN and layout.undated and not is_name_or_year(choice.key, choice.value):
-                yield layout.undated.key, layout.undated.headings.get(choice.subject, heading), choice.value
             if choice.aspect is Aspect.COLUMN:
                 yield layout.exact_key, heading, choice.value
+            if choice.aspect is Aspect.COLUMN and layout.undated:
+                if not is_name_or_year(choice.key, choice.value):
+                    yield layout.undated.key, layout.undated.headings.get(choice.subject, heading), choice.value
+                elif layout.years:
+                    yield layout.key_with_years(layout.undated.key), heading, choice.value
 
 
 def _find_remembered_headers(
@@ -324,7 +348,7 @@ def _format_row_range(first: int, height: int) -> str:
 
 
 def _recall_column_meanings(
-    rows: Sequence[RememberedChoice], layouts: _Layouts, proposal: Interpretation
+    rows: Sequence[RememberedChoice], layouts: _Layouts, earlier: Mapping[str, str], proposal: Interpretation
 ) -> tuple[dict[str, str], bool]:
     """Return the remembered meanings of columns, and whether they can be applied without confirmation."""
     known = {(row.layout, row.heading): row.value for row in rows if row.aspect == Aspect.COLUMN}
@@ -338,7 +362,9 @@ def _recall_column_meanings(
             exact = known.get((layout.exact_key, heading)) or known.get((_ANY_LAYOUT, heading))
             value = known.get((layout.exact_key, heading)) or known.get((layout.key, heading)) or exact
             if value is None and layout.undated and not is_name_or_year(key, proposed.get(key, "")):
-                value = known.get((layout.undated.key, layout.undated.headings[column]))
+                version = earlier.get(layout.undated.key, layout.undated.key)
+                undated_heading = layout.undated.headings[column]
+                value = known.get((layout.undated.key, undated_heading)) or known.get((version, undated_heading))
             if value is None and not proposal.outcome.count and heading in latest:
                 # An unreadable file may be a variant of a known form.
                 value = latest[heading]
@@ -350,6 +376,24 @@ def _recall_column_meanings(
             if value != exact and is_name_or_year(key, stated) and not is_name_or_year(key, value):
                 is_safe = False
     return choices, is_safe
+
+
+def _recall_same_years(
+    rows: Sequence[RememberedChoice], layouts: _Layouts, earlier: Mapping[str, str]
+) -> dict[str, str]:
+    """Return the years that were given to columns with the very same headings, in sheets that stated the same years.
+
+    A heading such as "this year" means another year in next year's file, and only the stated years reveal that.
+    """
+    known = {(row.layout, row.heading): row.value for row in rows if row.aspect == Aspect.COLUMN}
+    years = {}
+    for sheet, layout in layouts.items():
+        if layout.undated and layout.years:
+            key = layout.key_with_years(earlier.get(layout.undated.key, layout.undated.key))
+            for column, heading in layout.headings.items():
+                if year := known.get((key, heading)):
+                    years[choice_key(Aspect.COLUMN, column, sheet)] = year
+    return years
 
 
 def _recall_aspect(

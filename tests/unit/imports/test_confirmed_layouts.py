@@ -69,6 +69,26 @@ def test_a_column_that_is_new_or_first_holds_numbers_is_shown_again(session):
     assert not standing(session, f"{HEADINGS},หมายเหตุ", *BAHT).is_known
 
 
+def test_a_new_column_is_the_only_question_and_the_account_is_shown(session):
+    confirm(session, HEADINGS, *MILLIONS, money_unit="million")
+    wider = f"ก้อนใหม่,{HEADINGS}", f"0.7,{MILLIONS[0]}", f"0.25,{MILLIONS[1]}"
+
+    interpretation = read(session, *wider)[1]
+
+    assert [question.choice.key for question in interpretation.questions] == ["column:A"]
+    assert [column.choice.value for column in interpretation.account[1:]] == ["allotted", "committed", "paid"]
+    assert interpretation.outcome.baht == 6_500_000
+    assert (standing(session, *wider).is_known, standing(session, *wider).new_columns) == (False, {"column:A"})
+
+
+def test_another_form_inherits_no_answer(session):
+    confirm(session, HEADINGS, *BAHT)
+
+    other = read(session, "โครงการ,วงเงิน,ก้อนที่สอง,เบิกจ่ายแล้ว,", *BAHT)[1]
+
+    assert [question.choice.key for question in other.questions] == ["column:C"]
+
+
 def test_another_meaning_is_unknown_until_it_replaces_the_confirmed_one(session):
     confirm(session, HEADINGS, *BAHT)
     assert not standing(session, HEADINGS, *BAHT, choices={"column:C": "ignore"}).is_known

@@ -90,7 +90,7 @@ def test_a_unit_is_not_applied_against_the_file(session, rows):
     assert recalled(session, rows) == RecalledChoices()
 
 
-def test_the_year_of_a_column_is_not_applied_even_to_the_same_headings(session):
+def test_the_year_of_a_column_is_not_applied_to_a_sheet_that_states_no_year(session):
     rows = [("งานที่จะทำ", "ก้อนแรก"), ("สร้างฝาย", 500_000)]
     imported(session, rows, {"column:A": "name", "column:B": "year:2028"})
 
@@ -137,12 +137,13 @@ def test_columns_from_before_the_upgrade_apply_to_any_layout(session, field):
     assert recalled(session, LARGE) == (RecalledChoices(choices) if field == "unit" else RecalledChoices({}, choices))
 
 
-def test_the_year_of_a_column_is_not_applied_whether_or_not_the_other_years_have_moved(session):
+def test_the_year_of_a_column_is_applied_until_the_stated_years_move(session):
     rows = [("โครงการ", "ปี 2571", "ก้อนถัดไป"), ("สร้างฝาย", 500_000, 600_000)]
     imported(session, rows, {"column:C": "year:2029"})
     later = [("โครงการ", "ปี 2572", "ก้อนถัดไป"), rows[1]]
 
-    assert recalled(session, rows) == RecalledChoices(offered={"column:C@new": "year:2029"})
+    assert recalled(session, rows) == RecalledChoices({"column:C@new": "year:2029"})
+    assert recalled(session, [("แผนปี 2572",), *rows]) == RecalledChoices(offered={"column:C@new": "year:2029"})
     assert recalled(session, later) == RecalledChoices(offered={"column:C@new": "year:2029"})
 
 
