@@ -48,7 +48,7 @@ class LayoutStanding:
     is_known: bool = False
     """Whether the file is read just as the office has confirmed, or is one of our own templates."""
     confirmed_at: dt.datetime | None = None
-    """When the office last confirmed the layout, even if this file departs from that."""
+    """When the office last confirmed the layout or an earlier version of it, even if this file departs from that."""
     new_columns: Collection[str] = ()
     """The keys of the columns that held no numbers when the layout was confirmed."""
 
@@ -111,7 +111,7 @@ def layout_standing(
         is_known=is_settled
         and is_unchanged
         and all(has_similar_amounts(interpretation, confirmed[place]) for place, _value, _choice in open_units),
-        confirmed_at=max((row.changed_at for row in confirmed.values()), default=None),
+        confirmed_at=max((row.changed_at for row in inherited.values()), default=None),
         new_columns={
             choice.key for place, _value, choice in meanings if place[0] in known_keys and place not in inherited
         },

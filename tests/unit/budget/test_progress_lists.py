@@ -230,3 +230,13 @@ def test_a_lone_cell_below_a_project_is_reported_as_a_possible_continuation():
 
     assert "lone_cell" in [finding.kind for finding in read_progress(file, province="TH-55").findings]
     assert read_progress(file, province="TH-55", choices={"row:3": "continued"}).lines[0].name == "ฝาย บ้านห้วยโก๋น"
+
+
+def test_a_balance_and_a_share_are_not_imported_when_the_payments_have_an_unknown_heading():
+    head = ["โครงการ", "งบประมาณ", "ก้อนที่ออกไป", "เบิกจ่าย (ร้อยละ)", "คงเหลือ"]
+    file = workbook(head, ["ฝาย", 900_000, 450_000, 50, 450_000], ["ถนน", 800_000, 200_000, 25, 600_000])
+
+    found = read_progress(file, province="TH-55", choices={"column:A": "name", "column:C": "paid"})
+
+    assert [line.paid for line in found.lines] == [450_000_00, 200_000_00]
+    assert [column.choice.subject for column in found.interpretation.account if column.fate == "imported"] == ["B", "C"]

@@ -64,6 +64,7 @@ def test_a_missing_answer_stops_the_import_and_keeps_the_other_entries(office):
     assert (page.status_code, open_reasons(page)) == (422, ["unexplained_column"])
     assert find_elements(page, "//*[@aria-invalid]/@name")[0].startswith("account:column:D")
     assert (selected(page)["column:C"], find_elements(page, "//*[@name='v:as_of:day']/@value")) == ("allotted", ["28"])
+    assert "A1: “ข้อมูล ณ วันที่ 30 พฤศจิกายน 2568”" in page.text
     assert is_imported(send_account(office.client, page, CONTRACTS))
 
 

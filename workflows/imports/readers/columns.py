@@ -66,4 +66,4 @@ def _with_field(column: SheetColumn, field: str) -> SheetColumn:
     label = field if field == "total" else str(to_buddhist_year(int(field.removeprefix(YEAR_FIELD_PREFIX))))
     above = [level for level in column.levels[:-1] if not split_years(level)[0]]
     heading = column.heading if named_scale(column.heading) else label
-    return replace(column, field=field, heading=heading, levels=(*above, label))
+    return replace(column, field=field, heading=heading, levels=(*above, label), replaced_heading=column.heading)

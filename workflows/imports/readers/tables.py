@@ -53,6 +53,8 @@ class SheetColumn:
     """The column's separate header cells, from top to bottom."""
     is_chosen: bool = False
     """Whether the user has chosen the field."""
+    replaced_heading: str = dataclasses.field(default="", compare=False)
+    """The heading in the file, if a chosen year or total has taken its place."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

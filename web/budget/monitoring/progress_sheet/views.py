@@ -205,13 +205,11 @@ class SheetImporter(TableImporter):
     def _read_answers(self, read: Reading, stored: StoredImport) -> tuple[SheetForm, PreviewAnswers]:
         """Return the date field and the answers. The field starts empty unless the file gives one usable date."""
         inputs = draft_of(stored) | (self._submitted.answers() if self._submitted else {})
-        today = day_of(read.now)
         dates = imports.load_sheet_file(stored).dates
-        day = usable_day(dates, today)
+        day = usable_day(dates, day_of(read.now))
         if inputs.get("stated") == str(agreed_day(dates)):  # Otherwise a correction has changed the sheet's date.
             day = dt.date.fromisoformat(inputs["as_of"])
-        form = self._submitted or SheetForm({"as_of": day})
-        form.change("as_of", hint=describe_dates(dates, today))
+        form = self._submitted or _with_date_source(SheetForm({"as_of": day}), read, stored)
         day = form.values.get("as_of", day)
         rows = {key.removeprefix(_ROW_PREFIX): value for key, value in inputs.items() if key.startswith(_ROW_PREFIX)}
         shown = self._submitted.shown if self._submitted else ""
@@ -227,7 +225,7 @@ class SheetImporter(TableImporter):
 
     def accepts(self, read: Reading, stored: StoredImport) -> bool:
         """Validate the preview's form, which `apply` or the next `preview` then uses."""
-        self._submitted = SheetForm()
+        self._submitted = _with_date_source(SheetForm(), read, stored)
         self._submitted.validate()
         form, review, is_unconfirmed = self._review(read, stored)
         return not (form.errors or is_unconfirmed or review.is_unseen)
@@ -349,3 +347,9 @@ def _own_importer() -> SheetImporter:
     unit = min(filter(access.may_write, access.homes), default="")
     with reading(hand_on=True) as read:
         return SheetImporter(read, unit, year if year in FISCAL_YEARS else fiscal_year(day_of(read.now)))
+
+
+def _with_date_source(form: SheetForm, read: Reading, stored: StoredImport) -> SheetForm:
+    """Quote the cell of the file's date beside its field. Validation fixes the controls, so this comes first."""
+    form.change("as_of", hint=describe_dates(imports.load_sheet_file(stored).dates, day_of(read.now)))
+    return form

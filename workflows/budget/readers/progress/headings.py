@@ -169,6 +169,7 @@ TABLE_KIND: Final = TableKind(
     single_fields=("code", "name", "activity", "unit", "issue", "category", "expected_end"),
     ignored_field=REMARK,
     text_fields=("unit",),
+    refine=_with_satang,
 )
 ACCOUNT: Final = AccountRules[ProgressLine](
     amounts=(ALLOTTED,),

@@ -81,6 +81,8 @@ class TableKind:
     """Whether its rows hold figures, so that a row of words in their place can be the header of another table."""
     text_fields: Collection[str] = ()
     """The fields besides `required` that hold text. If there are any, the headings are checked against their cells."""
+    refine: Callable[[SheetTable], SheetTable] | None = None
+    """Corrects the fields of a table that `detect` did not find, just as `detect` corrects its own."""
 
 
 def sheet_tables(sheet: Sheet, interpreter: Interpreter, kind: TableKind) -> list[SheetTable]:
@@ -187,7 +189,8 @@ def _detect(sheet: Sheet, kind: TableKind, header: str | None) -> tuple[list[She
         if header and (records := _unrelated_header_rows(tables)):
             tables = kind.detect(replace(sheet, data_rows={*sheet.data_rows, *records}))
         return tables, True
-    return [table_below(sheet, kind.field_of, header_rows)] if header else guessed_tables(sheet, kind.field_of), False
+    tables = [table_below(sheet, kind.field_of, header_rows)] if header else guessed_tables(sheet, kind.field_of)
+    return [kind.refine(table) if kind.refine and table.header_rows else table for table in tables], False
 
 
 def _unrelated_header_rows(tables: Sequence[SheetTable]) -> set[int]:
