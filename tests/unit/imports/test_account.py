@@ -288,3 +288,9 @@ def test_a_sheet_that_differs_by_one_unknown_heading_is_not_dropped_unasked():
         350_000,
     ]
     assert asked(answered({"column:A@B": "ignore"})) == asked(answered({"sheet@B": "skip"})) == []
+
+
+def test_a_column_that_is_given_a_year_keeps_its_heading():
+    found = read(read_projects, "โครงการ|ปี 2571|ก้อนถัดไป", "ฝาย|500000|600000", **{"column:C": "year:2029"})
+
+    assert [column.heading for column in found.interpretation.account] == ["ปี 2571", "ก้อนถัดไป"]

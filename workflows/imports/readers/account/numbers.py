@@ -63,7 +63,8 @@ class NumberColumn:
     @property
     def heading(self) -> str:
         """The heading to show. A guessed header may be a record, so a phone or ID number is not quoted."""
-        return "" if find_personal_number(self.header.heading) else shortened(self.header.heading, _MAX_HEADING_LENGTH)
+        heading = self.header.replaced_heading or self.header.heading
+        return "" if find_personal_number(heading) else shortened(heading, _MAX_HEADING_LENGTH)
 
     def holds_codes(self, *, follows_figures: bool) -> bool:
         """Return whether the numbers are running numbers, years or identifiers. In doubt, they are amounts.
