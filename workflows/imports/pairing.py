@@ -35,6 +35,7 @@ _PARTLY_ALIKE: Final = 0.5
 """The shares of their characters that two names must have in common for these degrees of likeness."""
 _MAX_RESPELT_CHARACTERS: Final = 4  # in both names together; more can name another village
 _MIN_CONTAINED_LENGTH: Final = 5
+_LEAD_OF_UNLIKE_NAMES: Final = 3
 _MAX_NAME_LENGTH: Final = 300
 _MAX_REPLACED_IN_A_ROW: Final = 5
 _NEIGHBOUR_BUDGET: Final = 2_000
@@ -201,7 +202,7 @@ def _required_lead(first: str, second: str, likeness: float) -> int:
         return 0
     if likeness >= _PARTLY_ALIKE or not set(first.split()).isdisjoint(second.split()):
         return 2
-    return 3
+    return _LEAD_OF_UNLIKE_NAMES
 
 
 def _candidates(gone: Sequence[Record], new: Sequence[Record]) -> Iterator[Collection[int]]:
@@ -209,12 +210,15 @@ def _candidates(gone: Sequence[Record], new: Sequence[Record]) -> Iterator[Colle
 
     Comparing all would take quadratic time. The gone records are therefore sorted by their names and by their fields,
     forwards and backwards, and a new record meets only its neighbours in each order. A correction leaves the beginning
-    or the end of at least one of these as it was. Those that share an anchor are sorted by name.
+    or the end of at least one of these as it was. Those that share an anchor are sorted by name. Among thousands of
+    new records, one whose fields identify a gone record meets only that one.
     """
     reach = max(1, _NEIGHBOUR_BUDGET // len(new))
     if len(gone) <= 2 * reach:
         yield from (range(len(gone)) for _record in new)
         return
+    twins = _twins(gone, new) if len(new) > _NEIGHBOUR_BUDGET else {}
+    taken = set(twins.values())
     titles = sorted({title for old in gone for title in old.fields} & {title for row in new for title in row.fields})
     anchors = {anchor for old in gone for anchor in old.anchors} & {anchor for row in new for anchor in row.anchors}
 
@@ -230,10 +234,13 @@ def _candidates(gone: Sequence[Record], new: Sequence[Record]) -> Iterator[Colle
 
     entries: defaultdict[str, list[tuple[str, int]]] = defaultdict(list)
     for index, record in enumerate(gone):
-        for order, key in sort_keys(record):
+        for order, key in () if index in taken else sort_keys(record):
             entries[order].append((key, index))
     orders = {order: tuple(zip(*sorted(keyed), strict=True)) for order, keyed in entries.items()}
-    for record in new:
+    for new_index, record in enumerate(new):
+        if new_index in twins:
+            yield (twins[new_index],)
+            continue
         neighbours: set[int] = set()
         for order, key in sort_keys(record):
             if order in orders:
@@ -241,3 +248,19 @@ def _candidates(gone: Sequence[Record], new: Sequence[Record]) -> Iterator[Colle
                 position = bisect_left(keys, key)
                 neighbours.update(indexes[max(0, position - reach) : position + reach])
         yield neighbours
+
+
+def _twins(gone: Sequence[Record], new: Sequence[Record]) -> dict[int, int]:
+    """Return the index of a gone record by that of a new one, where only these two have their many equal fields."""
+
+    def unique(records: Sequence[Record]) -> dict[frozenset[tuple[str, str]], int | None]:
+        indexes: dict[frozenset[tuple[str, str]], int | None] = {}
+        for index, record in enumerate(records):
+            if len(set(filter(None, record.fields.values()))) >= _LEAD_OF_UNLIKE_NAMES:
+                fields = frozenset(record.fields.items())
+                indexes[fields] = None if fields in indexes else index
+        return indexes
+
+    gone_indexes = unique(gone)
+    found = ((index, gone_indexes.get(fields)) for fields, index in unique(new).items())
+    return {index: twin for index, twin in found if index is not None and twin is not None}

@@ -65,3 +65,13 @@ def test_a_long_list_in_which_every_name_changed_takes_a_few_comparisons_for_eac
 
     assert [pair.gone for pair in pair_records(gone, new, {}).values()] == [old.key for old in gone]
     assert len(compared) <= 8 * len(new)
+
+
+def test_thousands_of_renamed_records_are_paired_by_their_fields_or_else_by_their_names():
+    def records(prefix, suffix):
+        fields = ({"unit": "a", "place": "b", "total": str(max(number, 9))} for number in range(2_100))
+        return [Record(f"{prefix}{number}", f"road {number}{suffix}", one) for number, one in enumerate(fields)]
+
+    pairs = pair_records(records("old", ""), records("new", " (north)"), {})
+
+    assert [pair.gone for pair in pairs.values()] == [f"old{number}" for number in range(2_100)]

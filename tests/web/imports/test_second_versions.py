@@ -9,7 +9,7 @@ import pytest
 
 from saanphaen.web.core.composition import EXTENSION
 from saanphaen.workflows.plans.content import commands
-from saanphaen.workflows.plans.content.objects.kinds import Activity, Project, Section
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Indicator, Project, Section
 from tests.support.command import Command
 from tests.support.files.word_files import document, p
 from tests.support.imports.list_files import workbook
@@ -176,3 +176,39 @@ def test_the_command_stores_no_text_until_the_options_that_it_prints_answer(draf
 
     assert import_file(second, *same, *keep_plan).exit_code == 0
     assert (named(drafting, Section)["ด้านเศรษฐกิจ"], texts_of(drafting, uid)) == (uid, ["ทำนา", "รายได้ 1,631 บาท"])
+
+
+def test_a_split_budget_takes_the_corrected_amount_in_the_preview_and_by_the_printed_option(
+    drafting, planner, import_file
+):
+    import_file(workbook(HEADS, (WEIR[0], 3_000_000)))
+    (whole,) = content_of(drafting).every(Activity)
+    part = replace(whole.body, name="สำรวจ", money=(replace(whole.body.money[0], satang=100_000_000),))
+    with drafting.engine.unit_of_work(drafting.holder("province_strategy@TH-52").actor) as uow:
+        commands.add(uow, PLAN, part, parent=whole.parent)
+
+    def baht():
+        return [item.body.money[0].satang // 100 for item in content_of(drafting).every(Activity)]
+
+    shown = preview(planner, "import", workbook(HEADS, (WEIR[0], 2_000_000)))
+    (tick,) = find_elements(shown, "//input[@name='override'][@value='0']")
+    send(planner, shown, "all", override=tick.get("value"))
+    assert baht() == [1_500_000, 500_000]
+
+    third = workbook(HEADS, (WEIR[0], 6_000_000))
+    kept = import_file(third)
+    assert (kept.exit_code, baht()) == (1, [1_500_000, 500_000])
+    assert "[invalid_choice]" in import_file(third, "--keep", "9=file").stderr
+    assert (import_file(third, *printed_options(kept)[0]).exit_code, baht()) == (0, [4_500_000, 1_500_000])
+
+
+def test_a_renamed_indicator_is_paired_in_the_preview(drafting, planner, import_file):
+    heads, figures = ("ตัวชี้วัด", "หน่วย", "2564", "2565", "2566"), ("คน", 48_500, 92_300, 97_100)
+    import_file(workbook(heads, ("จำนวนนักท่องเที่ยว", *figures)))
+    (uid,) = named(drafting, Indicator).values()
+
+    asked = preview(planner, "import", workbook(heads, ("ผู้มาเยือนจังหวัด", *figures)))
+    different = send(planner, asked, "answer", **answer(asked, 1))
+    send(planner, send(planner, different, "answer", **answer(asked, 0)), "all")
+
+    assert named(drafting, Indicator) == {"ผู้มาเยือนจังหวัด": uid}

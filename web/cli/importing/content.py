@@ -99,14 +99,14 @@ def command() -> None:
     multiple=True,
     metavar="N=ID",
     callback=_parse_answers,
-    help="Row or heading N is the project or chapter ID of the plan. N=new adds it, and all=new adds all the others.",
+    help="Row or heading N is the item ID of the plan. N=new adds it, and all=new adds all the others.",
 )
 @click.option(
     "--keep",
     multiple=True,
     metavar="CODE=VERSION",
     callback=_parse_answers,
-    help="Which version stays of the conflicting paragraph reported under CODE: plan, file or both.",
+    help="Which version stays of the conflicting row or paragraph CODE: plan or file, or both for a paragraph.",
 )
 @choice_options
 @heading_option
@@ -133,7 +133,8 @@ def import_(
     that only resembles a known name is left as written unless you accept the match with --confirm.
 
     If a new item resembles one that the file lacks, nothing is imported until --same says whether they are the same.
-    Likewise, --keep decides about a paragraph that has changed in both the plan and the document.
+    Likewise, --keep decides about a paragraph that has changed in both the plan and the document. With
+    --keep N=file, row N of a list overwrites what was changed in the plan.
 
     If part of the file cannot be imported, the rest is imported and the exit status is 1.
     """
@@ -152,9 +153,10 @@ def import_(
             print_text_import(plan, proposal, questions, is_applied=not (dry_run or questions), as_json=as_json)
         else:
             parsed = _read_list(content, plan, kind, choices, dry_run=dry_run, as_json=as_json)
-            proposal = _import_list(parsed, file, plan, confirm=confirm, same=same, dry_run=dry_run)
+            proposal = _import_list(parsed, file, plan, confirm=confirm, same=same, keep=keep, dry_run=dry_run)
             questions = list(content_pairs.project_questions(proposal))
             print_list_import(proposal, parsed, questions, is_applied=not (dry_run or questions), as_json=as_json)
+            content_pairs.print_questions(list(content_pairs.overwrite_offers(proposal, keep)))
         content_pairs.print_questions(questions)
         if questions and not dry_run:
             raise unanswered_error()
@@ -415,11 +417,18 @@ def _read_list(
 
 
 def _import_list(
-    parsed: ParsedFile, file: Path, plan: str, *, confirm: tuple[str, ...], same: Mapping[str, str], dry_run: bool
+    parsed: ParsedFile,
+    file: Path,
+    plan: str,
+    *,
+    confirm: tuple[str, ...],
+    same: Mapping[str, str],
+    keep: Mapping[str, str],
+    dry_run: bool,
 ) -> ListImportProposal:
     from saanphaen.web.cli.context import open_installation
     from saanphaen.web.cli.importing.common import begin_import
-    from saanphaen.web.cli.importing.content_pairs import require_same_projects, with_same_projects
+    from saanphaen.web.cli.importing.content_pairs import require_same_projects, rows_to_overwrite, with_same_projects
     from saanphaen.web.plans.projects.importing.store import apply_list, load_list
     from saanphaen.workflows.imports.errors import QuestionsOpen
     from saanphaen.workflows.imports.models import ImportKind
@@ -428,6 +437,7 @@ def _import_list(
 
     with open_installation() as engine:
         parsed_list = with_same_projects(load_list(parsed.content), same)
+        overriding = rows_to_overwrite(parsed_list, keep)
         with engine.reading() if dry_run else engine.unit_of_work() as uow:
             if "all" in confirm:
                 confirm = tuple(guess.key for guess, _lines in preview_list_import(uow, plan, parsed_list).guesses())
@@ -436,9 +446,9 @@ def _import_list(
             if not dry_run:
                 stored = begin_import(uow, ImportKind.CONTENT, str(get_writable_plan(uow, plan).id), file, parsed)
                 with suppress(QuestionsOpen):  # Nothing has been written, and the preview has the questions.
-                    proposal = apply_list(uow, stored, plan, parsed_list)
+                    proposal = apply_list(uow, stored, plan, parsed_list, overriding=overriding)
                     if proposal.items or proposal.removed:
                         uow.session.add(stored)
-            proposal = proposal or preview_list_import(uow, plan, parsed_list)
+            proposal = proposal or preview_list_import(uow, plan, parsed_list, overriding=overriding)
             require_same_projects(proposal, same)
             return proposal

@@ -1,7 +1,8 @@
 """The questions of `saanphaen content import` about a file's second version, and the options that answer them.
 
-`--same KEY=ID` pairs a row or a heading with a project or chapter of the plan, and `--same KEY=new` adds it.
-`--keep KEY=plan|file|both` decides about a paragraph that has changed in both the plan and the document.
+`--same KEY=ID` pairs a row or a heading with an object of the plan, and `--same KEY=new` adds it.
+`--keep KEY=plan|file|both` decides about a paragraph that has changed in both the plan and the document, and
+`--keep KEY=file` lets a row overwrite the plan's changes.
 """
 
 from __future__ import annotations
@@ -26,7 +27,7 @@ from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.formats.docx.passages import Text
 from saanphaen.workflows.plans.content.imports.chapter_pairs import KEEP_NAME
 from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices, TextProposal
-from saanphaen.workflows.plans.content.imports.lines import ParsedList
+from saanphaen.workflows.plans.content.imports.lines import ImportOutcomeState, ParsedList
 from saanphaen.workflows.plans.content.imports.paragraphs import Keep
 from saanphaen.workflows.plans.content.imports.preview import ListImportProposal
 
@@ -60,7 +61,7 @@ def require_same_projects(proposal: ListImportProposal, same: Mapping[str, str])
 
 
 def project_questions(proposal: ListImportProposal) -> Iterator[PairQuestion]:
-    """Yield the question about the years that the list lacks, and one for each row that may be a known project."""
+    """Yield the question about the years that the list lacks, and one for each row that may be a known object."""
     if question := proposal.open_year_question:
         choice = question.choice
         yield PairQuestion(
@@ -73,13 +74,33 @@ def project_questions(proposal: ListImportProposal) -> Iterator[PairQuestion]:
     review = ListReview(proposal)
     for key, line in zip(_row_keys([line.at for line in proposal.lines]), proposal.lines, strict=True):
         if line.pair and line.pair.is_open:
+            wording, same, different = review.pair_wording(line)
+            options = {_option("same", key, line.pair.gone): same, _option("same", key, _NEW): different}
+            yield PairQuestion(wording, review.side_by_side(line), options)
+
+
+def rows_to_overwrite(listed: ParsedList, keep: Mapping[str, str]) -> set[RowLocation]:
+    """Return the rows that `--keep N=file` allows to overwrite the plan's values."""
+    locations = [line.at for line in listed.lines]
+    rows = dict(zip(_row_keys(locations), locations, strict=True))
+    for key, answer in keep.items():
+        if key not in rows or answer not in (Keep.PLAN, Keep.FILE):
+            raise click.BadParameter(
+                f"Expected a row of the list with plan or file, but got {f'{key}={answer}'!r}. [invalid_choice]",
+                param_hint="--keep",
+            )
+    return {rows[key] for key, answer in keep.items() if answer == Keep.FILE}
+
+
+def overwrite_offers(proposal: ListImportProposal, keep: Collection[str]) -> Iterator[PairQuestion]:
+    """Yield the option for each row whose values give way to the plan's. The import does not wait for these."""
+    review = ListReview(proposal)
+    for key, line in zip(_row_keys([line.at for line in proposal.lines]), proposal.lines, strict=True):
+        if key not in keep and (review.is_edited(line) or line.state is ImportOutcomeState.CONFLICT):
             yield PairQuestion(
-                _("%(row)s: is it a project that the plan has already?", row=describe_row_location(line.at)),
-                review.side_by_side(line),
-                {
-                    _option("same", key, line.pair.gone): _("Same project: update it with the file's values"),
-                    _option("same", key, _NEW): _("Different project: add it and keep both"),
-                },
+                _("%(row)s: what was changed in the plan stays.", row=describe_row_location(line.at)),
+                (),
+                {_option("keep", key, Keep.FILE): _("Overwrite their change")},
             )
 
 
@@ -159,7 +180,7 @@ def _answers(same: Mapping[str, str], keys: Collection[str]) -> dict[str, str]:
 
 def _invalid_pair(key: str, value: str) -> click.BadParameter:
     return click.BadParameter(
-        "Expected a row or heading that is new in the file, and the ID of a project or chapter that the file lacks, "
+        "Expected a row or heading that is new in the file, and the ID of an item that the file lacks, "
         f"but got {f'{key}={value}'!r}. Use --dry-run without this option to see the questions. [invalid_choice]",
         param_hint="--same",
     )

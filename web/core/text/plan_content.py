@@ -78,14 +78,17 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
     Doubt.GUESSED: _l("%(field)s: “%(new)s” may be “%(other)s”. Unless that is confirmed, it is kept as typed."),
     Doubt.UNREADABLE: _l("%(field)s: “%(new)s” is not a valid number here; it is kept as typed."),
     Doubt.SMALL_AMOUNT: _l("%(field)s: “%(new)s” is below 1,000 baht. If millions are meant, type ล้าน after it."),
-    Doubt.RENAMED: _l("This may be the project “%(other)s”, which the plan has and the file lacks."),
+    Doubt.RENAMED: _l("This may be “%(other)s”, which the plan has and the file lacks."),
     Doubt.NO_POINT: _l("%(field)s: “%(new)s” is not imported. Write latitude and longitude, such as 18.29, 99.49."),
     Doubt.NO_STRATEGY: _l(
         "%(field)s: the cell is not imported, because “%(other)s” does not identify one strategy. Write numbers or "
         "names, such as 2, 5."
     ),
     Doubt.INCOMPLETE: _l("%(field)s: an amount in the file is unreadable, so the plan keeps “%(old)s”."),
-    Doubt.DIVIDED: _l("%(field)s: the plan has “%(old)s” in several parts, so “%(new)s” is not imported."),
+    Doubt.DIVIDED: _l(
+        "%(field)s: the plan has “%(old)s” in several parts. That stays; the list says “%(new)s”. "
+        "If you overwrite it, the parts keep their proportions."
+    ),
     Doubt.NO_PROJECT: _l(
         "“%(new)s” does not identify one project. Check the name, or copy a row of that project's activities."
     ),

@@ -133,3 +133,21 @@ def test_a_second_import_never_adds_a_chapter_unasked_after_one_or_two_headings_
             same = same | {heading.at: heading.pair.gone for heading in asked}
 
         assert {imported.at: imported.item.uid for imported in again.chapters} == uids
+
+
+def test_a_renamed_heading_of_the_third_level_is_asked_about_and_other_deep_headings_stay_text():
+    def deep(crops):
+        sections = (p(crops, style=3), p("ปลูกข้าวนาปีเป็นหลักในทุกอำเภอ"), p("ประมง", style=3), p("เลี้ยงปลา"))
+        return read_text(document(p("ข้อมูล", style=1), p("เศรษฐกิจ", style=2), *sections))
+
+    tree = [chapter("a", None, "ข้อมูล"), chapter("b", "a", "เศรษฐกิจ"), chapter("c", "b", "พืช")]
+    empty = Content(FRAME, tree)
+    content, second = after_text(empty, propose_document(empty, deep("พืช"))), deep("การเพาะปลูก")
+    (asked,) = propose_document(content, second).open_pairs
+
+    changes = propose_document(content, second, same={asked.at: asked.pair.gone}).changes
+
+    assert [(change.item.uid, change.item.body.name, change.text.added) for change in changes] == [
+        ("c", "การเพาะปลูก", [])
+    ]
+    assert not propose_document(content, second, same={asked.at: ""}).open_pairs

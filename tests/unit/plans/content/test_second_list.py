@@ -109,3 +109,37 @@ def test_a_second_import_never_adds_a_project_unasked_after_one_or_two_cells_cha
         assert added in ([], [(number, first.lines[number].uid)]), second.lines[number].cells
         asked += len(added)
     assert asked > 5
+
+
+@pytest.mark.parametrize(
+    ("amounts", "shares"),
+    [((1_000_000, None), {2028: (750_000, 250_000)}), ((None, 500_000), {2029: (375_000, 125_000)})],
+)
+def test_a_divided_budget_stays_unless_the_user_lets_the_row_share_its_amount(amounts, shares):
+    first = first_version((*SHED[:3], 400_000, None))
+    (project,), (whole,) = first.after.every(Project), first.after.every(Activity)
+    parts = [
+        replace(whole, uid=uid, body=replace(whole.body, money=(replace(whole.body.money[0], satang=baht * 100),)))
+        for uid, baht in (("a", 300_000), ("b", 100_000))
+    ]
+    content, second = Content(FRAME, [project, *parts]), listed((*SHED[:3], *amounts))
+    kept = propose_list_import(content, second, AROUND)
+    assert (proposal_lines(kept)[0][1]["money.2028"], kept.items) == ("divided", [])
+
+    shared = propose_list_import(content, second, AROUND, overriding=[second.lines[0].at])
+
+    ((year, (a, b)),) = shares.items()
+    assert [shared.after.money(uid) for uid in "ab"] == [{year: a * 100}, {year: b * 100}]
+    assert shared.is_whole
+
+
+def test_a_renamed_indicator_is_asked_about_and_another_one_is_not():
+    heads = ("ตัวชี้วัด", "หน่วย", "2564", "2565", "2566")
+    first = first_version(("จำนวนนักท่องเที่ยว", "คน", 48_500, 92_300, 97_100), heads=heads)
+    second = listed(("ผู้มาเยือนจังหวัด", "คน", 48_500, 92_300, 97_100), heads=heads)
+    assert import_again(first, second).open_pairs()
+    assert not import_again(first, listed(("จำนวนนักเรียน", "คน", 7_100, 7_250, 7_300), heads=heads)).open_pairs()
+
+    after = import_again(first, answered(second, first.lines[0].uid)).after
+
+    assert [(uid, item.body.name) for uid, item in after.items.items()] == [(first.lines[0].uid, "ผู้มาเยือนจังหวัด")]

@@ -40,7 +40,9 @@ from saanphaen.workflows.plans.content.imports.lines import (
     MANUAL_EDIT_DOUBTS,
     MONEY,
     REMOVE,
+    TARGETS,
     TOTAL,
+    VALUES,
     Doubt,
     ImportOutcomeState,
     ListKind,
@@ -48,6 +50,7 @@ from saanphaen.workflows.plans.content.imports.lines import (
     comparable_text,
 )
 from saanphaen.workflows.plans.content.imports.preview import (
+    NAME_CELLS,
     ListImportProposal,
     ProposedCell,
     ProposedRow,
@@ -262,46 +265,61 @@ class ListReview:
         return [describe_unknown_names(field, kind, row_count) for (field, kind), row_count in counts.most_common()]
 
     def questions(self) -> list[tuple[int, ProposedRow]]:
-        """Return the rows that are paired with a project of the plan, with their indexes, unanswered ones first."""
+        """Return the rows that are paired with an object of the plan, with their indexes, unanswered ones first."""
         paired = [(line.pair.is_open, number, line) for number, line in enumerate(self.proposal.lines) if line.pair]
         return [(number, line) for _is_open, number, line in sorted(paired, key=lambda entry: not entry[0])]
+
+    def pair_wording(self, line: ProposedRow) -> tuple[str, str, str]:
+        """Return the question about a paired row, and the labels of the answers "same" and "different"."""
+        row = describe_row_location(line.at)
+        if line.kind is ListKind.INDICATORS:
+            return (
+                _("%(row)s: is it an indicator that the plan has already?", row=row),
+                _("Same indicator: update it with the file's values"),
+                _("Different indicator: add it and keep both"),
+            )
+        return (
+            _("%(row)s: is it a project that the plan has already?", row=row),
+            _("Same project: update it with the file's values"),
+            _("Different project: add it and keep both"),
+        )
 
     def side_by_side(self, line: ProposedRow) -> list[tuple[str, str, str]]:
         """Return the title, the plan's value and the list's value of a paired row's cells.
 
-        Of the cells that agree, only those that identify a project are included.
+        Of the cells that agree, only those that identify a project or an indicator are included.
         """
         assert line.pair is not None
         old = self.proposal.gone[line.pair.gone]
         new = {cell.field: cell.new for cell in line.cells}
-        money = sorted(field for field in {*old, *new} if field.startswith(f"{MONEY}."))
-        identifying = ["name", "unit", "place", *money]
+        yearly = sorted(field for field in {*old, *new} if field.partition(".")[0] in (MONEY, VALUES, TARGETS))
+        identifying = [NAME_CELLS[line.kind], "unit", "place", *yearly]
         differing = [
             field for field, value in new.items() if value and comparable_text(value) != comparable_text(old.get(field))
         ]
         return [
             (cell_title(field, line.kind), _filled_text(field, old), _filled_text(field, new))
             for field in dict.fromkeys((*identifying, *differing))
-            if field != TOTAL or not money
+            if field != TOTAL or not yearly
         ]
 
     def pairable_rows(self) -> list[tuple[int, str]]:
-        """Return the index and the label of each row that the user can pair with a project by hand."""
+        """Return the index and the label of each row that the user can pair by hand."""
         return [
             (number, f"{describe_row_location(line.at)}: {shortened(line.name, _MAX_LABEL_LENGTH)}")
             for number, line in enumerate(self.proposal.lines)
-            if line.pair or (line.kind is ListKind.PROJECTS and line.state is ImportOutcomeState.NEW)
+            if line.pair or (line.kind is not ListKind.ACTIVITIES and line.state is ImportOutcomeState.NEW)
         ]
 
-    def pairable_projects(self) -> list[tuple[str, str]]:
-        """Return the uid and the label of each project that the list lacks, in the order of their labels."""
+    def pairable_objects(self) -> list[tuple[str, str]]:
+        """Return the uid and the label of each object that the list lacks, in the order of their labels."""
         labels = (
             (
                 uid,
                 " · ".join(
                     shortened(_filled_text(field, cells), _MAX_LABEL_LENGTH)
-                    for field in ("name", "place")
-                    if cells[field]
+                    for field in ("name", "measure", "place")
+                    if cells.get(field)
                 ),
             )
             for uid, cells in self.proposal.gone.items()
@@ -470,12 +488,11 @@ class ListReview:
         old = cell_text(cell.field, cell.old)
         new = cell_text(cell.field, cell.new)
         # A conflict elsewhere in the row holds this cell back too.
-        # A conflict elsewhere in the row holds this cell back too.
         if line.state is ImportOutcomeState.CONFLICT and cell.doubt is None and cell.new and old != new:
             return PreviewCell(
                 cell_title(cell.field, line.kind), ImportOutcomeState.LEFT, old if cell.old else "", new, doubts
             )
-        if cell.doubt is Doubt.EDITED or (cell.doubt is Doubt.CONFLICT and cell.field != REMOVE):
+        if cell.doubt in (Doubt.EDITED, Doubt.DIVIDED) or (cell.doubt is Doubt.CONFLICT and cell.field != REMOVE):
             # Show the value that stays in the plan, because the total counts that value.
             return PreviewCell(cell_title(cell.field, line.kind), ImportOutcomeState.DOUBTFUL, "", old, doubts)
         if cell.state is ImportOutcomeState.UNCHANGED:  # An empty cell in the file does not clear the stored value.

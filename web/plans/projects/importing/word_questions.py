@@ -92,7 +92,8 @@ def _quote(texts: Iterable[str]) -> str:
 
 def pairable_headings(proposal: TextProposal) -> list[tuple[int, str]]:
     """Return the position and the text of each heading that the user can pair with a chapter by hand."""
-    return [(chapter.at, chapter.heading) for chapter in proposal.chapters if chapter.is_pairable]
+    headings = {chapter.at: chapter.heading for chapter in proposal.chapters if chapter.is_pairable}
+    return sorted({**proposal.inner_headings, **headings}.items())
 
 
 def pairable_chapters(proposal: TextProposal) -> list[tuple[str, str]]:

@@ -21,7 +21,12 @@ from saanphaen.workflows.plans.content.imports.lines import (
     Value,
     comparable_text,
 )
-from saanphaen.workflows.plans.content.imports.project_money import EXPENSE, money_cells, with_money
+from saanphaen.workflows.plans.content.imports.project_money import (
+    EXPENSE,
+    money_cells,
+    overwrite_divided_money,
+    with_money,
+)
 from saanphaen.workflows.plans.content.imports.projects import ProjectRowMatcher, place_name
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.lead_offices import lead_offices_in, office_name
@@ -111,7 +116,8 @@ class ActivityRowMatcher:
             body = replace(body, name=row.text("name"))
             outcome.changed.add("name")
         # The money import works on projects, so a temporary project carries the unparsed amounts.
-        temporary_project, body = with_money(row, Project(typed=body.typed), [replace(item, body=body)], outcome)
+        shared = overwrite_divided_money(row, [replace(item, body=body)], outcome)
+        temporary_project, body = with_money(row, Project(typed=body.typed), shared, outcome)
         body = _with_expense(row, replace(body, typed=temporary_project.typed), outcome)
         outcome.items.append(replace(item, body=body, parent=parent))
         return outcome
@@ -152,7 +158,7 @@ def _with_expense(row: ListRow, body: Activity, outcome: RowOutcome) -> Activity
     text = row.text(EXPENSE) or before
     kinds = {amount.expense for amount in body.money if amount.stage is Stage.ASKED}
     differs = comparable_text(text) != comparable_text(before)
-    if len(kinds) > 1:
+    if len(kinds) > 1 and not (differs and row.overwrites):
         if differs:
             outcome.doubts[EXPENSE] = (Doubt.DIVIDED, "")
         return body

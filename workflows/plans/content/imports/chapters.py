@@ -16,7 +16,7 @@ from functools import cache, partial
 from itertools import count, takewhile
 from typing import Final
 
-from saanphaen.workflows.core.richtext.blocks import Block, BlockKind
+from saanphaen.workflows.core.richtext.blocks import TEXT_KINDS, Block, BlockKind
 from saanphaen.workflows.core.richtext.numbering import Caption, number_book
 from saanphaen.workflows.core.richtext.walk import has_content
 from saanphaen.workflows.imports.pairing import DIFFERENT, Pair
@@ -50,6 +50,7 @@ from saanphaen.workflows.plans.content.imports.paragraphs import (
     RewrittenText,
     blocks_from_passages,
     merge_paragraphs,
+    text_of,
     with_decisions,
 )
 from saanphaen.workflows.plans.content.new_plan.default_chapters import chapters_for, numbered_chapters
@@ -146,6 +147,7 @@ class TextProposal:
     into: str | None
     choices: TextImportChoices
     gone: Mapping[str, GoneChapter]  # by uid
+    inner_headings: Mapping[int, str]  # new headings that are too deep for a chapter unless they are paired
 
     @property
     def open_pairs(self) -> list[ImportedChapter]:
@@ -202,18 +204,33 @@ def propose_text(
     if into:
         below = (item.uid for item in content.subtree(into.uid))
         writable_sections = {uid: writable_sections[uid] for uid in below if uid in writable_sections}
-    matcher = _ChapterMatcher(content, text, writable_sections, is_office=share is not None)
-    headings = (
-        at for at, passage in enumerate(text.passages, 1) if at in choices.same and matcher.may_start_chapter(passage)
-    )
-    paired = {at: uid for at in headings if (uid := choices.same[at].removesuffix(KEEP_NAME)) in writable_sections}
-    targets = {**(choices.targets if destinations and not into else {}), **paired}
-    matcher.reserve(targets)
-    chapters = list(_split_into_chapters(text, matcher, into))
+    targets = choices.targets if destinations and not into else {}
+
+    def match(promoted: Collection[int]) -> tuple[_ChapterMatcher, list[ImportedChapter], dict[str, GoneChapter]]:
+        matcher = _ChapterMatcher(content, text, writable_sections, is_office=share is not None, promoted=promoted)
+        headings = (at for at, passage in enumerate(text.passages, 1) if matcher.may_start_chapter(passage))
+        answers = {at: choices.same[at].removesuffix(KEEP_NAME) for at in headings if at in choices.same}
+        paired = {at: uid for at, uid in answers.items() if uid in writable_sections}
+        matcher.reserve({**targets, **paired})
+        chapters = list(_split_into_chapters(text, matcher, into))
+        placed = [(chapter, chapter.item) for chapter in chapters if chapter.item is not None]
+        claimed = {item.uid for chapter, item in placed if paired.get(chapter.at) != item.uid}
+        gone = _gone_chapters(content, writable_sections.keys() - claimed, paired.values(), is_book=text.is_book)
+        _pair_headings(content, placed, gone, replace(choices, targets={**targets, **paired}))
+        return matcher, chapters, gone
+
+    matcher, chapters, gone = match(())
+    # A heading that is too deep to become a chapter may be a renamed one. It stays a chapter only if it has a pair.
+    inner_headings = _new_inner_headings(content, text, matcher.inner_headings) if gone else {}
+    promoted = set(inner_headings)
+    while promoted:
+        tried = match(promoted)
+        with_pair = {chapter.at for chapter in tried[1] if chapter.pair}
+        if promoted <= with_pair:
+            matcher, chapters, gone = tried
+            break
+        promoted &= with_pair
     placed = [(chapter, chapter.item) for chapter in chapters if chapter.item is not None]
-    claimed = {item.uid for chapter, item in placed if paired.get(chapter.at) != item.uid}
-    gone = _gone_chapters(content, writable_sections.keys() - claimed, paired.values(), is_book=text.is_book)
-    _pair_headings(content, placed, gone, replace(choices, targets=targets))
     for chapter, item in placed:
         _fill_chapter(chapter, item, choices, as_printed)
     sections = _arrange(content, chapters)
@@ -225,7 +242,21 @@ def propose_text(
     opening = [] if into else list(takewhile(lambda passage: not matcher.may_start_chapter(passage), text.passages))
     if not into and any(map(has_content, text.leading)):
         opening.insert(0, replace(EMPTY_PASSAGE, attached=text.leading))
-    return TextProposal(text, chapters, opening, destinations, into.uid if into else None, choices, gone)
+    return TextProposal(
+        text, chapters, opening, destinations, into.uid if into else None, choices, gone, inner_headings
+    )
+
+
+def _new_inner_headings(content: Content, text: Text, parents: Mapping[int, str | None]) -> dict[int, str]:
+    """Return the headings that would stay in the text of a chapter that does not have them yet, by their positions."""
+    known = {
+        (section.uid, heading_key(text_of(block)))
+        for section in content.every(Section)
+        for block in section.body.blocks
+        if block.kind in TEXT_KINDS
+    }
+    headings = {at: text.passages[at - 1].text for at in parents}
+    return {at: heading for at, heading in headings.items() if (parents[at], heading_key(heading)) not in known}
 
 
 def _gone_chapters(
@@ -279,8 +310,17 @@ class _ChapterMatcher:
     """Matches each heading to a different chapter. Importing the same document again gives the same matches."""
 
     def __init__(
-        self, content: Content, text: Text, writable_sections: dict[str, Item[Section]], *, is_office: bool
+        self,
+        content: Content,
+        text: Text,
+        writable_sections: dict[str, Item[Section]],
+        *,
+        is_office: bool,
+        promoted: Collection[int],
     ) -> None:
+        """`promoted` has the positions of the headings that may become new chapters at any depth."""
+        self.inner_headings: dict[int, str | None] = {}  # the chapter around each heading that is too deep for one
+        self._promoted = promoted
         self._existing = content.items
         self._writable = writable_sections
         self._is_office = is_office
@@ -338,9 +378,10 @@ class _ChapterMatcher:
         if match is not None:
             return match
         depth = self._depths.get(parent or "", 0) + 1
-        if depth > (DEEPEST_CHAPTER if self._is_book else _MAX_NEW_CHAPTER_DEPTH) or (
-            self._is_office and parent is None
-        ):
+        if self._is_office and parent is None:
+            return None
+        if depth > (DEEPEST_CHAPTER if self._is_book else _MAX_NEW_CHAPTER_DEPTH) and position not in self._promoted:
+            self.inner_headings[position] = parent
             return None
         self._depths[uid] = depth
         return Item(uid=uid, parent=parent, body=Section(name=clean_content_text(heading_without_number(heading.text))))

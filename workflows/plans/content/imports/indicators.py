@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from decimal import Decimal
 from typing import Final
@@ -48,6 +48,14 @@ def indicator_cells(indicator: Item[Indicator]) -> dict[str, Value]:
     }
 
 
+def listable_indicators(content: Content) -> Iterator[Item[Indicator]]:
+    """Yield the indicators that a list can name. Those of a project or an activity are not among them."""
+    for indicator in content.every(Indicator):
+        parent = content.parent_of(indicator)
+        if parent is None or not isinstance(parent.body, Project | Activity):
+            yield indicator
+
+
 class IndicatorRowMatcher:
     """Compares rows with a plan's indicators. An unknown indicator is added as background data."""
 
@@ -57,12 +65,9 @@ class IndicatorRowMatcher:
         self._area_matcher = area_matcher
         self._content = content
         self._by_name_and_area: defaultdict[tuple[str, str], list[Item[Indicator]]] = defaultdict(list)
-        for indicator in content.every(Indicator):
-            parent = content.parent_of(indicator)
-            if parent is None or not isinstance(parent.body, Project | Activity):
-                self._by_name_and_area[matching_key(indicator.body.name), self._place_key(indicator.body.place)].append(
-                    indicator
-                )
+        for indicator in listable_indicators(content):
+            key = matching_key(indicator.body.name), self._place_key(indicator.body.place)
+            self._by_name_and_area[key].append(indicator)
 
     def matching_items(self, row: ListRow) -> list[Item[Indicator]]:
         """Return the indicators that have a row's name and area, unless their unit of measure differs."""

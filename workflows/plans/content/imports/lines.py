@@ -21,7 +21,7 @@ from saanphaen.workflows.imports.readers.sheets import normalize_full_width
 from saanphaen.workflows.plans.content.objects.codec import clean_content_text, to_plain
 from saanphaen.workflows.plans.content.objects.kinds import Body
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key
-from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Typed
 
 Value = str | int | Decimal | None
@@ -70,7 +70,7 @@ class Doubt(StrEnum):
     UNREADABLE = "unreadable"  # not an amount or figure, so it is kept as typed
     # possibly in millions; imported as baht, or as typed if that would lose digits
     SMALL_AMOUNT = "small_amount"
-    RENAMED = "renamed"  # the row may be a project that the list lacks, and the user has not said whether it is
+    RENAMED = "renamed"  # the row may be an object that the list lacks, and the user has not said whether it is
     NO_POINT = "no_point"  # not a latitude and longitude
     NO_STRATEGY = "no_strategy"  # a part of the cell is not the number or name of a national strategy
     DIVIDED = "divided"  # the plan has this money in several parts, and the list does not say which changes
@@ -87,14 +87,13 @@ class Doubt(StrEnum):
     OTHER_SET = "other_set"  # the project's set is outside that share, so the project is imported without it
 
 
-MANUAL_EDIT_DOUBTS: Final = frozenset({Doubt.EDITED, Doubt.REMOVED})
+MANUAL_EDIT_DOUBTS: Final = frozenset({Doubt.EDITED, Doubt.REMOVED, Doubt.DIVIDED})
 """Cells with these doubts are imported only if the user chooses to override the manual edit."""
 DOUBTS_NEEDING_NO_FIX: Final = MANUAL_EDIT_DOUBTS | {Doubt.OTHER_SET}
 """These doubts are not errors in the list, so their rows are not returned for correction."""
 SKIPPING_DOUBTS: Final = DOUBTS_NEEDING_NO_FIX | {
     Doubt.NO_POINT,
     Doubt.NO_STRATEGY,
-    Doubt.DIVIDED,
     Doubt.INCOMPLETE,
     Doubt.CONFLICT,
     Doubt.GONE,
@@ -120,7 +119,8 @@ class ListRow:
     # a digest of the cells as they were exported
     stamp: str = ""
     written: Mapping[str, str] = field(default_factory=dict)  # the amounts and figures before parsing
-    same_as: str | None = None  # the uid of the project that the user paired it with, or `DIFFERENT`
+    same_as: str | None = None  # the uid of the object that the user paired it with, or `DIFFERENT`
+    overwrites: bool = False  # the user lets the row overwrite what was changed or divided in the plan
     incomplete: Collection[str] = ()  # the yearly cells that lack an amount because it is unreadable
     activities: Sequence[ListRow] = ()  # the rows that the cell `ACTIVITIES` describes
 
@@ -178,6 +178,10 @@ class RowOutcome:
     removes: bool = False
     removed_parts: list[str] = field(default_factory=list)  # the project's activities that the list no longer has
     guesses: list[Guess] = field(default_factory=list)
+
+    def adds_to(self, content: Content) -> bool:
+        """Return whether the row adds an object to a plan."""
+        return bool(self.items) and self.uid not in content.items
 
     def accepts(self, guess: Guess, confirmed: Collection[str]) -> bool:
         """Record a guess and return whether it is confirmed. An unconfirmed guess makes its cell doubtful."""

@@ -21,7 +21,12 @@ from saanphaen.workflows.plans.content.imports.lines import (
     Value,
     comparable_text,
 )
-from saanphaen.workflows.plans.content.imports.project_money import SOURCE, money_cells, with_money
+from saanphaen.workflows.plans.content.imports.project_money import (
+    SOURCE,
+    money_cells,
+    overwrite_divided_money,
+    with_money,
+)
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 from saanphaen.workflows.plans.content.objects.tree import Item
@@ -73,11 +78,12 @@ def apply_activity_rows(
         # The row's cells decide, because those that somebody has edited in the plan were taken out of it.
         source = row.text(SOURCE) or own.before[SOURCE] or str(outcome.before.get(SOURCE) or "").partition("\n")[0]
         cells = {name: value for name, value in listed.cells.items() if name in row.cells or "." not in name}
-        own_row = replace(listed, cells={**cells, SOURCE: source})
+        own_row = replace(listed, cells={**cells, SOURCE: source}, overwrites=row.overwrites)
         body = with_office_and_place(own_row, item.body, own)
         if comparable_text(body.name) != comparable_text(listed.text("name")):
             body = replace(body, name=listed.text("name"))
-        _project, body = with_money(own_row, Project(), [replace(item, body=body)], own)
+        shared = overwrite_divided_money(own_row, [replace(item, body=body)], own)
+        _project, body = with_money(own_row, Project(), shared, own)
         outcome.doubts |= {name: doubt for name, doubt in own.doubts.items() if name.startswith(MONEY)}
         activities.append(replace(item, body=body))
     kept_uids = {item.uid for item in activities}

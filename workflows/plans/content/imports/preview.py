@@ -42,7 +42,7 @@ from saanphaen.workflows.plans.content.imports.lines import (
     Value,
     comparable_text,
 )
-from saanphaen.workflows.plans.content.imports.project_pairs import EarlierLists, pair_projects
+from saanphaen.workflows.plans.content.imports.project_pairs import EarlierLists, pair_new_rows
 from saanphaen.workflows.plans.content.imports.projects import ProjectRowMatcher, project_cells
 from saanphaen.workflows.plans.content.imports.row_stamps import (
     changed_since,
@@ -93,7 +93,7 @@ class ProposedRow:
     uid: str | None
     state: ImportOutcomeState
     cells: Sequence[ProposedCell]
-    pair: Pair | None = None  # with a project that the list lacks
+    pair: Pair | None = None  # with a project or indicator that the list lacks
     is_struck: bool = False  # the row asks for removal
     guesses: Sequence[Guess] = ()  # confirmed or not
 
@@ -111,7 +111,7 @@ class ListImportProposal:
     removed: Sequence[str] = ()  # the objects to remove, each with its parts
     # the keys of the guessed matches that the user confirmed
     confirmed: Collection[str] = ()
-    # the cells of the projects that a new row can be paired with, by their uids
+    # the cells of the projects and indicators that a new row can be paired with, by their uids
     gone: Mapping[str, Mapping[str, Value]] = field(default_factory=dict)
     year_question: InterpretationQuestion | None = None  # answered or not
 
@@ -122,7 +122,7 @@ class ListImportProposal:
         return question if question and question.choice.origin is not ChoiceOrigin.USER else None
 
     def open_pairs(self) -> list[ProposedRow]:
-        """Return the rows that may be a project of the plan. Nothing is imported until the user has decided."""
+        """Return the rows that may be an object of the plan. Nothing is imported until the user has decided."""
         return [row for row in self.lines if row.pair and row.pair.is_open]
 
     def guesses(self) -> list[tuple[Guess, list[ProposedRow]]]:
@@ -165,13 +165,15 @@ def propose_list_import(
     kept, except in the rows in `overriding`. `strategies` are the national strategies, by default the built-in ones.
     """
     content = share.visible_content(content) if share else content
+    if overriding:
+        rows = [replace(row, overwrites=True) if row.at in overriding else row for row in parsed_list.lines]
+        parsed_list = replace(parsed_list, lines=rows)
     propose_other_rows = partial(
         _propose_projects_and_indicators,
         office_and_area_matcher=office_and_area_matcher,
         without=without,
         share=share,
         edits=edits,
-        overriding=overriding,
         strategies=strategies,
         earlier_lists=earlier_lists,
     )
@@ -183,7 +185,6 @@ def propose_list_import(
         parsed_list=parsed_list,
         office_and_area_matcher=office_and_area_matcher,
         without=without,
-        overriding=overriding,
     )
     first_pass = propose_activities(content, None)
     main_pass = propose_other_rows(
@@ -216,7 +217,6 @@ def _propose_activities(
     parsed_list: ParsedList,
     office_and_area_matcher: OfficeAndAreaMatcher,
     without: Collection[RowLocation],
-    overriding: Collection[RowLocation],
 ) -> ListImportProposal:
     """Propose the activity rows of existing projects or, once some are `done`, all the others."""
     rows_by_uid = _rows_by_uid(content, parsed_list.lines)
@@ -235,7 +235,7 @@ def _propose_activities(
         if is_for_other_pass:
             continue
         if source_row.uid and rows_by_uid[source_row.uid] is source_row:
-            row, outcome = _outcome_by_uid(source_row, matcher, content, overrides=source_row.at in overriding)
+            row, outcome = _outcome_by_uid(source_row, matcher, content)
         else:
             row = replace(source_row, uid=None)
             outcome = _outcome_by_name(row, matcher, claimed, rows_by_uid)
@@ -275,7 +275,6 @@ def _propose_projects_and_indicators(
     without: Collection[RowLocation],
     share: OfficeShare | None,
     edits: ManualEdits | None,
-    overriding: Collection[RowLocation],
     strategies: Sequence[TreeNode] | None,
     earlier_lists: EarlierLists,
 ) -> ListImportProposal:
@@ -303,7 +302,7 @@ def _propose_projects_and_indicators(
 
     def restrict_outcome(row: ListRow, outcome: RowOutcome, cleared: Collection[str] = ()) -> RowOutcome:
         referenced_uids.add(outcome.uid)
-        if edits and not row.uid and outcome.changed and outcome.uid in content.items and row.at not in overriding:
+        if edits and not row.uid and outcome.changed and outcome.uid in content.items and not row.overwrites:
             recalculate = partial(matchers[row.kind].outcome, existing=content.items[outcome.uid])
             editors = {cell: name for cell, name in edits.editors_by_cell(outcome.uid).items() if cell not in cleared}
             outcome = keep_manual_edits(row, outcome, editors, recalculate)
@@ -314,28 +313,25 @@ def _propose_projects_and_indicators(
         row = projects.reclassify_programme(row)
         matcher = matchers[row.kind]
         if row.uid:
-            row, outcome = _outcome_by_uid(row, matcher, content, overrides=row.at in overriding)
+            row, outcome = _outcome_by_uid(row, matcher, content)
         else:
             outcome = _outcome_by_name(row, matcher, claimed, rows_by_uid)
-        if edits and not row.uid and _adds_object(outcome, content):
+        if edits and not row.uid and outcome.adds_to(content):
             former_uids = [
                 item.uid
                 for item in former_name_matchers[row.kind].matching_items(row)
                 if item.uid not in claimed and item.uid not in rows_by_uid
             ]
-            outcome = (
-                _outcome_by_former_name(row, former_uids, matcher, content, edits, overrides=row.at in overriding)
-                or outcome
-            )
+            outcome = _outcome_by_former_name(row, former_uids, matcher, content, edits) or outcome
         outcome = restrict_outcome(row, outcome)
         claimed.add(outcome.uid)
         outcomes.append((row, outcome))
-    # After every row has claimed its object, pair the new rows with the projects that are left.
-    gone, pairs = _pair_new_rows(outcomes, content, share, earlier_lists, office_and_area_matcher)
+    # After every row has claimed its object, pair the new rows with the objects that are left.
+    gone, pairs = pair_new_rows(outcomes, content, share, earlier_lists, office_and_area_matcher)
     paired: list[tuple[ListRow, RowOutcome, Pair | None]] = []
     for row, outcome_as_new in outcomes:
         pair = pairs.get(outcome_as_new.uid)
-        outcome = _paired_outcome(row, outcome_as_new, pair, projects, content) if pair else outcome_as_new
+        outcome = _paired_outcome(row, outcome_as_new, pair, matchers[row.kind], content) if pair else outcome_as_new
         paired.append((row, restrict_outcome(row, outcome) if pair and pair.is_same else outcome, pair))
     year_question = ask_about_years(((row, outcome) for row, outcome, _pair in paired), parsed_list.answers)
     clears_years = year_question is not None and year_question.choice.value == CLEAR
@@ -350,8 +346,7 @@ def _propose_projects_and_indicators(
         removed_parts += outcome.removed_parts
         proposed = _build_proposed_row(row, outcome, findings_by_row[row.at], is_new=outcome.uid not in content.items)
         lines.append(replace(proposed, pair=pair) if pair else proposed)
-    removed = [outcome.uid for row, outcome in outcomes if outcome.removes and row.at not in without]
-    removed += removed_parts
+    removed = [outcome.uid for row, outcome in outcomes if outcome.removes and row.at not in without] + removed_parts
     after = _content_after(content, items.values(), removed)
     lacking = [kind for kind in projects.missing_kinds if any(row.text(kind) for row, _outcome in outcomes)]
     return ListImportProposal(
@@ -415,60 +410,32 @@ def _outcome_by_name(
     return min(outcomes, key=lambda outcome: len(outcome.changed)) if outcomes else matcher.outcome(row, None)
 
 
-def _adds_object(outcome: RowOutcome, content: Content) -> bool:
-    return bool(outcome.items) and outcome.uid not in content.items
-
-
 def _outcome_by_former_name(
-    row: ListRow, uids: Sequence[str], matcher: _RowMatcher, content: Content, edits: ManualEdits, *, overrides: bool
+    row: ListRow, uids: Sequence[str], matcher: _RowMatcher, content: Content, edits: ManualEdits
 ) -> RowOutcome | None:
     """Return the outcome for a row whose object was renamed or removed, or None to add it as new.
 
-    A renamed object is not added again. A removed object is added again only if `overrides` is set.
+    A renamed object is not added again. A removed object is added again only if the row `overwrites`.
     """
     if renamed := next((content.items[uid] for uid in uids if uid in content.items), None):
         return matcher.outcome(row, renamed)
     remover = next((name for uid in uids if (name := edits.remover(uid)) is not None), None)
     return (
         None
-        if remover is None or overrides
+        if remover is None or row.overwrites
         else RowOutcome("", doubts={NAME_CELLS[row.kind]: (Doubt.REMOVED, remover)})
     )
 
 
-def _pair_new_rows(
-    outcomes: Sequence[tuple[ListRow, RowOutcome]],
-    content: Content,
-    share: OfficeShare | None,
-    earlier_lists: EarlierLists,
-    offices: OfficeAndAreaMatcher,
-) -> tuple[dict[str, Mapping[str, Value]], dict[str, Pair]]:
-    """Return the cells of the projects that no row matches, and their pairs by the uid of the new row's outcome."""
-    listed = {outcome.uid: (row, outcome) for row, outcome in outcomes if row.kind is ListKind.PROJECTS and outcome.uid}
-    new_rows = {uid: row for uid, (row, outcome) in listed.items() if _adds_object(outcome, content)}
-    gone: dict[str, Mapping[str, Value]] = {
-        project.uid: project_cells(content, project)
-        for project in (content.every(Project) if new_rows else ())
-        if project.uid not in listed and (share is None or share.has(content, project.uid))
-    }
-    if not gone:
-        return {}, {}
-    return gone, pair_projects(new_rows, gone, listed_uids=list(listed), earlier_lists=earlier_lists(), offices=offices)
-
-
-def _paired_outcome(
-    row: ListRow, as_new: RowOutcome, pair: Pair, projects: ProjectRowMatcher, content: Content
-) -> RowOutcome:
+def _paired_outcome(row: ListRow, as_new: RowOutcome, pair: Pair, matcher: _RowMatcher, content: Content) -> RowOutcome:
     """Return the outcome of a paired row. It counts as new, with a doubt, until the user has decided."""
-    project: Item[Any] = content.items[pair.gone]
+    existing = content.items[pair.gone]
     if pair.is_open:
-        as_new.doubts["name"] = (Doubt.RENAMED, project.body.name)
-    return projects.outcome(row, project) if pair.is_same else as_new
+        as_new.doubts[NAME_CELLS[row.kind]] = (Doubt.RENAMED, existing.body.name)
+    return matcher.outcome(row, existing) if pair.is_same else as_new
 
 
-def _outcome_by_uid(
-    row: ListRow, matcher: _RowMatcher, content: Content, *, overrides: bool
-) -> tuple[ListRow, RowOutcome]:
+def _outcome_by_uid(row: ListRow, matcher: _RowMatcher, content: Content) -> tuple[ListRow, RowOutcome]:
     """Match an exported row by its ID, and apply only the cells that were changed in the file.
 
     If the plan has changed one of those cells too, the row is skipped and both values are reported.
@@ -490,7 +457,7 @@ def _outcome_by_uid(
     if matches_stamp(row.cells, row.stamp):
         return row, RowOutcome(existing.uid, current_cells)
     if row.text(REMOVE):
-        may_remove = overrides or matches_stamp(current_cells, row.stamp)
+        may_remove = row.overwrites or matches_stamp(current_cells, row.stamp)
         doubt: Doubt | None = None
         if not row.requests_removal:
             doubt = Doubt.NO_REMOVAL
@@ -508,7 +475,7 @@ def _outcome_by_uid(
     ]
     if row.cells.get(TOTAL) is None and TOTAL in differing:
         differing.remove(TOTAL)
-    if overrides or not differing:
+    if row.overwrites or not differing:
         return row, outcome
     return row, RowOutcome(existing.uid, outcome.before, doubts=dict.fromkeys(sorted(differing), (Doubt.CONFLICT, "")))
 

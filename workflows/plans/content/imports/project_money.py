@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
-from saanphaen.workflows.core.money import format_fixed_baht
+from saanphaen.workflows.core.money import SATANG_PER_BAHT, format_fixed_baht
 from saanphaen.workflows.core.numbers import without_exponent
 from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, would_lose_digits
 from saanphaen.workflows.plans.content.imports.lines import (
@@ -25,6 +25,7 @@ from saanphaen.workflows.plans.content.imports.lines import (
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.objects.values import AMOUNTS, Money, Stage
+from saanphaen.workflows.plans.content.projects.amounts import requested_amounts, requested_total, with_totals
 
 SOURCE: Final = "source"
 EXPENSE: Final = "expense"
@@ -48,13 +49,50 @@ def money_cells(project: Project, activities: Sequence[Item[Activity]]) -> dict[
     }
 
 
+def overwrite_divided_money(
+    row: ListRow, activities: Sequence[Item[Activity]], outcome: RowOutcome
+) -> Sequence[Item[Activity]]:
+    """Return the activities with a row's source and amounts shared among their parts, if the user has allowed that.
+
+    The parts keep their proportions. In a year without money, they take those of their budgets for all years.
+    """
+    if not (row.overwrites and activities):
+        return activities
+    totals: dict[int, int | None] = {}
+    for year, value in row.cells_by_year(MONEY).items():
+        requests = requested_amounts(activities, year)
+        is_divided = len(activities) > 1 or len(requests) > 1
+        is_usable = f"{MONEY}.{year}" not in row.incomplete and (
+            value is None or (isinstance(value, int) and value in AMOUNTS)
+        )
+        if is_divided and is_usable and value != _sum_satang(requests):
+            totals[year] = value if isinstance(value, int) else None
+            outcome.changed.add(f"{MONEY}.{year}")
+    new_years = [year for year in totals if not requested_amounts(activities, year)]
+    has_new_source = row.text(SOURCE) and comparable_text(row.text(SOURCE)) != comparable_text(
+        outcome.before.get(SOURCE)
+    )
+    funded = [activity for activity in activities if requested_amounts([activity])] or activities
+    prepared = {activity.uid: activity for activity in activities}
+    for activity in funded:
+        model = next(iter(requested_amounts([activity])), Money(year=0, satang=0, source=row.text(SOURCE)))
+        weights = (replace(model, year=year, satang=requested_total([activity])) for year in new_years)
+        money = (
+            replace(amount, source=row.text(SOURCE)) if has_new_source and amount.stage is Stage.ASKED else amount
+            for amount in sorted((*activity.body.money, *weights), key=lambda amount: amount.year)
+        )
+        prepared[activity.uid] = replace(activity, body=replace(activity.body, money=tuple(money)))
+    is_whole_baht = not any((total or 0) % SATANG_PER_BAHT for total in totals.values())
+    return with_totals(list(prepared.values()), totals, SATANG_PER_BAHT if is_whole_baht else 1)
+
+
 def with_money(
     row: ListRow, project: Project, activities: Sequence[Item[Activity]], outcome: RowOutcome
 ) -> tuple[Project, Activity]:
     """Return a project and its only activity after applying a row's budget cells.
 
-    Money that the plan divides among several activities or amounts is left unchanged and marked as doubtful. So is
-    money whose cell lacks an unreadable amount.
+    Money that the plan divides among several activities or amounts is left unchanged and marked as doubtful, so
+    call `overwrite_divided_money` first. Money whose cell lacks an unreadable amount is doubtful too.
     """
     activity = activities[0].body if len(activities) == 1 else Activity(name=project.name)
     is_divided = len(activities) > 1
@@ -84,7 +122,7 @@ def with_money(
         activity = replace(activity, money=tuple(sorted(amounts, key=lambda request: request.year)))
         outcome.changed.add(cell_name)
     if comparable_text(source) != comparable_text(outcome.before.get(SOURCE)):
-        if is_divided or len({request.source for request in requests}) > 1:
+        if not row.overwrites and (is_divided or len({request.source for request in requests}) > 1):
             outcome.doubts[SOURCE] = (Doubt.DIVIDED, "")
         else:
             money = (

@@ -1,10 +1,10 @@
-"""Describes the new rows of a project list, and the projects that the list lacks, to the rule that pairs them."""
+"""Describes the new rows of a list, and the projects and indicators that it lacks, to the rule that pairs them."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import cache
-from typing import Final
+from typing import Final, cast
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -13,14 +13,27 @@ from saanphaen.workflows.core.thai import comparison_key
 from saanphaen.workflows.imports.codec import parse
 from saanphaen.workflows.imports.models import ImportKind, ImportState, StoredImport
 from saanphaen.workflows.imports.pairing import Pair, Record, pair_records, replaced_places
-from saanphaen.workflows.plans.content.imports.lines import MONEY, TOTAL, ListRow, Value
+from saanphaen.workflows.plans.content.imports.indicators import indicator_cells, listable_indicators
+from saanphaen.workflows.plans.content.imports.lines import (
+    MONEY,
+    TOTAL,
+    ListKind,
+    ListRow,
+    RowOutcome,
+    Value,
+    comparable_text,
+)
+from saanphaen.workflows.plans.content.imports.projects import project_cells
+from saanphaen.workflows.plans.content.objects.kinds import Indicator, Project
 from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher, matching_key
-from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
 
 _MAX_EARLIER_LISTS: Final = 50
 _COMPARED_TEXTS: Final = ("objectives", "output")
 """Issues, sets, sources and the other texts of a brief are no evidence, because many projects share them."""
 
+Cells = Mapping[str, Value]
 EarlierLists = Callable[[], Iterable[Sequence[str]]]
 """Loads the uids of the objects in each list that was imported before, in the list's order."""
 
@@ -41,31 +54,59 @@ def load_earlier_lists(session: Session, document_id: int, content: Content) -> 
     return lists
 
 
-def pair_projects(
-    new_rows: Mapping[str, ListRow],
-    gone: Mapping[str, Mapping[str, Value]],
-    *,
-    listed_uids: Sequence[str],
-    earlier_lists: Iterable[Sequence[str]],
+def pair_new_rows(
+    outcomes: Sequence[tuple[ListRow, RowOutcome]],
+    content: Content,
+    share: OfficeShare | None,
+    earlier_lists: EarlierLists,
     offices: OfficeAndAreaMatcher,
-) -> dict[str, Pair]:
-    """Return the pairs of a list by the uid that their row would get as a new project.
+) -> tuple[dict[str, Cells], dict[str, Pair]]:
+    """Return the cells of the objects that no row matches, and their pairs by the uid of the new row's outcome.
 
     Args:
-        new_rows: The rows that match no project, by that uid.
-        gone: The cells of the projects that no row matches, by their uids.
-        listed_uids: The uids of all rows in the list's order.
+        outcomes: The rows in the list's order, with their outcomes before any pairing.
+        content: The plan.
+        share: The part of the plan that the importing office may change, if an office imports.
         earlier_lists: The lists that were imported before. The one most like this list is its first version.
         offices: Recognises the spellings of one office.
     """
-    listed = set(listed_uids)
-    first_version = max(earlier_lists, key=lambda uids: _overlap(listed, uids), default=())
-    kept = listed.intersection(first_version)
-    places = replaced_places(first_version, kept) | replaced_places(listed_uids, kept)
+    listed = {outcome.uid: (row, outcome) for row, outcome in outcomes if outcome.uid}
+    added = {uid: (row, outcome) for uid, (row, outcome) in listed.items() if outcome.adds_to(content)}
+    new_projects = {uid: row for uid, (row, _outcome) in added.items() if row.kind is ListKind.PROJECTS}
+    new_indicators = {
+        uid: indicator_cells(cast("Item[Indicator]", outcome.items[0]))
+        for uid, (row, outcome) in added.items()
+        if row.kind is ListKind.INDICATORS
+    }
+
+    def is_gone(uid: str) -> bool:
+        return uid not in listed and (share is None or share.has(content, uid))
+
+    projects = content.every(Project) if new_projects else ()
+    indicators = listable_indicators(content) if new_indicators else ()
+    gone_projects = {item.uid: project_cells(content, item) for item in projects if is_gone(item.uid)}
+    gone_indicators = {item.uid: indicator_cells(item) for item in indicators if is_gone(item.uid)}
+    if not (gone_projects or gone_indicators):
+        return {}, {}
+    first_version = max(earlier_lists(), key=lambda uids: _overlap(listed, uids), default=())
+    kept = listed.keys() & set(first_version)
+    places = replaced_places(first_version, kept) | replaced_places(list(listed), kept)
+    answers = {uid: row.same_as for uid, (row, _outcome) in added.items() if row.same_as is not None}
+    pairs = pair_records(*_project_records(gone_projects, new_projects, places, offices), answers)
+    pairs |= pair_records(
+        _indicator_records(gone_indicators, places), _indicator_records(new_indicators, places), answers
+    )
+    return {**gone_projects, **gone_indicators}, pairs
+
+
+def _project_records(
+    gone: Mapping[str, Cells], new: Mapping[str, ListRow], places: Mapping[str, str], offices: OfficeAndAreaMatcher
+) -> tuple[list[Record], list[Record]]:
+    """Describe the gone projects and the new rows. `places` has the anchors of their places in the list."""
     office_key = cache(lambda typed: typed and (offices.office(typed) or comparison_key(typed)))
     text_key = cache(comparison_key)
 
-    def describe(uid: str, cells: Mapping[str, Value], area: str | None = None) -> Record:
+    def describe(uid: str, cells: Cells, area: str | None = None) -> Record:
         name = matching_key(str(cells["name"] or ""))
         office = office_key(str(cells.get("unit") or ""))
         fields = {"unit": office, "place": text_key(str(cells.get("place") or area or ""))}
@@ -77,11 +118,23 @@ def pair_projects(
             anchors = [f"{name} of {office}", f"{name} of "] if office else [f"{name} of any office"]
         return Record(uid, name, fields | _amounts(cells), [*anchors, places[uid]] if uid in places else anchors)
 
-    return pair_records(
+    return (
         [describe(uid, cells) for uid, cells in gone.items()],
-        [describe(uid, row.cells, row.area) for uid, row in new_rows.items()],
-        {uid: row.same_as for uid, row in new_rows.items() if row.same_as is not None},
+        [describe(uid, row.cells, row.area) for uid, row in new.items()],
     )
+
+
+def _indicator_records(indicators: Mapping[str, Cells], places: Mapping[str, str]) -> list[Record]:
+    """Describe indicators. Many share their unit and their area, so the two together count as one value."""
+    records = []
+    for uid, cells in indicators.items():
+        name = matching_key(str(cells["measure"]))
+        area = comparison_key(str(cells["place"]))
+        fields = {title: comparable_text(figure) for title, figure in cells.items() if figure and "." in title}
+        fields["unit and area"] = f"{matching_key(str(cells['unit']))} in {area}"
+        anchors = [f"{name} in {area}"]
+        records.append(Record(uid, name, fields, [*anchors, places[uid]] if uid in places else anchors))
+    return records
 
 
 def _overlap(listed: Collection[str], earlier: Sequence[str]) -> float:
@@ -90,7 +143,7 @@ def _overlap(listed: Collection[str], earlier: Sequence[str]) -> float:
     return shared / (len(listed) + len(earlier) - shared)
 
 
-def _amounts(cells: Mapping[str, Value]) -> dict[str, str]:
+def _amounts(cells: Cells) -> dict[str, str]:
     """Return a row's yearly amounts and their sum, or its total if it has none. Zero counts as no amount."""
     years = {title: amount for title, amount in cells.items() if amount and title.startswith(f"{MONEY}.")}
     total = sum(amount for amount in years.values() if isinstance(amount, int)) or cells.get(TOTAL)

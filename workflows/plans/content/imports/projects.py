@@ -23,7 +23,12 @@ from saanphaen.workflows.plans.content.imports.lines import (
     comparable_text,
 )
 from saanphaen.workflows.plans.content.imports.listed_activities import apply_activity_rows
-from saanphaen.workflows.plans.content.imports.project_money import SOURCE, money_cells, with_money
+from saanphaen.workflows.plans.content.imports.project_money import (
+    SOURCE,
+    money_cells,
+    overwrite_divided_money,
+    with_money,
+)
 from saanphaen.workflows.plans.content.imports.strategies import STRATEGY_TREE, StrategyMatcher
 from saanphaen.workflows.plans.content.objects.kinds import BODIES, Activity, Project, ProjectSet
 from saanphaen.workflows.plans.content.objects.name_matching import (
@@ -177,10 +182,13 @@ class ProjectRowMatcher:
             body, _activity = with_money(replace(row, cells={**row.cells, SOURCE: None}), body, activities, outcome)
             outcome.items += [replace(project, body=body, parent=parent), *activities]
             return outcome
+        activities = overwrite_divided_money(row, activities, outcome)
         body, activity = with_money(row, body, activities, outcome)
         outcome.items.append(replace(project, body=body, parent=parent))
         if len(activities) == 1:
             outcome.items.append(replace(activities[0], body=activity))
+        elif activities:
+            outcome.items += activities
         elif activity.money:
             outcome.items.append(Item(uid=new_uid(), body=activity, parent=project.uid))
         if "name" in outcome.changed:

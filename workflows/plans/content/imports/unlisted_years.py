@@ -20,7 +20,7 @@ from saanphaen.workflows.plans.content.imports.lines import MONEY, Doubt, ListKi
 KEEP: Final = "keep"
 CLEAR: Final = "clear"
 # The list cannot change such a cell, whatever the user allows.
-_UNUSABLE: Final = (Doubt.DIVIDED, Doubt.INCOMPLETE, Doubt.UNREADABLE)
+_UNUSABLE: Final = (Doubt.INCOMPLETE, Doubt.UNREADABLE)
 
 
 def unlisted_money(row: ListRow, outcome: RowOutcome) -> dict[str, int]:
