@@ -51,13 +51,13 @@ def money_cells(project: Project, activities: Sequence[Item[Activity]]) -> dict[
 
 def overwrite_divided_money(
     row: ListRow, activities: Sequence[Item[Activity]], outcome: RowOutcome
-) -> Sequence[Item[Activity]]:
+) -> list[Item[Activity]]:
     """Return the activities with a row's source and amounts shared among their parts, if the user has allowed that.
 
     The parts keep their proportions. In a year without money, they take those of their budgets for all years.
     """
     if not (row.overwrites and activities):
-        return activities
+        return list(activities)
     totals: dict[int, int | None] = {}
     for year, value in row.cells_by_year(MONEY).items():
         requests = requested_amounts(activities, year)
