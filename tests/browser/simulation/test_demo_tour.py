@@ -73,7 +73,8 @@ def follow_the_process(page):
     click(page, "Follow the process")
     expect(page.locator("h1")).to_contain_text("provincial development plan")
     expect(page.locator("main")).to_contain_text("Sign the invitation")
-    page.locator("main .notice").first.evaluate("notice => notice.remove()")  # It says that no worker is running.
+    worker_warning = page.locator("#worker-watch:has(.notice)")  # It loads after the page.
+    worker_warning.evaluate("warning => warning.remove()")
     expect(page.locator(".process-map")).to_be_in_viewport(ratio=1)
     expect(page.locator("#all-late")).to_have_text("1 case late")
 
