@@ -53,6 +53,15 @@ class LayoutStanding:
     """The keys of the columns that held no numbers when the layout was confirmed."""
 
 
+@dataclass(frozen=True, slots=True)
+class EarlierVersion:
+    """A confirmed layout whose answers a similar one inherits."""
+
+    key: str
+    headings: Collection[str]
+    """The headings of its columns of numbers."""
+
+
 def confirm_layout(
     session: Session,
     office: str,
@@ -128,8 +137,10 @@ def confirmed_units(
     return [(choice, confirmed[place]) for place, choice in assumed if place in confirmed]
 
 
-def earlier_versions(session: Session, office: str, kind: str, layouts: Iterable[HeaderLayout]) -> dict[str, str]:
-    """Return, by the key of each unconfirmed undated layout, the key of the confirmed one that it most resembles."""
+def earlier_versions(
+    session: Session, office: str, kind: str, layouts: Iterable[HeaderLayout]
+) -> dict[str, EarlierVersion]:
+    """Return, by the key of each unconfirmed undated layout, the confirmed one that it most resembles."""
     query = (
         select(RememberedChoice.layout, RememberedChoice.heading)
         .filter_by(office=office, kind=kind, aspect=CONFIRMED)
@@ -148,7 +159,8 @@ def earlier_versions(session: Session, office: str, kind: str, layouts: Iterable
             if len(columns & headings) >= _MIN_SHARED_COLUMNS * len(columns)
         }
         if shared and key not in confirmed:
-            versions[key] = max(shared, key=shared.__getitem__)  # Of equals, this is the latest.
+            closest = max(shared, key=shared.__getitem__)  # Of equals, this is the latest.
+            versions[key] = EarlierVersion(closest, confirmed[closest])
     return versions
 
 
@@ -186,7 +198,8 @@ class _Layouts:
 
     def load_inherited(self, session: Session, office: str, kind: str) -> dict[_Place, RememberedChoice]:
         """Return what the office has confirmed for each place, in its layout or else in an earlier version of that."""
-        sources = {key: key for key in self.by_key} | earlier_versions(session, office, kind, self.by_key.values())
+        versions = earlier_versions(session, office, kind, self.by_key.values())
+        sources = {key: versions[key].key if key in versions else key for key in self.by_key}
         confirmed = _load_confirmed(session, office, kind, set(sources.values()))
         return {
             (key, heading): row

@@ -28,6 +28,7 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.confirmed_layouts import (
     CONFIRMED,
+    EarlierVersion,
     confirmed_units,
     earlier_versions,
     has_similar_amounts,
@@ -35,6 +36,7 @@ from saanphaen.workflows.imports.confirmed_layouts import (
 )
 from saanphaen.workflows.imports.layouts import HeaderLayout, header_candidates, header_layouts, undated_layouts
 from saanphaen.workflows.imports.models import RememberedChoice
+from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     ChoiceOrigin,
@@ -51,7 +53,7 @@ from saanphaen.workflows.imports.readers.values.scales import MONEY_UNITS
 
 Interpret = Callable[[Choices], Interpretation]
 _Layouts = Mapping[str | None, HeaderLayout]
-_EarlierVersions = Callable[[Iterable[HeaderLayout]], Mapping[str, str]]
+_EarlierVersions = Callable[[Iterable[HeaderLayout]], Mapping[str, EarlierVersion]]
 
 _APPLIED_ASPECTS: Final = (Aspect.RECORD_START, Aspect.DATE_ORDER, Aspect.MONEY_COLUMNS)
 _OFFERED_ASPECTS: Final = (Aspect.AREA, Aspect.DECIMAL_MARK, Aspect.MONEY_UNIT, Aspect.SUBJECT, Aspect.UNIT)
@@ -348,7 +350,7 @@ def _format_row_range(first: int, height: int) -> str:
 
 
 def _recall_column_meanings(
-    rows: Sequence[RememberedChoice], layouts: _Layouts, earlier: Mapping[str, str], proposal: Interpretation
+    rows: Sequence[RememberedChoice], layouts: _Layouts, earlier: Mapping[str, EarlierVersion], proposal: Interpretation
 ) -> tuple[dict[str, str], bool]:
     """Return the remembered meanings of columns, and whether they can be applied without confirmation."""
     known = {(row.layout, row.heading): row.value for row in rows if row.aspect == Aspect.COLUMN}
@@ -357,14 +359,13 @@ def _recall_column_meanings(
     choices = {}
     is_safe = True
     for sheet, layout in layouts.items():
+        inherited = _inherited_meanings(known, layout.undated or layout, earlier, sheet, proposed)
         for column, heading in layout.headings.items():
             key = choice_key(Aspect.COLUMN, column, sheet)
             exact = known.get((layout.exact_key, heading)) or known.get((_ANY_LAYOUT, heading))
             value = known.get((layout.exact_key, heading)) or known.get((layout.key, heading)) or exact
             if value is None and layout.undated and not is_name_or_year(key, proposed.get(key, "")):
-                version = earlier.get(layout.undated.key, layout.undated.key)
-                undated_heading = layout.undated.headings[column]
-                value = known.get((layout.undated.key, undated_heading)) or known.get((version, undated_heading))
+                value = known.get((layout.undated.key, layout.undated.headings[column])) or inherited.get(column)
             if value is None and not proposal.outcome.count and heading in latest:
                 # An unreadable file may be a variant of a known form.
                 value = latest[heading]
@@ -378,8 +379,34 @@ def _recall_column_meanings(
     return choices, is_safe
 
 
+def _inherited_meanings(
+    known: Mapping[tuple[str, str], str],
+    undated: HeaderLayout,
+    earlier: Mapping[str, EarlierVersion],
+    sheet: str | None,
+    proposed: Choices,
+) -> dict[str, str]:
+    """Return the meanings that columns had in an earlier version of their layout, by their letters.
+
+    A meaning that the heading of a new column claims is not inherited, because it would displace that column unasked.
+    """
+    if (version := earlier.get(undated.key)) is None:
+        return {}
+    claimants = {
+        proposed.get(choice_key(Aspect.COLUMN, column, sheet)): column
+        for column, heading in undated.headings.items()
+        if heading not in version.headings
+    }
+    meanings = {column: known.get((version.key, heading)) for column, heading in undated.headings.items()}
+    return {
+        column: meaning
+        for column, meaning in meanings.items()
+        if meaning and (meaning == IGNORE or claimants.get(meaning, column) == column)
+    }
+
+
 def _recall_same_years(
-    rows: Sequence[RememberedChoice], layouts: _Layouts, earlier: Mapping[str, str]
+    rows: Sequence[RememberedChoice], layouts: _Layouts, earlier: Mapping[str, EarlierVersion]
 ) -> dict[str, str]:
     """Return the years that were given to columns with the very same headings, in sheets that stated the same years.
 
@@ -389,7 +416,7 @@ def _recall_same_years(
     years = {}
     for sheet, layout in layouts.items():
         if layout.undated and layout.years:
-            key = layout.key_with_years(earlier.get(layout.undated.key, layout.undated.key))
+            key = layout.key_with_years(earlier.get(layout.undated.key, layout.undated).key)
             for column, heading in layout.headings.items():
                 if year := known.get((key, heading)):
                     years[choice_key(Aspect.COLUMN, column, sheet)] = year

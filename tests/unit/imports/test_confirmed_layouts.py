@@ -81,6 +81,14 @@ def test_a_new_column_is_the_only_question_and_the_account_is_shown(session):
     assert (standing(session, *wider).is_known, standing(session, *wider).new_columns) == (False, {"column:A"})
 
 
+def test_an_earlier_answer_does_not_displace_a_new_column_with_a_known_heading(session):
+    confirm(session, HEADINGS, *BAHT, **{"column:C": "on_behalf"})
+
+    wider = read(session, f"{HEADINGS},เบิกแทน", f"{BAHT[0]},45000", f"{BAHT[1]},12000")[1]
+
+    assert [question.choice.key for question in wider.questions] == ["column:C"]
+
+
 def test_another_form_inherits_no_answer(session):
     confirm(session, HEADINGS, *BAHT)
 
