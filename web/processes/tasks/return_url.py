@@ -46,9 +46,10 @@ def redirect_to_task(task_id: str, tab: TaskList | None = None) -> AnyResponse:
     return redirect(url_for("tasks.show", task_id=task_id), code=303)
 
 
-def redirect_to_full_page(task_id: str, **query: Any) -> AnyResponse:
+def redirect_to_full_page(task_id: str, **view: str | int) -> AnyResponse:
     """Redirect to a view of a task that needs the full page. It remembers the list from which the form came."""
-    return redirect(url_for("tasks.show", task_id=task_id, **(list_from_form() | query)), code=303)
+    query: dict[str, Any] = {**list_from_form(), **view}
+    return redirect(url_for("tasks.show", task_id=task_id, **query), code=303)
 
 
 def list_from_form() -> dict[str, str]:
