@@ -13,7 +13,11 @@ from saanphaen.workflows.imports.readers.formats.format_detection import open_fi
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
 from saanphaen.workflows.plans.content.project_reader import read_projects
 from saanphaen.workflows.plans.content.project_reader.rows import ProjectSheetReader
+from saanphaen.workflows.plans.documents.forms import Format, render_forms
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
 from tests.support.imports.list_files import csv_text, workbook
+from tests.support.plans.printing import DRAFT, as_file
+from tests.unit.plans.content.plans import plan
 
 TITLE = "ปีงบประมาณ 2571 หน่วย : บาท"
 PROGRESS = "โครงการ|งบประมาณ|เบิกจ่าย"
@@ -294,3 +298,35 @@ def test_a_column_that_is_given_a_year_keeps_its_heading():
     found = read(read_projects, "โครงการ|ปี 2571|ก้อนถัดไป", "ฝาย|500000|600000", **{"column:C": "year:2029"})
 
     assert [column.heading for column in found.interpretation.account] == ["ปี 2571", "ก้อนถัดไป"]
+
+
+@pytest.mark.parametrize("reader", [read_budget, read_progress])
+def test_a_total_can_cover_a_page_with_other_headings(reader):
+    first = ("โครงการ|ก|งบประมาณ|เบิกจ่าย", "แผนจังหวัด||1868273|0", "ฝาย|ก|701234|0", "สระ|ข|345679|0")
+    second = ("โครงการ|หน่วยงาน|งบประมาณ|เบิกจ่าย", "ถนน|กองช่าง|600345|0", "ท่อ|กองช่าง|221015|0", "รวม||821360|0")
+
+    found = read(reader, TITLE, *first, *second)
+
+    assert (found.baht, asked(found)) == (1_868_273, [("subtotals", "subtotals:3")])
+
+
+def test_a_page_header_with_one_other_cell_does_not_pass_for_figures():
+    rows = ("จำนวนโรงแรม (แห่ง)", "จังหวัด|2566|2567", "ลำปาง|120|130", "ก|2566|2567", "ลำพูน|2566|2567")
+
+    answered = read(read_indicators, *rows, **{"row:4": "note"})
+
+    assert asked(read(read_indicators, *rows)) == [("page_header", "row:4")]
+    assert ([line.at.row for line in answered.lines], asked(answered)) == ([3, 5], [])
+    assert "page_header" not in dict(asked(read(read_indicators, *rows, **{"row:4": "data"})))
+
+
+def test_codes_under_an_unknown_heading_do_not_pass_for_values():
+    found = read(read_indicators, "ปี|ก|อำเภอ|จำนวนโรงแรม (แห่ง)", "2567|5205|งาว|12", "2567|5208|เถิน|9")
+
+    assert (len(found.lines), asked(found)) == (2, [("code_or_value", "column:B")])
+
+
+def test_the_targets_of_our_own_form_are_no_lost_money():
+    found = read_projects(render_forms(Format.XLSX, as_file(plan()), DRAFT, DocumentStyle()), province="TH-52")
+
+    assert (found.interpretation.outcome.baht, asked(found)) == (Decimal("1000000.5"), [])

@@ -45,7 +45,7 @@ def test_a_sample_keeps_its_figures_or_asks(name):
     assert silent_headings(kind, content()) == []
 
 
-@pytest.mark.parametrize("seed", [None, 1, 2, 3, 8, 14])
+@pytest.mark.parametrize("seed", [None, *range(15)])
 @pytest.mark.parametrize(
     ("kind", "write"),
     [

@@ -162,6 +162,20 @@ def test_answers_outlive_the_import_but_not_for_a_period_or_other_columns(s):
     assert s.all(StoredImport.choices) == ["{}"]
 
 
+def test_an_unexplained_column_waits_for_one_answer_that_serves_later_versions(s):
+    s.subscribe("จังหวัด,2564,2565,ก\nลำปาง,120,130,77\n")
+    with pytest.raises(QuestionsOpen):
+        s.accept()
+    assert s.all(SeriesValue.number) == []
+    s.accept({"column:D": "ignore"})
+
+    s.publish("จังหวัด,2564,2565,ก\nลำปาง,120,131,78\n")
+    s.wait(days=7)
+    s.accept()
+
+    assert set(s.all(SeriesValue.number)) - {130} == {120, 131}
+
+
 def test_an_expired_preview_is_offered_again_to_the_office_if_the_owner_has_left(s):
     s.subscribe(FIRST)
     s.execute(delete(StoredImport))

@@ -38,6 +38,9 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "check_differs": _l("%(label)s: which option is right? The file says %(stated)s at %(cell)s; we read %(read)s."),
     "budget_amount": _l("The amount at %(cell)s is negative or unreadable. Correct it, or its row is left out."),
     "line_or_subtotal": _l("Row %(subject)s differs from the sum of the rows below it. Is it data or their heading?"),
+    "page_header": _l(
+        "Row %(subject)s repeats most headings, so its numbers may be years. Is it data, or only a note to skip?"
+    ),
     "subtotals": _l(
         "Are the rows numbered %(text)s subtotals or separate items? Each equals the sum of the rows next to it."
     ),

@@ -28,6 +28,12 @@ def has_recurring_whole_numbers(cells: Sequence[Value]) -> bool:
     return all(text.isdecimal() and not (is_short and len(text) > _MAX_SHORT_DIGITS) for text in texts)
 
 
+def has_equally_long_numbers(cells: Sequence[Value]) -> bool:
+    """Return whether a column has only whole numbers of one length, apart from the 0 that stands for no code."""
+    texts = {format_cell_value(cell).strip() for cell in set(cells)} - {"", "0"}
+    return all(map(str.isdecimal, texts)) and len(set(map(len, texts))) == 1
+
+
 def follows_labels(cells: Sequence[Value], label_columns: Mapping[int, Sequence[Value]]) -> bool:
     """Return whether the label in another column always has the same number, whatever the row's area or period."""
     return len(cells) >= _MIN_ROWS and any(_is_determined(cells, labels) for labels in label_columns.values())

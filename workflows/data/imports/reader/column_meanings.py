@@ -25,7 +25,11 @@ from typing import Final
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.data.imports.reader.area_codes import CodeEvidence, code_evidence
 from saanphaen.workflows.data.imports.reader.area_labels import LabelledAreas, labels_follow_levels, labels_group_areas
-from saanphaen.workflows.data.imports.reader.code_columns import follows_labels, has_recurring_whole_numbers
+from saanphaen.workflows.data.imports.reader.code_columns import (
+    follows_labels,
+    has_equally_long_numbers,
+    has_recurring_whole_numbers,
+)
 from saanphaen.workflows.data.imports.reader.headings import (
     AREA_CODE,
     AREA_FIELDS,
@@ -259,6 +263,7 @@ class ColumnMeanings:
                 if field == VALUE and not headings[position].period.year
             }
         self.possible_code_columns = dict(self._possible_codes(fields, headings))
+        self.possible_code_columns |= dict.fromkeys(self._codes_before_areas(fields, headings), IGNORE)
         return fields | self.possible_code_columns
 
     def _possible_codes(
@@ -291,6 +296,20 @@ class ColumnMeanings:
                 yield position, IGNORE
             elif is_headed_as_code or position < max(labels, default=0) < max(value_columns):
                 yield position, DIMENSION
+
+    def _codes_before_areas(self, fields: Mapping[int, str], headings: Mapping[int, ValueHeading]) -> list[int]:
+        """Return the columns of values that stand like codes: directly before the names of areas and other values."""
+        value_columns = [position for position, field in fields.items() if field == VALUE]
+        heading_counts = Counter(self.columns[position].heading for position in value_columns)
+        return [
+            position
+            for position in value_columns[:-1]
+            if fields.get(position + 1) in AREA_FIELDS
+            and not self.columns[position].field
+            and not any(headings[position].period)
+            and heading_counts[self.columns[position].heading] == 1  # Tables side by side repeat their headings.
+            and has_equally_long_numbers(self._cells(position))
+        ]
 
     def _language_pairs(self, fields: Mapping[int, str]) -> Iterator[tuple[int, int]]:
         """Yield the Thai and English columns, such as `item_th` and `item_en`, whose labels match one to one."""

@@ -6,9 +6,12 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property
+from itertools import groupby
 from typing import Generic
 
+from saanphaen.workflows.core.money import to_baht
 from saanphaen.workflows.imports.readers.account.fates import TableAccount
+from saanphaen.workflows.imports.readers.account.header_rows import header_question, rows_like_headers
 from saanphaen.workflows.imports.readers.account.money import lost_money, money_above, satang_of, wrong_totals
 from saanphaen.workflows.imports.readers.account.numbers import NumberColumn, NumberTable, hundredths, number_tables
 from saanphaen.workflows.imports.readers.account.rules import AccountRules
@@ -16,7 +19,8 @@ from saanphaen.workflows.imports.readers.account.sum_rows import SumRows
 from saanphaen.workflows.imports.readers.findings import AMOUNT_DOUBTS, Code, ReaderFinding, RecordT, RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
-from saanphaen.workflows.imports.readers.interpretation.model import CheckKind, Interpretation
+from saanphaen.workflows.imports.readers.interpretation.model import CheckKind, Interpretation, InterpretationQuestion
+from saanphaen.workflows.imports.readers.page_headers import heading_cells
 
 
 class FileAccount(Generic[RecordT]):
@@ -35,7 +39,7 @@ class FileAccount(Generic[RecordT]):
         """Add the columns and their questions. A column about which the reader asks gets no second question."""
         accounts = [TableAccount(table, self._rules) for table in self._tables]
         asked = {question.choice.key for question in result.questions}
-        questions = (question for account in accounts for question in account.questions())
+        questions = [*(question for account in accounts for question in account.questions()), *self._page_headers()]
         return replace(
             result,
             account=[column for account in accounts for column in account.columns()],
@@ -43,14 +47,17 @@ class FileAccount(Generic[RecordT]):
         )
 
     def sum_rows(self) -> dict[str | None, list[int]]:
-        """Return the imported rows that add up their neighbours, by sheet. A matching total clears its sheet."""
+        """Return the imported rows that add up their neighbours, by sheet. A total of all its rows clears a sheet."""
+        table_counts = Counter(table.sheet.name for table in self._tables)
+        sheet_baht = {sheet: to_baht(satang.total()) for sheet, satang in self._satang.items()}
         confirmed = {
             check.source.sheet
             for check in self._result.checks
             if check.kind is CheckKind.MONEY and check.agrees and not check.is_partial
+            if table_counts[check.source.sheet] == 1 or check.read >= sheet_baht.get(check.source.sheet, 0)
         }
         rows: defaultdict[str | None, list[int]] = defaultdict(list)
-        for table in self._tables:
+        for table in self._lists():
             if table.sheet.name not in confirmed and not table.lists_only_records:
                 rows[table.sheet.name] += (table.rows[index].number for index in self._sums_in(table))
         return {sheet: numbers for sheet, numbers in rows.items() if numbers}
@@ -83,17 +90,61 @@ class FileAccount(Generic[RecordT]):
                 yield from lost_money(table, budget, self._satang_by_index(table), doubted[sheet])
         yield from self._money_above_tables(reported)
 
+    def _page_headers(self) -> Iterator[InterpretationQuestion]:
+        """Ask about each imported row that resembles the header, unless it names an area of its own."""
+        header_rows: defaultdict[str | None, set[int]] = defaultdict(set)
+        for layout in self._result.tables:
+            header_rows[layout.sheet].update(layout.header_rows)
+        headings: dict[str | None, set[tuple[int, str]]] = {}
+        for table in self._tables:
+            sheet = table.sheet.name
+            if sheet not in headings:
+                headers = (row for row in table.sheet.rows if row.number in header_rows[sheet])
+                headings[sheet] = {cell for row in headers for cell in heading_cells(row)}
+            for index, column in rows_like_headers(table, self._money(table), headings[sheet]):
+                place = RowLocation(sheet, table.rows[index].number)
+                area = self._areas.get((place, column))
+                above = self._areas.get((RowLocation(sheet, table.rows[index - 1].number), column)) if index else None
+                if area in (None, above) and not self._interpreter.chosen_role(place):
+                    yield header_question(place)
+
+    def _lists(self) -> Iterator[NumberTable]:
+        """Join a sheet's tables with the same columns of money. A total can cover a page with other headings."""
+
+        def money_layout(table: NumberTable) -> object:
+            return table.sheet.name, [(column.header.at, column.meaning, column.scale) for column in self._money(table)]
+
+        if self._rules.satang_of is None:  # Two tables of statistics count different things.
+            yield from self._tables
+            return
+        for _layout, group in groupby(self._tables, money_layout):
+            first, *others = pages = list(group)
+            if not others:
+                yield first
+                continue
+            columns = [
+                replace(
+                    parts[0],
+                    cells=[cell for part in parts for cell in part.cells],
+                    numbers=[number for part in parts for number in part.numbers],
+                )
+                for parts in zip(*map(self._money, pages), strict=True)
+            ]
+            yield replace(first, rows=[row for page in pages for row in page.rows], columns=columns)
+
     def _money_above_tables(self, reported: Sequence[ReaderFinding]) -> Iterator[ReaderFinding]:
         """Look at the unread rows above each sheet's first list. A table with other columns may be its summary."""
         unused: defaultdict[str | None, set[int]] = defaultdict(set)
         for finding in reported:
             if finding.code is Code.ROW_UNUSED and finding.at:
                 unused[finding.at.sheet].add(finding.at.row)
-        first_columns = {layout.sheet: set(layout.columns) for layout in reversed(self._result.tables)}
+        first_columns = {layout.sheet: layout.columns for layout in reversed(self._result.tables)}
         for table in self._tables:
             rows = unused.pop(table.sheet.name, None)
-            if rows and first_columns[table.sheet.name] == set(table.positions) and (budget := self._budget(table)):
-                yield from money_above(table, budget, rows)
+            columns = first_columns[table.sheet.name]
+            if rows and set(columns) == set(table.positions) and (budget := self._budget(table)):
+                names = [position for position, choice in columns.items() if choice.value == "name"]
+                yield from money_above(table, budget, rows, names)
 
     def _sums_in(self, table: NumberTable) -> list[int]:
         figures = self._money(table)

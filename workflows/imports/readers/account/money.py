@@ -84,11 +84,15 @@ def lost_money(
 
 
 def money_above(
-    table: NumberTable, columns: Sequence[NumberColumn], unused_rows: Collection[int]
+    table: NumberTable, columns: Sequence[NumberColumn], unused_rows: Collection[int], name_columns: Sequence[int]
 ) -> Iterator[ReaderFinding]:
-    """Yield the unread rows above a table that have money in its columns, as a first page with unknown headings has."""
+    """Yield the unread rows above a table that have money in its columns, as a first page with unknown headings has.
+
+    A row without a name in one of the `name_columns` belongs to another table, such as the targets of form จ.1.
+    """
     for row in takewhile(lambda row: row.number < table.first_row, table.sheet.rows):
-        if row.number in unused_rows and (satang := max(_stated_satang(row, column, 0) for column in columns)) > 0:
+        is_record = row.number in unused_rows and (not name_columns or any(map(row.cell, name_columns)))
+        if is_record and (satang := max(_stated_satang(row, column, 0) for column in columns)) > 0:
             yield ReaderFinding(code=Code.MONEY_LOST, at=RowLocation(table.sheet.name, row.number), difference=satang)
 
 
