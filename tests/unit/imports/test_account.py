@@ -302,7 +302,8 @@ def test_a_column_that_is_given_a_year_keeps_its_heading():
 
 @pytest.mark.parametrize("reader", [read_budget, read_progress])
 def test_a_total_can_cover_a_page_with_other_headings(reader):
-    first = ("โครงการ|ก|งบประมาณ|เบิกจ่าย", "แผนจังหวัด||1868273|0", "ฝาย|ก|701234|0", "สระ|ข|345679|0")
+    parts = ("ฝาย|กองช่าง|601234|0", "บ่อ|กองช่าง|100000|0", "สระ|กองช่าง|345679|0")
+    first = ("โครงการ|ก|งบประมาณ|เบิกจ่าย", "แผนจังหวัด||1868273|0", *parts)
     second = ("โครงการ|หน่วยงาน|งบประมาณ|เบิกจ่าย", "ถนน|กองช่าง|600345|0", "ท่อ|กองช่าง|221015|0", "รวม||821360|0")
 
     found = read(reader, TITLE, *first, *second)
@@ -311,7 +312,7 @@ def test_a_total_can_cover_a_page_with_other_headings(reader):
 
 
 def test_a_page_header_with_one_other_cell_does_not_pass_for_figures():
-    rows = ("จำนวนโรงแรม (แห่ง)", "จังหวัด|2566|2567", "ลำปาง|120|130", "ก|2566|2567", "ลำพูน|2566|2567")
+    rows = ("จำนวนโรงแรม (แห่ง)", "จังหวัด|2565|2566|2567", "ลำปาง|110|120|130", "ก|2565||2567", "ลำพูน|2565|2566|2567")
 
     answered = read(read_indicators, *rows, **{"row:4": "note"})
 
@@ -321,9 +322,9 @@ def test_a_page_header_with_one_other_cell_does_not_pass_for_figures():
 
 
 def test_codes_under_an_unknown_heading_do_not_pass_for_values():
-    found = read(read_indicators, "ปี|ก|อำเภอ|จำนวนโรงแรม (แห่ง)", "2567|5205|งาว|12", "2567|5208|เถิน|9")
+    found = read(read_indicators, "ปี|จังหวัด|ก|อำเภอ|จำนวนประชากร", "2567|ลำปาง|5205|งาว|12", "2567|ลำปาง|5208|เถิน|9")
 
-    assert (len(found.lines), asked(found)) == (2, [("code_or_value", "column:B")])
+    assert (len(found.lines), asked(found)) == (2, [("code_or_value", "column:C")])
 
 
 def test_the_targets_of_our_own_form_are_no_lost_money():

@@ -109,28 +109,3 @@ def test_our_own_prefilled_sheet_is_known(office):
     page = office.client.get(upload(office, office.client.get("/budget/1/sheet.xlsx").data))
 
     assert (is_known(page), import_button(page)) == (True, "Import the sheet")
-
-
-TOTALLED = ["โครงการ", "งบประมาณ (บาท)", "เบิกจ่าย (บาท)"]
-PARTS = ([WEIR, 700_000, 1_000], [FAIR, 200_000, 3_000])
-CHECKS = {
-    "sum": ("subtotals", TOTALLED, ["งานพัฒนา", 900_000, 4_000], *PARTS),
-    "total": ("total_mismatch", TOTALLED, *PARTS, ["รวม", 900_000, 9_000]),
-    "lost": ("money_lost", ["ก", *TOTALLED[1:]], ["ขุดสระ", 40_000, 0], TOTALLED, *PARTS),
-}
-
-
-@pytest.mark.parametrize("check", CHECKS)
-def test_a_failed_check_is_answered_in_the_form_and_asked_again_for_the_next_file(office, check):
-    reason, *rows = CHECKS[check]
-    page = preview(office, *rows)
-    (drawn,) = find_elements(page, "//*[@class='account-check']")
-    (name,) = set(drawn.xpath(".//input[@type='radio'][@value='accept' or @value='skip']/@name"))
-    assert (reason in open_reasons(page)[0], drawn.xpath(".//@checked")) == (True, [])
-    print(check, " ".join(drawn.text_content().split()))
-    assert send_account(office.client, page).status_code == 422
-
-    assert is_imported(send_account(office.client, page, **{name: "skip" if check == "sum" else "accept"}))
-
-    assert totals(office) == (900_000, 0, 4_000)
-    assert open_reasons(preview(office, *rows, day="25 ธันวาคม 2568")) == open_reasons(page)

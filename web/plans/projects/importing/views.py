@@ -14,6 +14,7 @@ import hashlib
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
+from functools import cached_property
 from typing import IO, Any, ClassVar, Final
 
 from flask import abort, g, url_for
@@ -127,6 +128,13 @@ class ListImporter(PlanImporter, TableImporter):
         ListKind.PROJECTS: _l("Read this file as projects"),
         ListKind.INDICATORS: _l("Read this file as indicators"),
     }
+
+    @cached_property
+    @override
+    def templates(self) -> list[list[str]]:
+        from saanphaen.workflows.plans.documents.rendering.layout import project_headings
+
+        return project_headings(len(self.frame.years))
 
     @override
     def url(self, import_id: int | None = None, /) -> str:

@@ -15,7 +15,7 @@ from typing import Final
 
 from saanphaen.workflows.plans.documents.errors import NotPrinted, PrintProblem
 from saanphaen.workflows.plans.documents.rendering import fields
-from saanphaen.workflows.plans.documents.rendering.style import shipped_book
+from saanphaen.workflows.plans.documents.rendering.style import shipped_book, shipped_layout
 
 # The Thai names of a layout's sections: three kinds of page, then three kinds of table.
 OVERVIEW = "หน้าภาพรวม"
@@ -184,6 +184,19 @@ def parse_sections(source: str, rules: Mapping[str, Mapping[str, KeyRule]], need
             if len(section[key]) < rule.min_count:
                 raise NotPrinted(PrintProblem.LACKS, f"{key} = {rule.example}", start_lines[name])
     return layout
+
+
+def project_headings(year_count: int) -> list[list[str]]:
+    """Return the headings of the projects in the built-in form จ.1: both rows joined, and the lower row alone.
+
+    The fields in braces are left out, and so is the column that only a plan with money outside its period has.
+    """
+    headings = []
+    for heading, _width, text in parse_layout(shipped_layout())[PROJECTS][COLUMN]:
+        if fields.BUDGET_OUTSIDE_PERIOD not in text:
+            plain = re.sub(r"\{[^}]*\}", "", heading.replace("{บาท}", "บาท"))
+            headings += [plain] * (year_count if "{ปี}" in heading else 1)
+    return [headings, [heading.rpartition(">")[2] for heading in headings]]
 
 
 def fields_by_section() -> dict[str, list[str]]:
