@@ -19,7 +19,9 @@ def submit(browser, url, ending, **values):
         for candidate in html.fromstring(browser.get(url).text).forms
         if (candidate.action or "").endswith(ending)
     )
-    return browser.post(form.action, MultiDict(form.form_values()).to_dict(flat=False) | missing_date(browser, form) | values)
+    return browser.post(
+        form.action, MultiDict(form.form_values()).to_dict(flat=False) | missing_date(browser, form) | values
+    )
 
 
 def upload(browser, stage, rows):

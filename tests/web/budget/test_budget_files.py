@@ -294,9 +294,13 @@ def test_a_doubtful_amount_needs_an_answer_and_can_be_corrected_beside_it(office
 
 def test_the_date_comes_from_the_file_or_must_be_entered(office):
     planner = office.browser("planner")
-    dated, undated = (planner.get(upload(planner, "act", [*title, *ACT]).location) for title in ([("ณ วันที่ 2 ก.ย. 69",)], []))
+    dated, undated = (
+        planner.get(upload(planner, "act", [*title, *ACT]).location) for title in ([("ณ วันที่ 2 ก.ย. 69",)], [])
+    )
 
-    assert [html.fromstring(page.text).xpath("string(//*[@name='v:as_of:day']/@value)") for page in (dated, undated)] == ["2", ""]
+    assert [
+        html.fromstring(page.text).xpath("string(//*[@name='v:as_of:day']/@value)") for page in (dated, undated)
+    ] == ["2", ""]
     assert "A1: “ณ วันที่ 2 ก.ย. 69”" in dated.text
     refused = send_account(planner, undated)
     assert (refused.status_code, position(office).total.act) == (422, None)
