@@ -191,8 +191,10 @@ class TableImporter(Importer):
     """The meanings that only one of these kinds has. Giving one to a column reads the file as that kind."""
     has_account: ClassVar[bool] = False
     """Whether the preview's form holds the account of the file's numbers. The importer then implements `outlook`."""
-    templates: Sequence[Sequence[str]] = ()
-    """The headings of the sheets that we hand out, whose layout no office has to confirm."""
+
+    def templates(self) -> Sequence[Sequence[str]]:
+        """Return the headings of the sheets that we hand out, whose layout no office has to confirm."""
+        return ()
 
     @abstractmethod
     def reader(self, name: str, options: Mapping[str, Any], /) -> TableReader:

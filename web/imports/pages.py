@@ -116,7 +116,7 @@ def build_sheet_preview(read: Reading, importer: Importer, stored: StoredImport)
     if importer.has_account and stored.content:
         office = current_user_office()
         standing = layout_standing(
-            read.session, office, stored.table_kind, source, interpretation, templates=importer.templates
+            read.session, office, stored.table_kind, source, interpretation, templates=importer.templates()
         )
     answered = importer.answered
     submitted = SubmittedChoices(choices={}, next_url="", errors=answered.errors, entries=answered.entries)

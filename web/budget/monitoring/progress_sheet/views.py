@@ -115,7 +115,6 @@ class SheetImporter(TableImporter):
     # A sheet whose headings of spending are all unknown is first taken for a project list.
     kinds_by_meaning: ClassVar[Mapping[str, str]] = dict.fromkeys(("committed", "open_orders", "paid"), "progress")
     has_account = True
-    templates = (PREFILLED_HEADINGS,)
     table_kinds: ClassVar[Mapping[str, LazyString]] = {
         "progress": _l("Read it as a progress sheet"),
         "projects": _l("Read it as a project list without spending"),
@@ -130,6 +129,10 @@ class SheetImporter(TableImporter):
         self.scope = f"{unit}/{year}"
         self.year_id = budget_year.id if budget_year else None
         self._submitted: SheetForm | None = None
+
+    @override
+    def templates(self) -> list[list[str]]:
+        return [list(PREFILLED_HEADINGS)]
 
     @classmethod
     @override

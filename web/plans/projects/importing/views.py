@@ -14,7 +14,6 @@ import hashlib
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
-from functools import cached_property
 from typing import IO, Any, ClassVar, Final
 
 from flask import abort, g, url_for
@@ -129,7 +128,6 @@ class ListImporter(PlanImporter, TableImporter):
         ListKind.INDICATORS: _l("Read this file as indicators"),
     }
 
-    @cached_property
     @override
     def templates(self) -> list[list[str]]:
         from saanphaen.workflows.plans.documents.rendering.layout import project_headings
