@@ -22,8 +22,13 @@ from saanphaen.web.core.text.imports.figures import describe_figures, format_fig
 from saanphaen.web.core.text.imports.interpretation import question_text, value_label
 from saanphaen.web.imports.sheet_fields import ChoiceField, ChoiceFields
 from saanphaen.workflows.imports.confirmed_layouts import LayoutStanding
-from saanphaen.workflows.imports.readers.account.model import OTHER_BUDGET, UNEXPLAINED_COLUMN, AccountColumn, Fate
 from saanphaen.workflows.imports.readers.columns import IGNORE
+from saanphaen.workflows.imports.readers.interpretation.account import (
+    OTHER_BUDGET,
+    UNEXPLAINED_COLUMN,
+    AccountColumn,
+    Fate,
+)
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
 from saanphaen.workflows.imports.readers.pipeline.doubts import correction_of

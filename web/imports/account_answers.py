@@ -19,7 +19,7 @@ from saanphaen.web.imports import flow
 from saanphaen.web.imports.importer import AccountOutcome, TableImporter
 from saanphaen.web.imports.pages import build_sheet_preview
 from saanphaen.workflows.imports.errors import PreviewOutdated
-from saanphaen.workflows.imports.readers.account.model import Fate
+from saanphaen.workflows.imports.readers.interpretation.account import Fate
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, Choices
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
 from saanphaen.workflows.imports.store import require_preview

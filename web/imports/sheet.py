@@ -30,16 +30,10 @@ from saanphaen.web.imports.sheet_owners import OwnerList
 from saanphaen.web.imports.sheet_window import WINDOW_PARAMETERS, Query, Window
 from saanphaen.workflows.imports.confirmed_layouts import LayoutStanding
 from saanphaen.workflows.imports.readers.findings import RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    ChoiceOrigin,
-    Choices,
-    choice_key,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, Choices, choice_key
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion, RowRole
 from saanphaen.workflows.imports.readers.pipeline.found_tables import quote_first_row
-from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.readers.sheets import CellRef, OpenedFile
 from saanphaen.workflows.imports.reading import REMEMBERED
 from saanphaen.workflows.imports.remembered_choices import RecalledChoices, is_name_or_year
 

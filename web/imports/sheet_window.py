@@ -15,9 +15,8 @@ from typing import Final
 from saanphaen.web.core.pagination import Page, offset_page
 from saanphaen.web.imports.sheet_grid import contains, visible_columns
 from saanphaen.workflows.imports.readers.findings import RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole, TableLayout
-from saanphaen.workflows.imports.readers.sheets import CellRange, OpenedFile, column_to_letters
+from saanphaen.workflows.imports.readers.sheets import CellRange, CellRef, OpenedFile, column_to_letters
 
 Query = Mapping[str, str | int | None]
 

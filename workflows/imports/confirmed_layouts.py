@@ -21,8 +21,8 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.imports.layouts import HeaderLayout, layout_of_headings, undated_layouts
 from saanphaen.workflows.imports.models import RememberedChoice
-from saanphaen.workflows.imports.readers.account.model import Fate
 from saanphaen.workflows.imports.readers.columns import IGNORE
+from saanphaen.workflows.imports.readers.interpretation.account import Fate
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, column_to_letters

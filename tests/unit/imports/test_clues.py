@@ -1,14 +1,10 @@
 """A choice is read from the file only if all its clues agree. Otherwise the user is asked once for each cause."""
 
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    ChoiceOrigin,
-    InterpretationChoice,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationOutcome
+from saanphaen.workflows.imports.readers.sheets import CellRef
 
 
 def weigh(interpreter, sheet, *years):

@@ -9,7 +9,7 @@ from saanphaen.workflows.budget.readers.budget.reader import read_budget
 from saanphaen.workflows.budget.readers.progress.reader import read_progress
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.organization.staff_import.reader import read_staff
 from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import workbook

@@ -7,16 +7,11 @@ import pytest
 from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.findings import Code, RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    ChoiceOrigin,
-    InterpretationChoice,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, InterpretationOutcome, RowRole
 from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
 from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice, normalize
-from saanphaen.workflows.imports.readers.sheets import MarkedCell, MarkKind, OpenedFile, Sheet, SheetRow
+from saanphaen.workflows.imports.readers.sheets import CellRef, MarkedCell, MarkKind, OpenedFile, Sheet, SheetRow
 from saanphaen.workflows.organization.staff_import.reader import read_staff
 from saanphaen.workflows.participation.readers.opinions import read_opinions
 from saanphaen.workflows.plans.content.project_reader import read_projects

@@ -9,7 +9,7 @@ from flask_babel import gettext as _
 from saanphaen.web.cli.output import to_json_number
 from saanphaen.web.core.text.imports.interpretation import value_label
 from saanphaen.workflows.core.numbers import format_trimmed
-from saanphaen.workflows.imports.readers.account.model import AccountColumn, Fate
+from saanphaen.workflows.imports.readers.interpretation.account import AccountColumn, Fate
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 
 

@@ -98,7 +98,7 @@ def answer_option(choice: InterpretationChoice, value: str) -> str:
 
 def proposal_of(question: InterpretationQuestion) -> str | None:
     """Return the answer that the reader proposes. It proposes none for a column that nothing explains."""
-    from saanphaen.workflows.imports.readers.account.model import UNEXPLAINED_COLUMN
+    from saanphaen.workflows.imports.readers.interpretation.account import UNEXPLAINED_COLUMN
 
     return None if question.reason == UNEXPLAINED_COLUMN else question.choice.value
 

@@ -21,14 +21,14 @@ from saanphaen.web.core.text.imports.figures import describe_difference, describ
 from saanphaen.web.core.text.imports.interpretation import choice_label, origin_label, question_text, value_label
 from saanphaen.web.core.text.imports.owners import owner_label
 from saanphaen.workflows.imports.readers.findings import RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
 from saanphaen.workflows.imports.readers.interpretation.model import (
     Interpretation,
     InterpretationOutcome,
     InterpretationQuestion,
     RowRole,
 )
-from saanphaen.workflows.imports.readers.sheets import column_to_letters, join_truncated
+from saanphaen.workflows.imports.readers.sheets import CellRef, column_to_letters, join_truncated
 from saanphaen.workflows.imports.readers.values.figure_dates import agreed_day
 
 

@@ -12,7 +12,7 @@ from flask import request
 
 from saanphaen.web.core.text.areas import find_area
 from saanphaen.web.core.text.imports.interpretation import choice_label, question_text, value_label
-from saanphaen.workflows.imports.readers.account.model import UNEXPLAINED_COLUMN
+from saanphaen.workflows.imports.readers.interpretation.account import UNEXPLAINED_COLUMN
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, InterpretationChoice, split_key
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
 from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice, normalize

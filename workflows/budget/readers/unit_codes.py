@@ -7,7 +7,8 @@ from collections.abc import Mapping
 from typing import Final
 
 from saanphaen.workflows.budget.readers.spending.layout import gfmis_codes
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 _BUDGET_CODE: Final = re.compile(r"(\d{5})(?:[0-9A-Z]{5}|[0-9A-Z]{11}|[0-9A-Z]{15})")

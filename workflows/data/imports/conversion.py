@@ -28,12 +28,12 @@ from saanphaen.workflows.data.states import Status
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
-    CellRef,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
 )
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 REPEAT_DIMENSION: Final = "แถวซ้ำ"

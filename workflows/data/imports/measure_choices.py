@@ -18,7 +18,6 @@ from saanphaen.workflows.data.imports.reader.headings import MEASURE
 from saanphaen.workflows.imports.readers.findings import Code
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
-    CellRef,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
@@ -27,7 +26,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import (
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.pipeline.driver import question_finding
 from saanphaen.workflows.imports.readers.pipeline.validation import NONE
-from saanphaen.workflows.imports.readers.sheets import column_to_letters
+from saanphaen.workflows.imports.readers.sheets import CellRef, column_to_letters
 
 MAX_LISTED_MEASURES: Final = 200
 """Further measures are listed only if a choice names them."""

@@ -16,7 +16,6 @@ from saanphaen.workflows.data.imports.table import DataOptions
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
-    CellRef,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
@@ -25,6 +24,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import (
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
 from saanphaen.workflows.imports.readers.pipeline.driver import question_finding
 from saanphaen.workflows.imports.readers.pipeline.validation import NONE
+from saanphaen.workflows.imports.readers.sheets import CellRef
 
 
 def with_names(indicators: IndicatorList, options: DataOptions, choices: Choices) -> IndicatorList:

@@ -31,13 +31,13 @@ from saanphaen.workflows.data.observations import Observation
 from saanphaen.workflows.data.versions import SeriesVersionHistory, current_version
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
-    CellRef,
     ChoiceOrigin,
     InterpretationChoice,
     split_key,
 )
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
+from saanphaen.workflows.imports.readers.sheets import CellRef
 
 _MAX_SERIES_COMPARED: Final = 200
 _MAX_NAME_LOOKUPS: Final = 20  # per table

@@ -13,7 +13,7 @@ from saanphaen.workflows.data.observations import Observation
 from saanphaen.workflows.data.states import Channel, Missing
 from saanphaen.workflows.imports.codec import build, dump, parse
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.imports.readers.sheets import CellRef
 
 Cell: TypeAlias = tuple[str, str | None, str]
 """A period with its number and `Status`, or with None and either a `Missing` or the day on which it is expected."""

@@ -20,12 +20,7 @@ from saanphaen.workflows.imports.readers.cells.ditto import Dittos, has_dittos, 
 from saanphaen.workflows.imports.readers.errors import no_table
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RecordT, RowLocation
 from saanphaen.workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    ChoiceOrigin,
-    InterpretationChoice,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
@@ -35,6 +30,7 @@ from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind, shee
 from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
 from saanphaen.workflows.imports.readers.sheets import (
     FORMULA_ERRORS,
+    CellRef,
     OpenedFile,
     Sheet,
     SheetRow,

@@ -10,7 +10,7 @@ from typing import Final, Protocol, TypeVar
 
 from saanphaen.workflows.core.numbers import format_trimmed
 from saanphaen.workflows.core.thai import shortened, tidy
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.imports.readers.sheets import CellRef
 
 _MAX_QUOTED_NAME: Final = 60
 

@@ -42,6 +42,20 @@ class SheetRow:
 
 
 @dataclass(frozen=True, slots=True)
+class CellRef:
+    """A cell, a whole row (no column), or the name of a sheet (neither)."""
+
+    sheet: str | None
+    row: int | None = None  # from 1
+    column: int | None = None  # from 0
+
+    @property
+    def address(self) -> str:
+        """The address within the sheet, such as `C4`."""
+        return f"{'' if self.column is None else column_to_letters(self.column)}{self.row or ''}"
+
+
+@dataclass(frozen=True, slots=True)
 class CellRange:
     """A rectangle of cells, such as a merged area.
 

@@ -16,10 +16,9 @@ from itertools import islice, takewhile
 from typing import Final
 
 from saanphaen.workflows.core.thai import canonical, tidy
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.merged_cells import horizontal_merges, vertical_merges
 from saanphaen.workflows.imports.readers.page_headers import RepeatedHeader
-from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, column_to_letters, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, Sheet, SheetRow, column_to_letters, format_cell_value
 
 FieldOf = Callable[[str], str | None]
 """Returns the field for a heading, which it receives in normalised form (see `plain_heading`)."""

@@ -18,7 +18,7 @@ from saanphaen.workflows.imports.readers.cells.editing import values_at, with_va
 from saanphaen.workflows.imports.readers.errors import no_table
 from saanphaen.workflows.imports.readers.figures import RowCells, RowReader, unused_row
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef, Choices
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
 from saanphaen.workflows.imports.readers.masking import mask_cells
@@ -28,6 +28,7 @@ from saanphaen.workflows.imports.readers.pipeline.counts import check_running_nu
 from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
 from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
 from saanphaen.workflows.imports.readers.sheets import (
+    CellRef,
     OpenedFile,
     Sheet,
     SheetRow,

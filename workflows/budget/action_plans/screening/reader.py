@@ -35,7 +35,6 @@ from saanphaen.workflows.imports.readers.errors import no_table
 from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
-    CellRef,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
@@ -47,7 +46,7 @@ from saanphaen.workflows.imports.readers.non_data_rows import TOTAL_LABEL, WHOLE
 from saanphaen.workflows.imports.readers.owners.selection import OwnerSelection, with_members
 from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
 from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
-from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, OpenedFile, Sheet, SheetRow, Value, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable, find_tables, plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import (
     declared_scale,

@@ -17,10 +17,11 @@ from typing import Final
 from saanphaen.workflows.core.money import to_baht
 from saanphaen.workflows.imports.readers.budget_names import category_of, folded, units_named
 from saanphaen.workflows.imports.readers.figures import RowCells
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
 from saanphaen.workflows.imports.readers.non_data_rows import names_part
 from saanphaen.workflows.imports.readers.pipeline.flat_tables import are_mostly_sums
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.subtotals.model import AmountRow, Divider
 from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses
 

@@ -22,7 +22,6 @@ from saanphaen.workflows.imports.readers.figures import OF_PROVINCE, unused_row
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
-    CellRef,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
@@ -39,7 +38,7 @@ from saanphaen.workflows.imports.readers.pipeline.repeated_sheets import (
     unless_included,
     without_sheets,
 )
-from saanphaen.workflows.imports.readers.sheets import OpenedFile, join_truncated
+from saanphaen.workflows.imports.readers.sheets import CellRef, OpenedFile, join_truncated
 from saanphaen.workflows.imports.readers.vocabulary.budget_headings import (
     CATEGORY_MONEY,
     CODE,

@@ -19,13 +19,13 @@ from saanphaen.workflows.imports.readers.budget_names import folded, folded_patt
 from saanphaen.workflows.imports.readers.context import titles_of
 from saanphaen.workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, TOTAL_LABEL
 from saanphaen.workflows.imports.readers.owners.names import column_of_provinces
-from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_amount, read_number
 from saanphaen.workflows.imports.readers.values.figure_dates import days_of_figures, stated_date_in

@@ -24,9 +24,10 @@ from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.core.typed_values.dates import MONTH_NAME, PartialDate, month_number
 from saanphaen.workflows.imports.readers.context import Title, titles_of
 from saanphaen.workflows.imports.readers.figures import YEAR
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.model import StatedDate
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.tables import SheetColumn
 from saanphaen.workflows.imports.readers.values.dates import read_date_cell
 from saanphaen.workflows.imports.readers.values.figure_dates import agreed_day, dates_of_figures

@@ -17,12 +17,12 @@ from saanphaen.workflows.budget.readers.progress.headings import ACCOUNT, MARKS,
 from saanphaen.workflows.budget.readers.progress.records import ProgressLine, latest_lines, newest_line
 from saanphaen.workflows.budget.readers.progress.rows import TableRows, is_summary
 from saanphaen.workflows.core.money import to_baht
-from saanphaen.workflows.imports.readers.account.model import Fate
 from saanphaen.workflows.imports.readers.budget_names import units_in_title
 from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.errors import no_table
 from saanphaen.workflows.imports.readers.figures import unused_row
 from saanphaen.workflows.imports.readers.findings import AMOUNT_DOUBTS, Code, ReaderFinding, RowLocation, quote_figures
+from saanphaen.workflows.imports.readers.interpretation.account import Fate
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     ChoiceOrigin,

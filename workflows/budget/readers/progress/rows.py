@@ -44,12 +44,13 @@ from saanphaen.workflows.imports.readers.figures import (
     unused_row,
 )
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole, StatedDate
 from saanphaen.workflows.imports.readers.owners.names import column_of_budget_units, column_of_provinces, owner_headings
 from saanphaen.workflows.imports.readers.owners.selection import OwnedRow, OwnerSelection, with_members
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.tables import SheetTable
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 from saanphaen.workflows.imports.readers.values.date_order import month_first_columns

@@ -23,8 +23,7 @@ from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.core.typed_values.dates import month_number
 from saanphaen.workflows.core.typed_values.numbers import PLAIN_UNIT_WORD
 from saanphaen.workflows.imports.readers.budget_names import units_named
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
-from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, Sheet, SheetRow, Value, format_cell_value
 from saanphaen.workflows.imports.readers.tables import plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import named_scale
 from saanphaen.workflows.imports.readers.values.figure_dates import days_of_figures

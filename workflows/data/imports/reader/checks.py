@@ -25,10 +25,10 @@ from saanphaen.workflows.data.imports.reader.locations import Location, Location
 from saanphaen.workflows.data.imports.reader.periods import Frequency
 from saanphaen.workflows.data.imports.reader.series import IndicatorLine, ValueCell
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation, quote_figures
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.imports.readers.values.outliers import find_outliers
 

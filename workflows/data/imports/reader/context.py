@@ -22,14 +22,12 @@ from saanphaen.workflows.data.imports.reader.locations import (
 from saanphaen.workflows.data.imports.reader.measures import Title
 from saanphaen.workflows.imports.readers.budget_names import unit_name
 from saanphaen.workflows.imports.readers.findings import RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.owners.names import EMPTY, OwnerName, key_below, owner_key
 from saanphaen.workflows.imports.readers.owners.selection import OwnedRow, OwnerSelection
 from saanphaen.workflows.imports.readers.pipeline.validation import EXAMPLES, InvalidChoice
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 

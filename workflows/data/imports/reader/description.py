@@ -41,13 +41,13 @@ from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, Ro
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     WHOLE_NAME_PREFIX,
     Aspect,
-    CellRef,
     ChoiceOrigin,
     InterpretationChoice,
 )
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.non_data_rows import is_note
 from saanphaen.workflows.imports.readers.pipeline.validation import NONE
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.tables import SheetTable
 
 _FULL_NAMES: Final = re.compile(r"ตัวชี้วัด|ตัวบ่งชี้|เครื่องชี้|ชื่อข้อมูล|indicator|measure|kpi|tablename", re.IGNORECASE)

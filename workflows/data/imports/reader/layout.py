@@ -57,18 +57,13 @@ from saanphaen.workflows.data.imports.reader.unit_clues import with_weighed_unit
 from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.figures import OF_TAMBON, YEAR
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    ChoiceOrigin,
-    InterpretationChoice,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
 from saanphaen.workflows.imports.readers.pipeline.equal_headings import have_equal_headings
 from saanphaen.workflows.imports.readers.pipeline.layouts import refine_columns
-from saanphaen.workflows.imports.readers.sheets import column_to_letters
+from saanphaen.workflows.imports.readers.sheets import CellRef, column_to_letters
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import read_number
 from saanphaen.workflows.imports.readers.values.areas import thai_area_name

@@ -34,7 +34,7 @@ from saanphaen.workflows.data.imports.reader.periods import (
     without_months,
     without_period,
 )
-from saanphaen.workflows.data.imports.reader.table.title_periods import (
+from saanphaen.workflows.data.imports.reader.title_periods import (
     PeriodClue,
     agreed_period,
     clues_in_line,

@@ -38,7 +38,6 @@ from saanphaen.workflows.data.imports.reader.headings import (
 from saanphaen.workflows.data.imports.reader.locations import LocationLevel, compared_areas
 from saanphaen.workflows.data.imports.reader.measures import names_area, split_unit
 from saanphaen.workflows.data.imports.reader.missing_values import missing_reason
-from saanphaen.workflows.data.imports.reader.page_headers import complete_repeated_headers
 from saanphaen.workflows.data.imports.reader.periods import Frequency, ParsedPeriod, split_period
 from saanphaen.workflows.data.imports.reader.rows import DataSheetReader
 from saanphaen.workflows.data.imports.reader.series import (
@@ -50,6 +49,7 @@ from saanphaen.workflows.data.imports.reader.series import (
 )
 from saanphaen.workflows.data.imports.reader.subjects import subject_of, words_not_in
 from saanphaen.workflows.data.imports.reader.table.default_area import with_default_area
+from saanphaen.workflows.data.imports.reader.table.page_headers import complete_repeated_headers
 from saanphaen.workflows.imports.readers.account.rules import AccountRules
 from saanphaen.workflows.imports.readers.columns import ColumnFields
 from saanphaen.workflows.imports.readers.figures import TABLE_TITLE, figures_table_kind, read_figures, unused_row
@@ -57,7 +57,6 @@ from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
-    CellRef,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
@@ -69,7 +68,7 @@ from saanphaen.workflows.imports.readers.non_data_rows import is_note
 from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
 from saanphaen.workflows.imports.readers.pipeline.layouts import with_heading_meanings
 from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, NONE
-from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, OpenedFile, Sheet, SheetRow, Value, format_cell_value
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetTable, guessed_tables, table_below
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 from saanphaen.workflows.imports.readers.values.areas import thai_area_name

@@ -53,10 +53,9 @@ from saanphaen.workflows.data.imports.reader.table.default_area import UNSTATED_
 from saanphaen.workflows.data.imports.reader.table.periods import TablePeriods
 from saanphaen.workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader, unused_row
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note
-from saanphaen.workflows.imports.readers.sheets import Sheet
+from saanphaen.workflows.imports.readers.sheets import CellRef, Sheet
 from saanphaen.workflows.imports.readers.tables import SheetTable
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
 from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE

@@ -16,12 +16,11 @@ from saanphaen.workflows.data.imports.reader.statuses import Remark
 from saanphaen.workflows.data.imports.reader.subjects import subject_of_sheet
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
-    CellRef,
     ChoiceOrigin,
     InterpretationChoice,
     choice_key,
 )
-from saanphaen.workflows.imports.readers.sheets import Sheet
+from saanphaen.workflows.imports.readers.sheets import CellRef, Sheet
 from saanphaen.workflows.imports.readers.tables import SheetTable
 
 

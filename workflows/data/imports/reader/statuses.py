@@ -28,15 +28,11 @@ from saanphaen.workflows.data.imports.reader.measures import (
 from saanphaen.workflows.data.imports.reader.periods import split_period
 from saanphaen.workflows.imports.readers.figures import unused_row
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    ChoiceOrigin,
-    InterpretationChoice,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.tables import SheetTable
 from saanphaen.workflows.imports.readers.values.years import YEAR_PREFIX, split_years
 

@@ -12,10 +12,11 @@ from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.core.typed_values.numbers import SCALE_WORD
 from saanphaen.workflows.data.imports.reader.headings import CATEGORY_LABEL, ValueHeading
 from saanphaen.workflows.data.imports.reader.measures import is_percentage, is_unit, split_unit, unit_multiplier
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.pipeline.validation import NONE
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable
 
 MAX_NAME_LENGTH_IN_KEY: Final = 60

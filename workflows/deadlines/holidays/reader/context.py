@@ -18,14 +18,9 @@ from saanphaen.workflows.core.thai import MONTHS, canonical
 from saanphaen.workflows.core.typed_values.dates import month_number
 from saanphaen.workflows.deadlines.holidays.reader.lines import AreaOf
 from saanphaen.workflows.imports.readers.context import Title, titles_of
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    ChoiceOrigin,
-    InterpretationChoice,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
-from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetTable
 from saanphaen.workflows.imports.readers.values.as_of import AS_OF, ISSUED_ON
 from saanphaen.workflows.imports.readers.values.dates import read_date_cell

@@ -15,8 +15,7 @@ from saanphaen.workflows.core.typed_values.weekdays import WEEKDAY
 from saanphaen.workflows.deadlines.holidays.reader.context import is_title
 from saanphaen.workflows.deadlines.holidays.reader.lines import kind_named, read_date_spans
 from saanphaen.workflows.imports.readers.cells.ticks import are_marks
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
-from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, Sheet, SheetRow, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable, find_tables, plain_heading
 from saanphaen.workflows.imports.readers.values.holiday_dates import is_day_only, read_days, split_sentence, with_year
 from saanphaen.workflows.imports.readers.values.years import read_year_cell

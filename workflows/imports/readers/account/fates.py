@@ -9,10 +9,15 @@ from typing import Any, Final
 
 from saanphaen.workflows.core.numbers import format_trimmed
 from saanphaen.workflows.imports.readers.account.formulas import Formula, find_balance, find_formula
-from saanphaen.workflows.imports.readers.account.model import OTHER_BUDGET, UNEXPLAINED_COLUMN, AccountColumn, Fate
 from saanphaen.workflows.imports.readers.account.numbers import NumberColumn, NumberTable
 from saanphaen.workflows.imports.readers.account.rules import AccountRules
 from saanphaen.workflows.imports.readers.columns import IGNORE, NOT_READ
+from saanphaen.workflows.imports.readers.interpretation.account import (
+    OTHER_BUDGET,
+    UNEXPLAINED_COLUMN,
+    AccountColumn,
+    Fate,
+)
 from saanphaen.workflows.imports.readers.interpretation.choices import ChoiceOrigin
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, plain_heading

@@ -10,14 +10,10 @@ from typing import Final
 
 from saanphaen.workflows.imports.readers.account.numbers import NumberColumn, NumberTable
 from saanphaen.workflows.imports.readers.findings import RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    ChoiceOrigin,
-    InterpretationChoice,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion, RowRole
 from saanphaen.workflows.imports.readers.page_headers import heading_cells
+from saanphaen.workflows.imports.readers.sheets import CellRef
 
 _MIN_REPEATED_CELLS: Final = 2
 

@@ -11,8 +11,7 @@ from typing import Final
 from saanphaen.workflows.core.money import SATANG_PER_BAHT, to_baht
 from saanphaen.workflows.imports.readers.account.numbers import NumberColumn, NumberTable, number_in
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation, quote_figures
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
-from saanphaen.workflows.imports.readers.sheets import SheetRow
+from saanphaen.workflows.imports.readers.sheets import CellRef, SheetRow
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG
 

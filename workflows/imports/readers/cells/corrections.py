@@ -13,7 +13,6 @@ from typing import Final
 from saanphaen.workflows.imports.readers.cells.editing import with_values
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
-    CellRef,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
@@ -21,7 +20,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import (
     get_chosen_value,
     split_key,
 )
-from saanphaen.workflows.imports.readers.sheets import MAX_COLUMNS, OpenedFile, Sheet, column_to_letters
+from saanphaen.workflows.imports.readers.sheets import MAX_COLUMNS, CellRef, OpenedFile, Sheet, column_to_letters
 
 _ADDRESS: Final = re.compile(r"([A-Z]{1,3})([1-9][0-9]{0,6})")
 

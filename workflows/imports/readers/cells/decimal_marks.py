@@ -16,14 +16,9 @@ from typing import Final
 
 from saanphaen.workflows.core.typed_values.numbers import MONEY_UNIT, MULTIPLIER_WORD
 from saanphaen.workflows.imports.readers.formats.formatting import STATUS_MARK
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    ChoiceOrigin,
-    InterpretationChoice,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
-from saanphaen.workflows.imports.readers.sheets import Sheet, Value, column_to_letters, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, Sheet, Value, column_to_letters, format_cell_value
 
 POINT: Final = "point"
 COMMA: Final = "comma"

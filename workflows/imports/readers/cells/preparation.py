@@ -20,16 +20,12 @@ from saanphaen.workflows.imports.readers.cells.editing import Cell, values_at, w
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from saanphaen.workflows.imports.readers.formats.formatting import STATUS_MARK, SUPERSCRIPT_CONTEXT_LENGTH, is_exponent
 from saanphaen.workflows.imports.readers.formats.quoting import without_text_prefix
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    InterpretationChoice,
-    get_chosen_value,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, InterpretationChoice, get_chosen_value
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
 from saanphaen.workflows.imports.readers.merged_cells import find_covered_cells
 from saanphaen.workflows.imports.readers.sheets import (
+    CellRef,
     MarkKind,
     OpenedFile,
     Sheet,

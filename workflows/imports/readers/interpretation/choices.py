@@ -11,12 +11,14 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from saanphaen.workflows.imports.readers.sheets import column_to_letters
+from saanphaen.workflows.imports.readers.sheets import CellRef
 
 Choices = Mapping[str, str]
 """The values that a user has chosen, by key. Forms, command-line options and storage all use this format."""
 CONTINUED_ROW: Final = "continued"
 """The choice for a data row that belongs to the record above it."""
+SUBTOTAL_ANSWERS: Final = ("skip", "read")
+"""The choices for rows that may add up others: skip them as subtotals, or read them as items."""
 WHOLE_NAME_PREFIX: Final = "name:"
 """Begins a table's subject that replaces the name in its title. Any other subject completes that name."""
 
@@ -80,20 +82,6 @@ class ChoiceOrigin(StrEnum):
     CHECKED = "checked"  # It is the only option that agrees with the file's counts and totals.
     ASSUMED = "assumed"  # Nothing in the file states it.
     USER = "user"
-
-
-@dataclass(frozen=True, slots=True)
-class CellRef:
-    """A cell, a whole row (no column), or the name of a sheet (neither)."""
-
-    sheet: str | None
-    row: int | None = None  # from 1
-    column: int | None = None  # from 0
-
-    @property
-    def address(self) -> str:
-        """The address within the sheet, such as `C4`."""
-        return f"{'' if self.column is None else column_to_letters(self.column)}{self.row or ''}"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

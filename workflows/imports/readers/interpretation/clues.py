@@ -6,8 +6,8 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from typing import Final
 
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number
+from saanphaen.workflows.imports.readers.sheets import CellRef
 
 CLUES_DIFFER: Final = "clues_differ"
 """The reason of a question about conflicting clues, unless the reader has more specific wording."""

@@ -13,7 +13,6 @@ from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     CONTINUED_ROW,
     Aspect,
-    CellRef,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
@@ -31,6 +30,7 @@ from saanphaen.workflows.imports.readers.interpretation.model import (
     StatedDate,
     TableLayout,
 )
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.tables import SheetTable
 
 

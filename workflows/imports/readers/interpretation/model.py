@@ -8,10 +8,10 @@ from dataclasses import dataclass, field
 from decimal import Decimal
 from enum import IntEnum, StrEnum
 
-from saanphaen.workflows.imports.readers.account.model import AccountColumn
 from saanphaen.workflows.imports.readers.findings import ReaderFinding, RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
-from saanphaen.workflows.imports.readers.sheets import CellRange
+from saanphaen.workflows.imports.readers.interpretation.account import AccountColumn
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, InterpretationChoice
+from saanphaen.workflows.imports.readers.sheets import CellRange, CellRef
 
 
 class RowRole(StrEnum):

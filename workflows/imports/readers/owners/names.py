@@ -11,8 +11,7 @@ from itertools import islice
 from typing import Final, NamedTuple
 
 from saanphaen.workflows.imports.readers.budget_names import units_named_exactly
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
-from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetTable, plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 

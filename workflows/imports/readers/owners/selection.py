@@ -16,7 +16,7 @@ from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.imports.readers.budget_names import folded, unit_name, units_named, units_named_exactly
 from saanphaen.workflows.imports.readers.cells.ditto import is_ditto
 from saanphaen.workflows.imports.readers.findings import RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, choice_key, get_chosen_value
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, choice_key, get_chosen_value
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import OwnerGroup, OwnerMatch, RowRole
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
@@ -32,7 +32,7 @@ from saanphaen.workflows.imports.readers.owners.names import (
     owner_key,
 )
 from saanphaen.workflows.imports.readers.personal_numbers import mask_numbers
-from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetTable
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 

@@ -10,11 +10,10 @@ from typing import Final
 
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.findings import RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
 from saanphaen.workflows.imports.readers.non_data_rows import SUM_WORD
-from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetTable
 
 _NUMBER: Final = re.compile(r"\s*\(?(\d{1,6})((?:\.\d+)+)?[.)]?\s*")

@@ -12,11 +12,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
-from saanphaen.workflows.imports.readers.account.model import UNEXPLAINED_COLUMN
 from saanphaen.workflows.imports.readers.findings import AMOUNT_DOUBTS, Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.account import UNEXPLAINED_COLUMN
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
-    CellRef,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
@@ -24,6 +23,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import (
     get_chosen_value,
 )
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion, RowRole
+from saanphaen.workflows.imports.readers.sheets import CellRef
 
 ACCEPT: Final = "accept"
 READ_AS_EMPTY: Final = "empty"

@@ -9,9 +9,8 @@ from dataclasses import replace
 
 from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
-from saanphaen.workflows.imports.readers.sheets import column_to_letters
+from saanphaen.workflows.imports.readers.sheets import CellRef, column_to_letters
 from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 

@@ -21,15 +21,10 @@ from statistics import median_high
 from typing import Final
 
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    ChoiceOrigin,
-    InterpretationChoice,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole
 from saanphaen.workflows.imports.readers.non_data_rows import POSSIBLE_TOTAL, TOTAL_LABEL
-from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, Sheet, SheetRow, Value, format_cell_value
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, FieldOf, SheetTable, plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import read_number
 

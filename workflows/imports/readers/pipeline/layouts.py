@@ -16,7 +16,6 @@ from saanphaen.workflows.imports.readers.columns import IGNORE, ColumnFields, co
 from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
-    CellRef,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
@@ -33,6 +32,7 @@ from saanphaen.workflows.imports.readers.pipeline.found_tables import describe_t
 from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, NONE, parse_range, parse_rows
 from saanphaen.workflows.imports.readers.sheets import (
     CellRange,
+    CellRef,
     OpenedFile,
     Sheet,
     SheetRow,

@@ -17,9 +17,10 @@ from typing import Final
 
 from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole, TableLayout
 from saanphaen.workflows.imports.readers.sheets import (
+    CellRef,
     OpenedFile,
     SheetRow,
     ThreeDecimals,

@@ -14,7 +14,7 @@ from typing import Final
 
 from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation, quote_figures
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, TableLayout
 from saanphaen.workflows.imports.readers.non_data_rows import POSSIBLE_TOTAL, TOTAL_LABEL
@@ -23,7 +23,7 @@ from saanphaen.workflows.imports.readers.pipeline.flat_tables import (
     is_near_sum,
     running_sums,
 )
-from saanphaen.workflows.imports.readers.sheets import OpenedFile, SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, OpenedFile, SheetRow, format_cell_value
 from saanphaen.workflows.imports.readers.values.amounts import read_number
 
 _NAME_FIELDS: Final = ("number", "name", "activity", "project", "text")

@@ -15,18 +15,13 @@ from itertools import accumulate
 from typing import Final
 
 from saanphaen.workflows.imports.readers.findings import RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    InterpretationChoice,
-    get_chosen_value,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, InterpretationChoice, get_chosen_value
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
 from saanphaen.workflows.imports.readers.pipeline.counts import check_running_numbers, stated_count
 from saanphaen.workflows.imports.readers.pipeline.flat_tables import FLAT
-from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, Sheet, SheetRow, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetTable
 
 _NUMBER: Final = re.compile(r"\d{1,5}")

@@ -15,7 +15,6 @@ from typing import Final
 from saanphaen.workflows.core.numbers import format_trimmed
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
-    CellRef,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
@@ -29,6 +28,7 @@ from saanphaen.workflows.imports.readers.interpretation.model import (
     InterpretationQuestion,
     RowRole,
 )
+from saanphaen.workflows.imports.readers.sheets import CellRef
 
 _CHECKABLE_ASPECTS: Final = (
     Aspect.RECORD_START,

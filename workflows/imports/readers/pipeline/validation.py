@@ -14,6 +14,7 @@ from saanphaen.workflows.core.province_table import NATION, province_rows, regio
 from saanphaen.workflows.core.thai import canonical, tidy
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     CONTINUED_ROW,
+    SUBTOTAL_ANSWERS,
     Aspect,
     Choices,
     choice_key,
@@ -34,7 +35,7 @@ ALLOWED_VALUES: Final[Mapping[Aspect, Sequence[str]]] = {
     Aspect.LAYOUT: ("flat", "printed"),
     Aspect.ROW: (_OWN_RECORD, CONTINUED_ROW, *RowRole),
     Aspect.OTHER_TABLE: ("skip", "read"),
-    Aspect.SUBTOTALS: ("skip", "read"),
+    Aspect.SUBTOTALS: SUBTOTAL_ANSWERS,
     Aspect.RECORD_START: ("row", "number", "amount"),
     Aspect.MONEY_UNIT: tuple(MONEY_UNITS),
     Aspect.MONEY_COLUMNS: ("first", "last", "sum"),

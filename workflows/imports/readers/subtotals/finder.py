@@ -23,14 +23,13 @@ from typing import Final
 from saanphaen.workflows.core.money import SATANG_PER_BAHT
 from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import (
+    SUBTOTAL_ANSWERS,
     Aspect,
-    CellRef,
     ChoiceOrigin,
     InterpretationChoice,
 )
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
-from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
-from saanphaen.workflows.imports.readers.sheets import join_truncated
+from saanphaen.workflows.imports.readers.sheets import CellRef, join_truncated
 from saanphaen.workflows.imports.readers.subtotals import evidence
 from saanphaen.workflows.imports.readers.subtotals.matching import collapse, has_match, is_sum
 from saanphaen.workflows.imports.readers.subtotals.model import AmountRow, Divider, SubtotalNode
@@ -420,7 +419,7 @@ def ask_about_subtotals(
         value="skip" if propose_subtotal else "read",
         origin=ChoiceOrigin.ASSUMED,
         source=CellRef(sheet, ordered[0]),
-        options=ALLOWED_VALUES[Aspect.SUBTOTALS],
+        options=SUBTOTAL_ANSWERS,
     )
     return interpreter.ask(proposal, reason, text=join_truncated([str(row) for row in ordered])).value == "skip"
 

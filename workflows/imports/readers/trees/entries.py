@@ -7,9 +7,10 @@ from typing import Final
 
 from saanphaen.workflows.core.thai import shortened
 from saanphaen.workflows.imports.readers.findings import ReaderFinding, RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion, RowRole
+from saanphaen.workflows.imports.readers.sheets import CellRef
 
 _MAX_QUESTIONS: Final = 20
 

@@ -14,17 +14,12 @@ from typing import Final
 
 from saanphaen.workflows.imports.readers.cells.ditto import Dittos
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    InterpretationChoice,
-    get_chosen_value,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, InterpretationChoice, get_chosen_value
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL_WORD, is_note, is_signature
 from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally
-from saanphaen.workflows.imports.readers.sheets import FORMULA_ERRORS, SheetRow
+from saanphaen.workflows.imports.readers.sheets import FORMULA_ERRORS, CellRef, SheetRow
 from saanphaen.workflows.imports.readers.tables import SheetTable
 from saanphaen.workflows.imports.readers.trees.codes import TrailingZeroRestorer, normalize_code, number_of, split_code
 from saanphaen.workflows.imports.readers.trees.entries import GoalEntry, TreeReport

@@ -13,9 +13,9 @@ from itertools import pairwise
 from typing import Final
 
 from saanphaen.workflows.core.typed_values.dates import common_era, read_date
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
-from saanphaen.workflows.imports.readers.sheets import SheetRow, Value, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, SheetRow, Value, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetTable
 from saanphaen.workflows.imports.readers.values.date_order import DatePattern
 from saanphaen.workflows.imports.readers.values.dates import read_date_cell

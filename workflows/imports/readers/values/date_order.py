@@ -19,14 +19,9 @@ from typing import Final
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.core.typed_values.dates import is_buddhist, read_date
 from saanphaen.workflows.core.typed_values.weekdays import weekday_in
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    ChoiceOrigin,
-    InterpretationChoice,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
-from saanphaen.workflows.imports.readers.sheets import column_to_letters, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, column_to_letters, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetTable
 
 _NUMERIC: Final = re.compile(r"(?<![\d/.:])(?<!\d{4}-(?=\d\d?-))(\d\d?) ?([-/. ]) ?(\d\d?) ?\2 ?(\d{4}|\d\d)(?![\d:])")

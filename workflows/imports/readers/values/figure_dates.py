@@ -11,9 +11,9 @@ from saanphaen.workflows.core.fiscal_years import FIRST_FISCAL_MONTH
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.core.typed_values.dates import MONTH_NAME, PartialDate, read_date, read_month_or_year
 from saanphaen.workflows.core.typed_values.weekdays import WEEKDAY
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.clues import quotable
 from saanphaen.workflows.imports.readers.interpretation.model import StatedDate
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.values.as_of import AS_OF, ISSUED_ON
 from saanphaen.workflows.imports.readers.values.dates import read_date_cell
 

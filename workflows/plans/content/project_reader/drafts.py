@@ -14,9 +14,9 @@ from typing import Final
 from saanphaen.workflows.core.money import format_whole_baht, to_baht
 from saanphaen.workflows.imports.readers.figures import PLACE
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation, quote_figures
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.model import Check
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup, thai_area_name
 from saanphaen.workflows.imports.readers.values.outliers import find_outliers
 from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations

@@ -12,9 +12,9 @@ from typing import Final
 
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.figures import OF_DISTRICT, YEAR
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.non_data_rows import CARRIED_FORWARD, names_part
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.tables import SheetTable
 from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, read_number
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup

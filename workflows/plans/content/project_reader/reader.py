@@ -26,7 +26,6 @@ from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
-    CellRef,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
@@ -43,7 +42,7 @@ from saanphaen.workflows.imports.readers.pipeline.repeated_sheets import (
     without_sheets,
 )
 from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
-from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, OpenedFile, Sheet, SheetRow, format_cell_value
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, named_scale, read_number
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup, thai_area_name

@@ -12,9 +12,10 @@ from itertools import pairwise
 from typing import Final
 
 from saanphaen.workflows.imports.readers.figures import OF_DISTRICT, PLACE, YEAR
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
 from saanphaen.workflows.imports.readers.pipeline.flat_tables import are_mostly_sums
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.plans.content.project_reader import headings
 from saanphaen.workflows.plans.content.project_reader.row_kinds import ACTIVITY_PREFIX, PROJECT_PREFIX, ClassifiedRow
 from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses

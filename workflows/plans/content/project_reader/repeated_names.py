@@ -11,8 +11,9 @@ from typing import Final
 
 from saanphaen.workflows.core.thai import comparison_key
 from saanphaen.workflows.imports.readers.figures import OF_PROVINCE
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.plans.content.project_reader import headings
 from saanphaen.workflows.plans.content.project_reader.row_kinds import ClassifiedRow
 from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses

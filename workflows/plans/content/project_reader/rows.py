@@ -26,7 +26,7 @@ from saanphaen.workflows.imports.readers.figures import (
     unused_row,
 )
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation, quote_figures
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
@@ -35,7 +35,7 @@ from saanphaen.workflows.imports.readers.owners.names import OwnerName, column_o
 from saanphaen.workflows.imports.readers.owners.places import provinces_of_places
 from saanphaen.workflows.imports.readers.owners.selection import OwnedRow, OwnerSelection
 from saanphaen.workflows.imports.readers.pipeline.counts import check_running_numbers
-from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, column_to_letters, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, Sheet, SheetRow, column_to_letters, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetTable, plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, named_scale
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup

@@ -13,9 +13,10 @@ from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.money import SATANG_PER_BAHT
 from saanphaen.workflows.imports.readers.context import titles_of
 from saanphaen.workflows.imports.readers.figures import YEAR
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue
 from saanphaen.workflows.imports.readers.pipeline.validation import NONE
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 from saanphaen.workflows.imports.readers.values.years import read_year_cell, short_year_of_sheet, split_years

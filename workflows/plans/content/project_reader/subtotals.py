@@ -15,9 +15,8 @@ from typing import Final
 from saanphaen.workflows.core.money import to_baht
 from saanphaen.workflows.imports.readers.figures import OF_DISTRICT, OF_TAMBON, PLACE, unused_row
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
-from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, format_cell_value
 from saanphaen.workflows.imports.readers.subtotals.finder import may_have_subtotals
 from saanphaen.workflows.imports.readers.subtotals.model import AmountRow, Divider, SubtotalNode
 from saanphaen.workflows.imports.readers.subtotals.wording import Rank, rank_of

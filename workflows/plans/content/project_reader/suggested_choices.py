@@ -19,7 +19,6 @@ from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     CONTINUED_ROW,
     Aspect,
-    CellRef,
     ChoiceOrigin,
     InterpretationChoice,
     choice_key,
@@ -29,7 +28,7 @@ from saanphaen.workflows.imports.readers.interpretation.clues import CLUES_DIFFE
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion, RowRole
 from saanphaen.workflows.imports.readers.pipeline.layouts import refine_columns
-from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.sheets import CellRef, format_cell_value
 from saanphaen.workflows.imports.readers.subtotals.finder import ask_about_subtotals, find_subtotals
 from saanphaen.workflows.imports.readers.subtotals.model import AmountRow, Divider, SubtotalNode
 from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable

@@ -11,8 +11,8 @@ from math import isqrt
 from saanphaen.workflows.core.money import SATANG_PER_BAHT
 from saanphaen.workflows.imports.readers.figures import YEAR
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.plans.content.project_reader.budgets import RowMoney, contribution_to_totals
 from saanphaen.workflows.plans.content.project_reader.stated_totals import StatedFigures
 

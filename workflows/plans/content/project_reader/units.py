@@ -19,11 +19,11 @@ from typing import Final
 from saanphaen.workflows.core.money import SATANG_PER_BAHT
 from saanphaen.workflows.core.numbers import format_trimmed
 from saanphaen.workflows.imports.readers.figures import RowCells
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import CheckKind, InterpretationOutcome
-from saanphaen.workflows.imports.readers.sheets import column_to_letters
+from saanphaen.workflows.imports.readers.sheets import CellRef, column_to_letters
 from saanphaen.workflows.imports.readers.tables import SheetColumn
 from saanphaen.workflows.imports.readers.values.amounts import (
     MIN_PROJECT_SATANG,

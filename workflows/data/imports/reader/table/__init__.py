@@ -1,1 +1,1 @@
-"""Decides the area and the period of a whole statistical table, and asks when its clues disagree."""
+"""Reads a statistical table as a whole: its repeated headers, and its area and period, whose clues may disagree."""

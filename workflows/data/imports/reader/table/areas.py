@@ -23,13 +23,10 @@ from saanphaen.workflows.data.imports.reader.series import ValueRow
 from saanphaen.workflows.data.imports.reader.sheet_context import SheetContext, header_row, title_cell
 from saanphaen.workflows.data.imports.reader.table.default_area import UNSTATED_AREA, assign_area, lacks_area
 from saanphaen.workflows.imports.readers.figures import OF_PROVINCE, OF_TAMBON
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    ChoiceOrigin,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.tables import SheetTable
 from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON, AreaLookup, thai_area_name
 from saanphaen.workflows.imports.readers.values.office_headings import is_office

@@ -22,12 +22,8 @@ from saanphaen.workflows.data.imports.reader.locations import (
 )
 from saanphaen.workflows.data.imports.reader.measures import unit_multiplier
 from saanphaen.workflows.data.imports.reader.series import ValueRow
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    ChoiceOrigin,
-    InterpretationChoice,
-)
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
+from saanphaen.workflows.imports.readers.sheets import CellRef
 
 UNSTATED_AREA: Final = Location(place="?")
 """The area of values until the whole file has been read, if their table names none."""

@@ -13,15 +13,12 @@ from saanphaen.workflows.data.imports.reader.layout import Layout
 from saanphaen.workflows.data.imports.reader.measures import FORECAST, Title
 from saanphaen.workflows.data.imports.reader.periods import ParsedPeriod, combine_periods, split_period
 from saanphaen.workflows.data.imports.reader.sheet_context import SheetContext, header_row, title_cell
-from saanphaen.workflows.data.imports.reader.table.title_periods import PeriodClue
-from saanphaen.workflows.imports.readers.interpretation.choices import (
-    Aspect,
-    CellRef,
-    ChoiceOrigin,
-)
+from saanphaen.workflows.data.imports.reader.title_periods import PeriodClue
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
 from saanphaen.workflows.imports.readers.non_data_rows import is_note
+from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.tables import SheetTable
 from saanphaen.workflows.imports.readers.values.years import MAX_YEARS_APART, short_year_of_sheet, split_years
 
