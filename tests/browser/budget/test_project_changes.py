@@ -5,6 +5,7 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
 from tests.acceptance.story import A_PDF
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.project_changes import ChangeOffice
@@ -46,6 +47,11 @@ def test_a_saving_funds_the_first_y2_project(desk, sqlite_url, tmp_path):
         desk.fill("[name='v:comment']", "วงเงินเหมาะสม")
         assert flaws(desk) == []
         submit_task(desk, desk.locator("button[value=approve]"))
+        desk.set_viewport_size({"width": 360, "height": 740})
+        desk.goto(f"{address}/tasks/{office.task_of(office.rows(ProjectChange)[0]).id}")
+        button = desk.locator("[data-main-action]").bounding_box()
+        assert button["y"] + button["height"] <= desk.locator(".rail").bounding_box()["y"]
+        desk.set_viewport_size({"width": 1280, "height": 800})
         desk.goto(url)
         assert flaws(desk) == []
         press(desk)

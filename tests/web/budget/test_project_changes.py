@@ -119,6 +119,19 @@ def test_the_form_dates_the_spending_or_says_that_there_is_none(office):
     assert "ข้อมูลเบิกจ่าย ณ วันที่" in planner.get(form_url(office)).text
 
 
+def test_a_deciding_body_sees_the_first_page_of_the_request(office):
+    change, secretary = office.send(CUT), office.browser("secretary")
+    office.approve(change, until=ProjectChangeStep.COMMITTEE)
+
+    page = secretary.get(f"/tasks/{office.task_of(change).id}")
+
+    (url,) = texts_at_xpath(page, "//*[@data-first-page]/img/@src")
+    assert url == f"/project-changes/{change.id}/report?picture=1"
+    assert secretary.get(url).data.startswith(b"\x89PNG")
+    assert texts_at_xpath(page, "//*[@data-change-reason]/*") == ["เหตุผล", "ราคากลางลดลง"]
+    assert not texts_at_xpath(page, "//*[@data-facts]/li[not(*[@class='fact-label'])]")
+
+
 def test_both_confirmations_show_the_amount(office):
     change = office.send(CUT)
     office.approve(change, until=ProjectChangeStep.COMMITTEE)

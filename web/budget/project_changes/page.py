@@ -149,12 +149,14 @@ def _change_panel(read: Reading, task: Task) -> Contribution | None:
     year = read.session.get_one(BudgetYear, change.year_id)
     page = ChangePage(read, change, year, budget_access_of(read, current_user.actor))
     is_open = task.ended_at is None
+    step = change_step_of_task(read, task)
     context = {
         "page": page,
         "paper": page.paper_route(task) if is_open else None,
         "is_open": is_open,
+        "decides": step in {ProjectChangeStep.OPINION, *BODIES},
         # A committee can still reject a request that it cannot approve.
-        "only_approves": change_step_of_task(read, task) in {ProjectChangeStep.OPINION, ProjectChangeStep.TRANSFER},
+        "only_approves": step in {ProjectChangeStep.OPINION, ProjectChangeStep.TRANSFER},
         "revises": is_open and CHANGE.action_of(read, task) == REVISE,
     }
     return Contribution("project_changes/slots/change.html", context)

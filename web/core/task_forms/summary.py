@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from flask_babel import gettext as _
+
 from saanphaen.web.core.task_forms.binding import TaskForm
 from saanphaen.web.core.task_forms.bound_form import BoundForm, Control
 from saanphaen.web.core.task_forms.descriptions import describe_with_unit
@@ -92,8 +94,11 @@ def _summary_line(control: Control, checked: Control) -> SummaryLine:
         rows = [row for row in control.children if _describe_row(row)]
         texts = [_describe_row(row) for row in rows]
         headline = _name_of_row(rows[0]) if rows else ""
+    elif text := _describe_cell(control):
+        texts = [text]
     else:
-        texts = [text] if (text := _describe_cell(control)) else []
+        # An unticked box is an answer, unless it must be ticked.
+        texts = [_("No")] if field.type is FieldType.CHECKBOX and field.has_value and not control.needed else []
     return SummaryLine(
         control,
         label=field.hint if field.widget else field.label or field.key,

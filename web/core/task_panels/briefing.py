@@ -25,6 +25,7 @@ class Fact:
     url: str = ""
     code: str = ""
     label: str = ""  # It precedes the text in the summary beside a document.
+    needs_label: bool = False  # The text is unclear without its label, so every page shows that.
 
     @property
     def has_answers(self) -> bool:

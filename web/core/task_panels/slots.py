@@ -123,8 +123,19 @@ class Slots:
             return bool(self.request_view.is_returned_to(task_id))
         return any(concern.code == "returned" for concern in self.concerns)
 
-    def fact(self, code: str, url: str = "", *, label: str = "", essential: bool = False, caller: Body) -> str:
+    def fact(
+        self,
+        code: str,
+        url: str = "",
+        *,
+        label: str = "",
+        needs_label: bool = False,
+        essential: bool = False,
+        caller: Body,
+    ) -> str:
         """Add a line that the person must know. Of several facts with one code, the first is kept.
+
+        The `label` shows beside a document. With `needs_label`, it also starts the line on every other page.
 
         If the list above the form is full, an `essential` fact takes the place of its last line, or of the last
         answers of an earlier step if it shows several.
@@ -134,7 +145,7 @@ class Slots:
                 answers = [index for index, fact in enumerate(self.facts) if fact.has_answers]
                 self.more_facts.insert(0, self.facts.pop(answers[-1] if len(answers) > 1 else -1))
             target = self.facts if len(self.facts) < MAX_FACTS else self.more_facts
-            target.append(Fact(caller().strip(), url, code, label))
+            target.append(Fact(caller().strip(), url, code, label, needs_label))
         return ""
 
     def concern(self, severity: str, code: str, url: str = "", *, first: bool = False, caller: Body) -> str:

@@ -72,7 +72,7 @@ def test_the_approver_reads_what_changed_and_decides_on_the_page(product):
     url = f"/requests/{request_id}"
     returned = browser(product, PLANNER).get(url)
     assert (state(returned)[0], "แพงไป" in state(returned)[1], answers(returned)) == ("returned", True, [])
-    assert texts(returned, "//*[@data-answer-summary]/dl/div/dd[1]") == ["เครื่องพิมพ์", "64,000"]
+    assert texts(returned, "//*[@data-answer-summary]/dl/div/dd[1]") == ["เครื่องพิมพ์", "64,000", "ไม่ใช่"]
     assert "ไม่นับแล้ว" in texts(returned, "//*[@data-request-trail]/ol/li")[1]
     complete(product, request_id, "ask", item="เครื่องพิมพ์", amount=58_000)
     complete(product, request_id, "head", "approve")

@@ -64,6 +64,7 @@ def test_the_summary_has_the_reason_and_submits_the_same_answers_again(trip):
     assert "Too dear" in page.xpath("string(//*[@data-returned])")
     assert len(form.xpath(".//button[not(@hidden)] | .//input[@type!='hidden'] | .//textarea | .//select")) == 1
     assert shown(trip) == {
+        "abroad": "ไม่ใช่",
         "comment": "Inspect the weir",
         "hotel": "Wiang",
         "travellers": "Anong และอีก 1 รายการ Anong Bun",
@@ -80,7 +81,12 @@ def test_each_change_keeps_the_other_answers(trip):
     change_form(trip, "travellers").send({"v:travellers:row": ["s1"], "v:travellers:s1:name": "Bun\r\nMee"})
     change_form(trip, "quotation").send({"v:quotation:file": (io.BytesIO(PDF + b" "), "cheaper.pdf")})
 
-    assert shown(trip) == {"comment": "Inspect the weir", "travellers": "Bun Mee", "quotation": "cheaper.pdf"}
+    assert shown(trip) == {
+        "abroad": "ไม่ใช่",
+        "comment": "Inspect the weir",
+        "travellers": "Bun Mee",
+        "quotation": "cheaper.pdf",
+    }
     summary_form(trip).send()
     assert (trip.variables["hotel"], trip.variables["travellers"]) == (None, [{"name": "Bun Mee"}])
     assert "cheaper.pdf" in trip.page()
