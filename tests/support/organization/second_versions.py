@@ -47,7 +47,9 @@ class Importer:
     def apply(self, staff, answers=None):
         """Import a list, giving each open question its first answer. Return the result and all answers."""
         answers = dict(answers or {})
-        while asked := [one for one in self.preview(staff, answers).questions if not one.answer and one.lines]:
+        while asked := [
+            question for question in self.preview(staff, answers).questions if not question.answer and question.lines
+        ]:
             answers |= {question.key: question.options[0] for question in asked}
         choice = StaffImportChoices(answers)
         arguments = {"may_staff": bool, "reason": "list", "actor": self.actor, "now": self.now}
@@ -55,4 +57,7 @@ class Importer:
 
 
 def added_unasked(proposal):
-    return [*(listed.name for listed in proposal.people if not listed.person), *(one.name for one in proposal.offices)]
+    return [
+        *(listed.name for listed in proposal.people if not listed.person),
+        *(office.name for office in proposal.offices),
+    ]

@@ -237,7 +237,10 @@ def test_wrong_totals_of_contracts_are_one_question():
 
     (question,) = read(read_progress, *rows(460_000, 99_000)).interpretation.questions
 
-    assert [(one.cell.address, one.difference) for one in question.findings] == [("C4", 10_000_00), ("C7", 9_000_00)]
+    assert [(finding.cell.address, finding.difference) for finding in question.findings] == [
+        ("C4", 10_000_00),
+        ("C7", 9_000_00),
+    ]
     assert asked(read(read_progress, *rows(460_000, 99_000), **{question.choice.key: "accept"})) == []
     assert asked(read(read_progress, *rows(460_000, 99_000), **{"cell:C2": "310000", "cell:C5": "79000"})) == []
     assert asked(read(read_progress, *rows(450_000, 90_000))) == []

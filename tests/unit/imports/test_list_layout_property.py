@@ -172,6 +172,7 @@ def test_every_flat_export_is_read_literally(kind, fields):
         assert list(map(fields, found.lines)) == [(name, 100 * (baht or 0)) for name, baht in records], seed
         assert [choice.value for choice in found.interpretation.choices if choice.aspect == "layout"] == ["flat"], seed
         # The names of the rows repeat, and some begin like a total.
-        assert {one.reason for one in found.interpretation.questions} <= {"doubt_possible_total", "doubt_duplicate"}, (
-            seed
-        )
+        assert {question.reason for question in found.interpretation.questions} <= {
+            "doubt_possible_total",
+            "doubt_duplicate",
+        }, seed

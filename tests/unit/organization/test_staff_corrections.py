@@ -71,7 +71,7 @@ def test_another_first_day_applies_unless_somebody_has_corrected_it(start):
     line = staff_line(WITTHAYA.name, start=start)
     corrected = replace(WITTHAYA, corrected=frozenset({"valid_from"}))
 
-    found, kept = (proposed(line, known=register([one], [known_term(1, "p1")])) for one in (WITTHAYA, corrected))
+    found, kept = (proposed(line, known=register([person], [known_term(1, "p1")])) for person in (WITTHAYA, corrected))
 
     assert (day_of(found.terms[0].start_correction.start), found.questions) == (start, [])
     assert (states(kept), kept.questions[0].conflict) == (["known"], "corrected")
@@ -82,7 +82,9 @@ def test_a_first_day_after_recorded_work_waits_for_an_answer():
     line = staff_line(WITTHAYA.name, start=LATER)
 
     question = open_question_of(proposed(line, known=known), QuestionKind.START)
-    results = [states(proposed(line, known=known, answers={question.key: one})) for one in ("", *question.options)]
+    results = [
+        states(proposed(line, known=known, answers={question.key: answer})) for answer in ("", *question.options)
+    ]
 
     assert (question.conflict, question.conflict_day) == ("worked", NOW.date())
     assert results == [["back"], ["known"], ["changed"]]

@@ -100,8 +100,11 @@ def written(found, known):
         **{one.known.id: one.end for one in found.terms if one.known and AppointmentChangeKind.ENDS in one.changes},
         **found.ended,
     }
-    starts = {moved.appointment.id: moved.start for one in found.terms if (moved := one.start_correction)}
-    held = [(one.position, one.person, starts.get(one.id, one.start), ends.get(one.id, one.end)) for one in known.terms]
+    starts = {moved.appointment.id: moved.start for term in found.terms if (moved := term.start_correction)}
+    held = [
+        (term.position, term.person, starts.get(term.id, term.start), ends.get(term.id, term.end))
+        for term in known.terms
+    ]
     return held + [
         (term.position, term.who.person.id if term.who.person else term.who, start, term.end)
         for term in found.terms

@@ -159,7 +159,9 @@ CHAPTERS = (bold("1. ที่มา"), p(TEXT), bold("2. เป้าหมา�
 )
 def test_a_last_line_that_looks_like_the_chapters_is_proposed_as_one(ending, level):
     text = read_text(document(*CHAPTERS, *ending))
-    position, line = next(one for one in enumerate(text.passages, 1) if one[1].text.startswith("ข้อเสนอแนะ"))
+    position, line = next(
+        numbered for numbered in enumerate(text.passages, 1) if numbered[1].text.startswith("ข้อเสนอแนะ")
+    )
 
     assert line.level == level
     assert any(position in question.positions for question in text.questions)

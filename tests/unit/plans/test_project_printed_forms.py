@@ -16,8 +16,16 @@ def cells(rows):
 
 def read(*rows):
     found = read_projects(csv_text(*cells(rows)).encode(), province="TH-52")
-    assert {one.reason for one in found.interpretation.questions} <= {"doubt_duplicate"}  # `projects` repeats one name.
-    assert {one.code for one in found.findings} <= {"joined", "duplicate", "question", "assumed", "column_unused"}
+    assert {question.reason for question in found.interpretation.questions} <= {
+        "doubt_duplicate"
+    }  # `projects` repeats one name.
+    assert {finding.code for finding in found.findings} <= {
+        "joined",
+        "duplicate",
+        "question",
+        "assumed",
+        "column_unused",
+    }
     return found.lines
 
 

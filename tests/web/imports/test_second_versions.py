@@ -105,7 +105,9 @@ def test_any_new_row_can_be_paired_with_any_missing_project(drafting, planner, i
     import_file(workbook(HEADS, POND))
     shown = preview(planner, "import", workbook(HEADS, PIPE, CORRECTED))
     assert not find_elements(shown, "//*[@data-pair]")
-    choices = {one.name: one.value_options[-1] for one in find_elements(shown, "//*[@data-pair-by-hand]//select")}
+    choices = {
+        select.name: select.value_options[-1] for select in find_elements(shown, "//*[@data-pair-by-hand]//select")
+    }
 
     send(planner, send(planner, shown, "answer", **choices), "all")
 
@@ -154,7 +156,9 @@ def test_a_corrected_heading_and_a_conflict_are_decided_in_the_preview(drafting,
 def test_any_new_heading_can_be_paired_with_any_missing_chapter(drafting, planner, import_file):
     import_file(chapters())
     shown = preview(planner, "import/text", document(p("ข้อมูล", style=1), p("อาชีพ", style=2), p("ค้าขาย")))
-    choices = {one.name: one.value_options[-1] for one in find_elements(shown, "//*[@data-pair-by-hand]//select")}
+    choices = {
+        select.name: select.value_options[-1] for select in find_elements(shown, "//*[@data-pair-by-hand]//select")
+    }
 
     send(planner, send(planner, shown, "show", **choices))
 

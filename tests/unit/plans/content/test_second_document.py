@@ -24,7 +24,7 @@ INPUTS = Path(__file__).parents[3] / "fixtures" / "interface" / "inputs"
 
 def text(top="ข้อมูลจังหวัด", economy="เศรษฐกิจ", rain=RAIN):
     sections = {"ภูมิอากาศ": ("ร้อนชื้น", rain), economy: ("รายได้ส่วนใหญ่มาจากการเกษตรและการท่องเที่ยว",), "สังคม": ("สงบ",)}
-    body = (one for heading, lines in sections.items() for one in (p(heading, style=2), *map(p, lines)))
+    body = (paragraph for heading, lines in sections.items() for paragraph in (p(heading, style=2), *map(p, lines)))
     return read_text(document(p(top, style=1), *body, p("ภาคผนวก", style=1), p("รายชื่อ")))
 
 
@@ -36,7 +36,7 @@ def edited(content, old, new):
     """Return the content after somebody has retyped a paragraph in the editor."""
 
     def retyped(section):
-        blocks = (replace(one, runs=(Run(text=new),)) if text_of(one) == old else one for one in section.blocks)
+        blocks = (replace(block, runs=(Run(text=new),)) if text_of(block) == old else block for block in section.blocks)
         return replace(section, blocks=tuple(blocks))
 
     return Content(FRAME, [replace(item, body=retyped(item.body)) for item in content.items.values()])

@@ -88,7 +88,9 @@ def apply_activity_rows(
         activities.append(replace(item, body=body))
     kept_uids = {item.uid for item in activities}
     for item in (item for item in existing if item.uid not in kept_uids):
-        money = tuple(one for one in item.body.money if one.stage is not Stage.ASKED or one.year not in years)
+        money = tuple(
+            amount for amount in item.body.money if amount.stage is not Stage.ASKED or amount.year not in years
+        )
         if money:
             activities.append(replace(item, body=replace(item.body, money=money)))
         else:
