@@ -62,6 +62,11 @@ ALLOWED = {
     ("web/cli/serve/processes.py", "runs code"): "memory for a filter of the kernel on its listening socket",
     ("web/core/runtime/html_attributes.py", "raw markup"): "attributes of components: every name and value is escaped",
     ("web/core/help/guide.py", "raw markup"): "the shipped Markdown pages, rendered with raw HTML turned off",
+    (
+        "web/simulation/demo/email_bodies.py",
+        "raw markup",
+    ): "the demo's mailbox: only listed elements remain, and every text and value goes through escape or Markup.format",
+    ("web/simulation/demo/mailbox.py", "raw markup"): "hands on the body that email_bodies.py has rebuilt; makes none",
     ("web/core/search/excerpts.py", "raw markup"): "every piece goes through Markup.format or join, which escape",
     ("web/core/search/pages.py", "raw markup"): "only strips the tags of the shipped help pages",
     ("web/frontend/src/app/search-dialog.js", "raw markup"): "results made by a template, which has escaped them",
