@@ -27,9 +27,10 @@ function writeHashed(name, content) {
 
 // The rules of Bootstrap's components that no page uses.
 const UNUSED_COMPONENTS = [
-  "accordion", "breadcrumb", "btn-close", "btn-group", "btn-outline", "carousel", "form-floating", "form-range",
-  "icon-link", "link-underline", "list-group", "modal", "navbar", "offcanvas", "popover", "spinner", "text-bg",
-  "toast", "tooltip",
+  "accordion", "breadcrumb", "btn-close", "btn-group", "btn-outline", "carousel", "dropdown", "dropend", "dropstart",
+  "dropup", "form-floating", "form-range", "icon-link", "link-offset", "link-opacity", "link-underline", "list-group",
+  "modal", "nav-pills", "nav-tabs", "nav-underline", "navbar", "offcanvas", "page-item", "page-link", "popover",
+  "spinner", "text-bg", "toast", "tooltip",
 ];
 // For example, `.modal-body { padding: 1rem; }` at the start of a line.
 const UNUSED_RULES = new RegExp(String.raw`^\.(?:${UNUSED_COMPONENTS.join("|")})\b[^{}]*\{[^{}]*\}`, "gm");
