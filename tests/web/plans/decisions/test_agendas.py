@@ -120,7 +120,8 @@ def test_board_and_list_say_what_was_postponed_or_returned_until_it_goes_on(bodi
     board, listed = clerks.read(NESDC, f"/cycles/{bodies.cycle}"), clerks.read(NESDC, "/plans")
 
     said = ["เลื่อนการพิจารณา", "ส่งกลับแก้ไข"]
-    assert board.xpath("//table//*[contains(@class, 'board-now')]/text()") == said
+    status_cells = "//tr[.//@data-row-link]/td[@class='stage-board-status']"
+    assert [cell.text.strip() for cell in board.xpath(status_cells)] == said
     assert [one.text_content().strip() for one in listed.xpath("//*[@class='plan-chips']/*[1]")] == said
     assert board.xpath("//*[@data-set-back]/span/text()") == [
         "รอ: หน่วยงานแก้ไขแผนที่ส่งกลับแก้ไข (1 แผน) · ลำปาง",
@@ -128,7 +129,7 @@ def test_board_and_list_say_what_was_postponed_or_returned_until_it_goes_on(bodi
     ]
     decide(bodies, "regional_review", "TH-50", "agree")
     board = clerks.read(NESDC, f"/cycles/{bodies.cycle}")
-    assert board.xpath("//table//*[contains(@class, 'board-now')]/text()") == ["รอ: ก.น.บ. พิจารณา", "ส่งกลับแก้ไข"]
+    assert board.xpath(f"{status_cells}/@title") == ["รอ: ก.น.บ. พิจารณา", "ส่งกลับแก้ไข"]
 
 
 def test_the_last_meeting_is_proposed_and_all_decisions_are_listed(bodies: ReviewStory) -> None:
