@@ -185,7 +185,9 @@ def test_a_command_reuses_the_mapped_columns_but_needs_their_year(product, sqlit
 
     run = Command(sqlite_url, tmp_path)
     assert run(*case.command, str(file)).exit_code != 0
-    assert run(*case.command, str(file), "--column", "C=2572").exit_code == 0
+    with_year = (*case.command, str(file), "--column", "C=2572")
+    (keep_earlier_year,) = set(re.findall(r"doubt:unlisted_year/\w+=keep", run(*with_year).stderr))
+    assert run(*with_year, "--choose", keep_earlier_year).exit_code == 0
     assert content_of(product).money(uid_of(product, "ซ่อมถนน")) == {2029: 80_000_000}
 
 
