@@ -89,13 +89,14 @@ def test_projects_come_with_satang_for_machines_and_baht_for_people(tmp_path: Pa
     file.write_text(csv_text(PROJECT_HEADS, (*PROJECTS[0][:7], "2,499,999.50")), "utf-8")
 
     found = json.loads(run_read_command(file, "--json", kind="projects").stdout)
-    (row,), (finding, assumed) = found["rows"], found["findings"]
+    (row,), (finding, assumed, question) = found["rows"], found["findings"]
     told = run_read_command(file, "--language", "th", kind="projects").stdout
 
     assert (row["area"], row["money"], row["total"]) == ("520902", {"2028": 250000000, "2029": None}, 249999950)
     assert (finding["code"], finding["at"], finding["difference"]) == ("sum_mismatch", {"sheet": None, "row": 2}, -50)
     assert json.loads(run_read_command(file, "--json", kind="projects", province="NU1").stdout)["rows"] == [row]
     assert (assumed["code"], assumed["text"]) == ("assumed", "baht")
+    assert question["kind"] == "doubt_sum_mismatch"
     assert "2,499,999.50" in told
     assert "แถวที่ 2: ยอดรวมต่างจากผลรวมรายปี -0.50 บาท (ยอดรวมที่ระบุ " in told
     assert "ไม่พบข้อมูลตัวชี้วัดใน “projects.csv”" in run_read_command(file, "--language", "th", kind="indicators").stderr
