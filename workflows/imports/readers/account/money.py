@@ -124,7 +124,7 @@ def _row_amounts(columns: Sequence[NumberColumn]) -> list[int]:
 def _stated_satang(row: SheetRow, column: NumberColumn, row_count: int) -> int:
     """Return the money in a cell outside the imported rows, or 0. A small whole number counts projects instead."""
     number = number_in(row.cell(column.header.at), column.scale) or 0.0
-    is_count = number.is_integer() and 0 < number <= max(row_count, MIN_PROJECT_SATANG / SATANG_PER_BAHT / column.scale)
+    is_count = number.is_integer() and 0 < number <= max(row_count, float(to_baht(MIN_PROJECT_SATANG)) / column.scale)
     return 0 if is_count else round(number * column.scale * SATANG_PER_BAHT)
 
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from itertools import pairwise, zip_longest
 from typing import Final
 
-from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.core.money import to_baht
 from saanphaen.workflows.core.thai import shortened
 from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
@@ -161,7 +161,7 @@ def number_in(value: Value, scale: int) -> float | None:
     if (number := read_number(value)) is not None:
         return float(number)
     satang = read_amount(value, scale)
-    return None if satang is None else satang / SATANG_PER_BAHT / scale
+    return None if satang is None else float(to_baht(satang)) / scale
 
 
 def _number_columns(
