@@ -153,7 +153,11 @@ class Shown:
             cases = self.main.xpath(".//a[@data-all-cases]/@href")
             return Shown(self.browser, cases[0]).pages if cases else []
         following = self.main.xpath(".//nav[@class='pager']/a[@rel='next']/@href")
-        return [self, *(Shown(self.browser, urljoin(self.address, following[0])).pages if following else ())]
+        later = Shown(self.browser, urljoin(self.address, following[0])).pages if following else ()
+        # The board shows the plans of a folded cluster one link away.
+        clusters = self.main.xpath(".//a[@class='fold-link' and contains(@href, '#cluster-')]/@href")
+        unfolded = (Shown(self.browser, urljoin(self.address, link.partition("#")[0])) for link in clusters)
+        return [self, *unfolded, *later]
 
     @cached_property
     def rows(self) -> frozenset[str]:
