@@ -65,9 +65,10 @@ def test_the_sample_import_asks_for_its_unit_of_money(app, parts):
     planner = office_holder(parts.engine, "province_strategy@TH-58", parts.engine.clock.now())
     browser.post("/demo/switch", {"person": planner.actor.id, "language": "en"})
 
-    (question,) = lxml.html.fromstring(browser.get("/imports/1").text).find_class("sheet-question")
+    (question,) = lxml.html.fromstring(browser.get("/imports/1").text).xpath("//*[@data-account-question]")
 
-    assert "3 projects and 12,500,000 baht" in question.text_content()
+    assert question.xpath(".//*[starts-with(@name, 'account:money_unit')]")
+    assert "12,500,000 baht" in question.text_content()
 
 
 def test_the_manual_and_the_start_page_have_the_same_tour(visitor):
