@@ -247,7 +247,7 @@ def _support(
 
 
 def _titles(guesses: TableGuesses, paid_columns: Sequence[SheetColumn]) -> list[Title]:
-    """Return the titles and the last heading of payments. Without a dated title, one may stand in the header row."""
+    """Return the titles and the last heading of payments. Without a dated title, one may be in the header row."""
     table = guesses.table
     titles = [title for title in titles_of(table) if title.source.row]
     is_dated = any(dates_of_figures(text) or quarter_month(text[:300]) for text, _cell in titles)

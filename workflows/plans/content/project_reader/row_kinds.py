@@ -76,7 +76,7 @@ class ClassifiedRow:
     is_activity: bool = False
     """Whether the amounts show that the row is part of the project above."""
     repeats_project: bool = False
-    """Whether the row is one of several activities that each stand beside the name of their project."""
+    """Whether the row is one of several activities that each appear beside the name of their project."""
     is_subtotal: bool = False
     """Whether the amounts show that the row is the sum of other projects."""
     subtotal_groups: dict[str, str] = field(default_factory=dict)
