@@ -10,6 +10,8 @@ from __future__ import annotations
 import hashlib
 import io
 import re
+from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import replace
 from http import HTTPStatus
 from typing import IO, Any, Final
@@ -52,6 +54,7 @@ from saanphaen.workflows.organization.approvals.commands import ChangeCommand
 from saanphaen.workflows.plans.content.objects.codec import clean_content_text
 
 _JSON: Final = re.compile(rb'[\s\[]*\{\s*"')
+_PREPARATION_ATTEMPTS: Final = 3
 
 
 class PreviewAction(Action):
@@ -65,6 +68,10 @@ class PreviewAction(Action):
 
 class ReadingRefused(Exception):
     """Expected a file that can be previewed, but it cannot. The arguments are sentences for the user."""
+
+
+class _PreparationOutdated(Exception):
+    """Expected the preview and its target as they were when the import was prepared, but one has changed."""
 
 
 def open_import(read: Reading, import_id: int) -> tuple[Importer, StoredImport]:
@@ -196,23 +203,50 @@ def apply(importer: Importer, import_id: int, return_url: str = "") -> Response:
 
 
 def apply_once(importer: Importer, import_id: int, revision: int | None = None) -> bool:
-    """Apply an import, or return False if that has been done. Raises `PreviewOutdated` or `QuestionsOpen`."""
+    """Apply an import, or return False if that has been done. Raises `PreviewOutdated` or `QuestionsOpen`.
+
+    The slow work happens before the write lock is taken, and is repeated if somebody changes what it has read.
+    """
+    revision = seen_revision(importer) if revision is None else revision
+    for _attempt in range(_PREPARATION_ATTEMPTS):
+        with suppress(_PreparationOutdated):
+            is_applied, command = transact(_prepare_transaction(importer, import_id, revision))
+            if command is not None:
+                importer.submit(command)
+            return is_applied
+    raise PreviewOutdated(target=True)
+
+
+def _prepare_transaction(
+    importer: Importer, import_id: int, revision: int | None
+) -> Callable[[UnitOfWork], tuple[bool, ChangeCommand[Any] | None]]:
+    """Prepare an import in a reading, and return the transaction that applies it if nothing has changed since."""
+    with reading() as read:
+        previewed = importer.find(read, import_id)
+        if not previewed.is_preview:
+            return lambda _uow: (False, None)
+        require_ready(previewed, revision)
+        prepared_from = _versions(read, importer, previewed)
+        remember = prepare_remembering(previewed, confirms_layout=PreviewAction().confirms_layout)
+        importer.prepare(read, previewed)
 
     def apply_locked(uow: UnitOfWork) -> tuple[bool, ChangeCommand[Any] | None]:
         stored = importer.find(uow, import_id, lock=True)
         if not stored.is_preview:
             return False, None
-        require_ready(stored, seen_revision(importer) if revision is None else revision)
-        remember = prepare_remembering(stored, confirms_layout=PreviewAction().confirms_layout)
+        if _versions(uow, importer, stored) != prepared_from:
+            raise _PreparationOutdated
         command = importer.apply(uow, stored)
         if command is not None or stored.applied_at is not None:
             remember(uow, current_user_office())
         return True, command
 
-    is_applied, command = transact(apply_locked)
-    if command is not None:
-        importer.submit(command)
-    return is_applied
+    return apply_locked
+
+
+def _versions(read: Reading, importer: Importer, stored: StoredImport) -> tuple[object, ...]:
+    """Return the state of a preview and its target. Saving the form's answers does not renew the revision."""
+    return stored.revision, stored.content, stored.options, importer.target_version(read, stored)
 
 
 def refusal_of(importer: Importer, error: PreviewOutdated | QuestionsOpen) -> str:

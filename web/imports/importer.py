@@ -12,6 +12,7 @@ from typing import Any, ClassVar, Final, Self
 
 from flask import abort, request
 from flask_babel import LazyString
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy.orm import Session
 from typing_extensions import override
@@ -82,8 +83,8 @@ class Importer(ABC):
 
     kind: ClassVar[ImportKind]
     title: ClassVar[LazyString]
-    outdated_message: ClassVar[LazyString]
-    """The message for `PreviewOutdated(target=True)`, if the importer raises that."""
+    outdated_message: ClassVar[LazyString] = _l("This import has changed since the page was opened. Review it again.")
+    """The message for `PreviewOutdated(target=True)`."""
     file_extensions: ClassVar[tuple[str, ...]] = TABLE_ENDINGS
     can_read_hidden: ClassVar[bool] = False
     # The maximum number of rows in one import.
@@ -132,6 +133,20 @@ class Importer(ABC):
     @abstractmethod
     def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         """Return the page that shows what an import has done."""
+
+    def prepare(self, _read: Reading, _stored: StoredImport, /) -> None:  # noqa: B027 (optional)
+        """Parse, match and check before the write lock is taken, and keep the result in an attribute for `apply`.
+
+        Keep plain values, because the reading's ORM objects end with it. `apply` must not modify them, since it runs
+        again after a write conflict. This may raise the same errors as `apply`.
+        """
+
+    def target_version(self, _read: Reading, _stored: StoredImport, /) -> object:
+        """Return a cheap value that changes whenever something changes that `prepare` reads outside the import.
+
+        The flow compares it under the lock. If it differs, the import is prepared again instead of being applied.
+        """
+        return None
 
     def store_files(self, _uow: UnitOfWork, parsed: ParsedFile, /) -> ParsedFile:
         """Store the files that `read` has found inside the upload, and return the preview to store with them."""

@@ -143,12 +143,12 @@ def prepare_remembering(stored: StoredImport, *, confirms_layout: bool) -> Calla
     source = stored_cells_of(stored) if has_news else None
     if source is None:
         return lambda _uow, _office: None
-    kind, interpretation = stored.table_kind, interpretation_of(stored)
+    import_id, kind, interpretation = stored.id, stored.table_kind, interpretation_of(stored)
 
     def remember(uow: UnitOfWork, office: str) -> None:
-        remember_choices(uow.session, office, kind, source, interpretation, now=uow.now, import_id=stored.id)
+        remember_choices(uow.session, office, kind, source, interpretation, now=uow.now, import_id=import_id)
         if confirms_layout:
-            confirm_layout(uow.session, office, kind, source, interpretation, now=uow.now, import_id=stored.id)
+            confirm_layout(uow.session, office, kind, source, interpretation, now=uow.now, import_id=import_id)
 
     return remember
 
