@@ -52,8 +52,7 @@ def command(*, names, stores, seed, limits, cpu, quick, profile, demo):
                 if profile or quick:
                     run(scenario, store, 10 if profile else 1)
                     continue
-                if store == (stores or _STORES)[0]:
-                    run(scenario, store, 1)  # Imports and compilation would make the usual size look slow.
+                run(scenario, store, 1)  # Imports and compilation would make the usual size look slow.
                 sizes = [run(scenario, store, scale) for scale in ((1, 10, None) if limits else (1, 10))]
                 for key in sizes[0]:
                     growth = Growth(*key, store, *(costs[key] for costs in sizes))

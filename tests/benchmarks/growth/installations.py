@@ -12,6 +12,7 @@ from pathlib import Path
 from unittest.mock import patch
 
 from flask import Flask
+from jinja2 import FileSystemBytecodeCache
 
 from saanphaen.web.cli import demo
 from saanphaen.web.cli.context import read_environment
@@ -33,6 +34,16 @@ class Installation:
     environment: dict[str, str]
 
 
+class _QueriesOfAnyEngine(dict):
+    """SQLAlchemy's cache of compiled queries, without the first part of each key, which is the engine's dialect."""
+
+    def get(self, key):
+        return super().get(key[1:])
+
+    def __setitem__(self, key, query):
+        super().__setitem__(key[1:], query)
+
+
 class Demos:
     """Makes copies of one demo. It loads the demo itself unless it gets the data folder of a stopped one."""
 
@@ -41,6 +52,8 @@ class Demos:
         self._folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="saanphaen-growth-")))
         self._original = self._folder / "original"
         self._server = self._template = None
+        self._templates = FileSystemBytecodeCache(tempfile.mkdtemp(dir=self._folder))
+        self._compiled_queries = {}
         if stopped_demo:
             shutil.copytree(stopped_demo, self._original)
         self._original.mkdir(exist_ok=True)
@@ -63,10 +76,21 @@ class Demos:
             settings = _settings(environment)
             app = make_application(settings)
             stack.enter_context(closing(app.extensions["saanphaen"].engine))
+            self._share_compiled_code(app, store)
             gc.collect()
             gc.freeze()  # A web process does the same.
             stack.callback(gc.unfreeze)
             yield Installation(app, settings, environment)
+
+    def _share_compiled_code(self, app, store):
+        """Give a new application the templates and queries that a running server would have compiled.
+
+        Compiling them again would add the same time to every size, and so hide growth.
+        """
+        app.jinja_env.bytecode_cache = self._templates
+        with app.extensions["saanphaen"].engine.reading() as read:
+            database = read.session.connection().engine
+        database._compiled_cache = self._compiled_queries.setdefault(store, _QueriesOfAnyEngine())
 
     def _copy_to_postgresql(self):
         if self._server is None:
@@ -100,4 +124,7 @@ def _settings(environment):
 
 def _run(environment, *arguments):
     command = [sys.executable, "-m", "saanphaen.web.cli", *arguments]
-    subprocess.run(command, env=without_installation(os.environ) | environment, check=True, stdout=subprocess.DEVNULL)
+    result = subprocess.run(
+        command, env=without_installation(os.environ) | environment, capture_output=True, text=True, check=False
+    )
+    assert result.returncode == 0, result.stderr
