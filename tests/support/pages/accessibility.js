@@ -27,7 +27,7 @@ async ([src, rules, inFull]) => {
   };
   if (!inFull) bringsNews(document.body, "");
 
-  const bars = [...document.querySelectorAll(".rail, .topbar")].filter((bar) => ["fixed", "sticky"].includes(getComputedStyle(bar).position));
+  const bars = [...document.querySelectorAll(".rail, .topbar, .is-compact .outcome")].filter((bar) => ["fixed", "sticky"].includes(getComputedStyle(bar).position));
   for (const bar of bars) bar.style.setProperty("position", "static");
   for (const row of repeats) row.style.setProperty("visibility", "hidden"); // it keeps its room
   // To know what lies over what, axe walks the body and asks for the styles of each element, also of the hidden ones.
