@@ -67,17 +67,23 @@ def check(kind, layout):
     # Only a file that leaves something out or contradicts itself may cause a question, so a reader cannot pass by
     # always asking.
     choices = {}
+    if layout.get("record") == "amount on the second" and layout.get("unit") == "thousand":
+        # One project costs 2,571 and 2,572 thousand baht, so its second row reads like the header with its years.
+        choices = {
+            asked.choice.key: "data" for asked in found.interpretation.questions if asked.reason == "page_header"
+        }
+        found = read(opened, province="TH-52", choices=choices)
     if layout.get("unit stated in") == "nowhere" and (questions := found.interpretation.questions):
         # In a wrong unit, some amounts are unreadable, so that a subtotal may not be recognised yet.
         asked = questions[:1] if layout.get("unlabelled subtotals") else questions
         assert [one.choice.aspect for one in asked] == ["money_unit"], (questions, layout)
-        choices = {questions[0].choice.key: layout["unit"]}
+        choices |= {questions[0].choice.key: layout["unit"]}
     elif layout.get("codes") == "the publisher's" and found.interpretation.questions:
         (question,) = found.interpretation.questions
         assert question.reason == "codes_differ", layout
-        choices = {question.choice.key: "ignore"}
+        choices |= {question.choice.key: "ignore"}
     elif layout.get("subtotals") and not (layout["total row"] or layout["codes"] or layout["numbers"]):
-        choices = {"subtotals": "skip"} if found.interpretation.questions else {}
+        choices |= {"subtotals": "skip"} if found.interpretation.questions else {}
     found = read(opened, province="TH-52", choices=choices) if choices else found
     assert not found.interpretation.questions, (found.interpretation.questions, layout)
     if kind == "statistics" and layout.get("subtotal"):
