@@ -112,6 +112,7 @@ def _maintenance(engine: ProcessEngine, settings: Settings) -> list[_Polled]:
     """Return the periodic housekeeping functions, which the worker calls after each poll."""
     from saanphaen.web.administration.privacy.worker import DailyPurge
     from saanphaen.web.core.composition import file_store
+    from saanphaen.workflows.core.files.scratch import remove_abandoned_folders
     from saanphaen.workflows.deadlines.analytics import Refresher
     from saanphaen.workflows.participation.opinions.process.reminders import Reminder
     from saanphaen.workflows.plans.content.storage.seal_monitor import SealWatch
@@ -121,6 +122,7 @@ def _maintenance(engine: ProcessEngine, settings: Settings) -> list[_Polled]:
         SealWatch(engine, file_store(settings)),
         Reminder(engine, settings.release_days, is_public=settings.public_site),
         Refresher(engine),
+        lambda _now: remove_abandoned_folders(),
     ]
 
 

@@ -16,10 +16,10 @@ from dataclasses import dataclass, field
 from decimal import Decimal
 from functools import cache
 from itertools import chain, count, islice
-from tempfile import TemporaryDirectory
 from typing import IO, TYPE_CHECKING, Final, TypeAlias
 
 from saanphaen.workflows.core.calendar.local_time import BANGKOK
+from saanphaen.workflows.core.files.scratch import scratch_folder
 from saanphaen.workflows.core.files.xml_characters import INVALID_IN_XML
 from saanphaen.workflows.core.numbers import format_plain
 
@@ -110,8 +110,8 @@ def new_workbook(file: IO[bytes], *, row_by_row: bool = False) -> Iterator[Workb
     from xlsxwriter import Workbook
 
     with (
-        TemporaryDirectory(prefix="saanphaen-workbook-") as folder,
-        Workbook(file, {"constant_memory": row_by_row, "in_memory": not row_by_row, "tmpdir": folder}) as book,
+        scratch_folder() as folder,
+        Workbook(file, {"constant_memory": row_by_row, "in_memory": not row_by_row, "tmpdir": str(folder)}) as book,
     ):
         book.set_properties({"created": _CREATED})
         yield book

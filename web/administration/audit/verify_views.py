@@ -8,7 +8,6 @@ from __future__ import annotations
 import tempfile
 import zipfile
 from contextlib import ExitStack
-from pathlib import Path
 from typing import IO, Final
 
 from flask import flash, redirect, render_template, url_for
@@ -25,6 +24,7 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import background, requires_role
 from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.workflows.core.files.scratch import scratch_folder
 from saanphaen.workflows.organization.authority import AUDITOR
 
 WAIT_SECONDS: Final = 2.0  # A verification that finishes within this time needs no progress bar.
@@ -76,8 +76,7 @@ def _build_export_archive() -> IO[bytes]:
     from saanphaen.web.administration.audit.anchors.trusted_keys import public_keys
 
     services = composition()
-    with tempfile.TemporaryDirectory(prefix="saanphaen-audit-") as name, ExitStack() as cleanup:
-        folder = Path(name)
+    with scratch_folder() as folder, ExitStack() as cleanup:
         for signed in services.engine.anchors():
             write_anchor(folder, signed)
         write_guide(folder, public_keys(services.settings))

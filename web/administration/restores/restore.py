@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
@@ -41,6 +40,7 @@ from saanphaen.web.administration.restores.handover import Handover, Predecessor
 from saanphaen.web.administration.restores.later_work import check_move, note_move
 from saanphaen.web.administration.restores.unfinished import NAME_PREFIX
 from saanphaen.web.core.config.databases import describe_database
+from saanphaen.workflows.core.files.scratch import scratch_folder
 from saanphaen.workflows.core.models import Setting
 
 _DISK_FULL_MESSAGE: Final = (
@@ -120,12 +120,10 @@ def restore_backup(
                 _refuse_if_missing(files.find_unavailable(hashes, stored), stored)
             with (
                 refuse_if_disk_full(_DISK_FULL_MESSAGE),
-                tempfile.TemporaryDirectory(
-                    prefix=".saanphaen-restore-", dir=_staging_directory(database_url, data_dir)
-                ) as name,
+                scratch_folder(_staging_directory(database_url, data_dir)) as staging,
                 files.undone_on_failure(),
             ):
-                dump = _extract_dump(backup, Path(name), report_progress)
+                dump = _extract_dump(backup, staging, report_progress)
                 if is_moved:
                     move = check_move(
                         dump, manifest, folder, configured_sqlite_file, report_progress, accept_older=despite_later_work

@@ -9,7 +9,6 @@ from __future__ import annotations
 import hashlib
 import io
 import shutil
-import tempfile
 import threading
 from collections.abc import Callable
 from pathlib import Path
@@ -19,6 +18,7 @@ import structlog
 
 from saanphaen.engine import Cache
 from saanphaen.workflows.core.files.limited_process import LimitedScript
+from saanphaen.workflows.core.files.scratch import scratch_folder
 from saanphaen.workflows.plans.documents.errors import NotPrinted
 from saanphaen.workflows.plans.documents.rendering.turns import without_turn
 
@@ -61,10 +61,10 @@ def first_page_picture(contents: object, pdf_source: PdfSource) -> bytes | None:
 
 
 def _draw(pdf: bytes | IO[bytes]) -> bytes:
-    with tempfile.TemporaryDirectory(prefix="saanphaen-page-") as folder:
+    with scratch_folder() as folder:
         with (
             io.BytesIO(pdf) if isinstance(pdf, bytes) else pdf as source,
-            Path(folder, "document.pdf").open("wb") as copy,
+            (folder / "document.pdf").open("wb") as copy,
         ):
             shutil.copyfileobj(source, copy)
         process = _SCRIPT.run(b"", folder, timeout=_MAX_SECONDS)

@@ -17,7 +17,6 @@ import io
 import re
 import signal
 import subprocess
-import tempfile
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
@@ -30,6 +29,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 import orjson
 
 from saanphaen.workflows.core.files.limited_process import LimitedScript
+from saanphaen.workflows.core.files.scratch import scratch_folder
 from saanphaen.workflows.core.richtext.blocks import Run
 from saanphaen.workflows.plans.documents.errors import FontRefused, NotPrinted, PrintProblem
 from saanphaen.workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Row, Sheet, Table
@@ -378,8 +378,7 @@ def _typeset(
 ) -> tuple[dict[str, Any], bytes]:
     """Run the typesetter in a temporary folder, and return its JSON report and the bytes of its files."""
     try:
-        with printing_turn(), tempfile.TemporaryDirectory(prefix="saanphaen-forms-") as name:
-            folder = Path(name)
+        with printing_turn(), scratch_folder() as folder:
             (folder / "fonts").mkdir()
             for number, font in enumerate(fonts):
                 (folder / "fonts" / f"{number}.ttf").write_bytes(font)
