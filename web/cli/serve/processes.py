@@ -35,6 +35,9 @@ _IMMEDIATE_SIGNALS: Final = frozenset({signal.SIGINT, signal.SIGQUIT})
 _STOP_SIGNALS: Final = _IMMEDIATE_SIGNALS | {signal.SIGTERM}
 _EXIT_START_FAILED: Final = 3  # the exit status of a process that could not open the application
 _GC_THRESHOLD: Final = 20_000  # allocations between garbage collections; Python's default is 700
+# A transaction regains the interpreter after each statement. While another request computes, Python's default of 5 ms
+# for each of those waits would keep the transaction's locks for much longer.
+_SWITCH_INTERVAL: Final = 0.001  # seconds
 _M_ARENA_MAX: Final = -8  # glibc's malloc.h
 _SO_ATTACH_FILTER: Final = 26  # Linux; Python does not name it
 
@@ -125,6 +128,7 @@ def tune_collector() -> None:
     """Set up the garbage collector of a process that serves pages."""
     # A request allocates thousands of objects and leaves no cycles, so a high threshold saves about 5% of its work. A
     # full collection delays a request by 30 ms, so it runs for one request in a thousand and skips the frozen program.
+    sys.setswitchinterval(_SWITCH_INTERVAL)
     gc.set_threshold(_GC_THRESHOLD, 10, 100)
     gc.collect()
     gc.freeze()

@@ -51,6 +51,7 @@ from saanphaen.web.processes.tasks.page import (
     build_detail,
     build_page,
 )
+from saanphaen.web.processes.tasks.plan_turns import plan_turn
 from saanphaen.web.processes.tasks.return_url import ListQuery, redirect_to_task
 from saanphaen.web.processes.tasks.withdrawal_offer import WithdrawalOffer, find_withdrawal_offer
 from saanphaen.workflows.organization.authority import administers
@@ -205,7 +206,7 @@ def show(task_id: str) -> str:
     withdrawal = find_withdrawal_offer(task)
     chosen = {"edition": query.edition} if query.edition else {}
     opened = [name for name in DETAILS if detail in {name, "all"}]
-    with reading() as read:
+    with plan_turn(task), reading() as read:
         page = build_page(read, present_user(), task, back=query.list_parameters(), chosen=chosen, opened=opened)
         page.withdrawal = withdrawal
         page.wants_whole_form = query.form == "whole" or detail == "all"

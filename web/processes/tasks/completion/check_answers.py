@@ -30,6 +30,7 @@ from saanphaen.workflows.deadlines.conversation.return_requests import is_asked_
 from saanphaen.workflows.plans.process.action_preview import Effects, SideEffectKind, collect_side_effects
 from saanphaen.workflows.plans.process.completion import Completion, check_ahead_of_locks, complete_task
 from saanphaen.workflows.plans.process.irreversible_steps import is_irreversible, opens_work_for_others
+from saanphaen.workflows.plans.process.prepared_content import content_prepared
 from saanphaen.workflows.processes.claiming import claim_for_work
 from saanphaen.workflows.processes.tasks.approvals import RETURN
 
@@ -66,7 +67,8 @@ def complete_if_confirmed(submitted: SubmittedForm) -> tuple[Completion, Effects
 
     # The key makes a submission take effect once, however often it arrives.
     key = f"complete:{task.id}:{present_user().person_id}:{sent.once}" if sent.once else None
-    return transact(attempt, idempotency_key=key)
+    with content_prepared(reading, task, submission):
+        return transact(attempt, idempotency_key=key)
 
 
 def ask_for_confirmation(submitted: SubmittedForm, effects: Effects) -> ResponseReturnValue:

@@ -45,6 +45,7 @@ from saanphaen.web.processes.tasks.completion.submitted_form import (
     has_already_arrived,
     read_submitted_form,
 )
+from saanphaen.web.processes.tasks.plan_turns import plan_turn
 from saanphaen.web.processes.tasks.submission import TaskSubmission
 from saanphaen.web.processes.tasks.views import blueprint
 from saanphaen.workflows.core.errors import DomainError
@@ -106,7 +107,8 @@ def _handle_whole_form(submitted: SubmittedForm) -> ResponseReturnValue:
         return save_form(submitted)
     if submitted.has_errors:
         return show_errors(submitted)
-    return _complete_form(submitted)
+    with plan_turn(submitted.task):
+        return _complete_form(submitted)
 
 
 def _complete_form(submitted: SubmittedForm) -> ResponseReturnValue:

@@ -22,6 +22,7 @@ from saanphaen.workflows.core.database.read_cache import is_reading, once_per_re
 from saanphaen.workflows.core.fiscal_years import to_common_year
 from saanphaen.workflows.plans.content.models import ContentObject
 from saanphaen.workflows.plans.content.objects.codec import dump_bytes, dumps, from_plain, to_plain
+from saanphaen.workflows.plans.content.objects.kept_results import once_per_file
 from saanphaen.workflows.plans.content.objects.kinds import BODIES, Body
 from saanphaen.workflows.plans.content.objects.tree import (
     Content,
@@ -228,6 +229,7 @@ def split_entries(file: bytes) -> tuple[PlanFrame, dict[str, RawEntry]]:
     return from_plain(PlanFrame, orjson.loads(head.rpartition(b',"objects":')[0] + b"}")["frame"]), entries
 
 
+@once_per_file
 def content_from_file(file: bytes) -> Content:
     """Return the content of a canonical file. The last few files of ordinary size are cached."""
     return _read_file_cached(file) if len(file) <= _MAX_CACHED_BYTES else read_file(file)

@@ -5,6 +5,7 @@ The content files are the source of truth, and `rebuild` recreates the index fro
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Iterable, Iterator
 
 import orjson
@@ -16,15 +17,18 @@ from saanphaen.workflows.plans.content.models import ContentFile, SealedAmount, 
 from saanphaen.workflows.plans.content.objects.codec import from_plain
 from saanphaen.workflows.plans.content.objects.funders import funded_amounts
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.kept_results import once_per_file
 from saanphaen.workflows.plans.content.objects.kinds import Project, ProjectSet
 from saanphaen.workflows.plans.content.objects.project_issues import issues_of
-from saanphaen.workflows.plans.content.objects.rows import item_from_entry
+from saanphaen.workflows.plans.content.objects.rows import content_from_file, item_from_entry
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.projects.project_goals import encode_goals, goals_of
 from saanphaen.workflows.plans.content.projects.summaries import summary_of
 from saanphaen.workflows.plans.content.storage.sealing import seal_content, sealed_bytes
 from saanphaen.workflows.plans.models import PlanFile
+
+IndexRows = tuple[list[dict[str, object]], list[dict[str, object]]]
 
 
 def seal_and_index(session: Session, file: PlanFile) -> None:
@@ -36,7 +40,7 @@ def seal_and_index(session: Session, file: PlanFile) -> None:
 def index_once(session: Session, sha256: str) -> None:
     """Index the projects of a sealed file, unless the file is already indexed."""
     if session.scalar(select(SealedProject.uid).filter_by(sha256=sha256).limit(1)) is None:
-        _index_file(session, sha256)
+        _insert(session, rows_to_index(sealed_bytes(session, sha256)))
 
 
 def rebuild(session: Session) -> tuple[int, list[str]]:
@@ -47,17 +51,26 @@ def rebuild(session: Session) -> tuple[int, list[str]]:
     broken = []
     for sha256 in session.scalars(select(ContentFile.sha256)).all():
         try:
-            count += _index_file(session, sha256)
+            count += _insert(session, index_rows(sha256, sealed_bytes(session, sha256)))
         except SealBroken:
             broken.append(sha256)
     return count, broken
 
 
-def index_rows(sha256: str, file: bytes) -> tuple[list[dict[str, object]], list[dict[str, object]]]:
+def index_rows(sha256: str, file: bytes) -> IndexRows:
     """Return the rows of `SealedProject` and `SealedAmount` for a sealed file. A migration calls this too."""
     data = orjson.loads(file)
     entries = (entry for entry in data["objects"] if entry["kind"] != Kind.SECTION)
-    content = Content(from_plain(PlanFrame, data["frame"]), map(item_from_entry, entries))
+    return _rows_of(sha256, Content(from_plain(PlanFrame, data["frame"]), map(item_from_entry, entries)))
+
+
+@once_per_file
+def rows_to_index(file: bytes) -> IndexRows:
+    """Return `index_rows` for a file that is being sealed, whose checks have parsed it already."""
+    return _rows_of(hashlib.sha256(file).hexdigest(), content_from_file(file))
+
+
+def _rows_of(sha256: str, content: Content) -> IndexRows:
     listed = (item.uid for item in content.items.values() if isinstance(item.body, Project | ProjectSet))
     positions = {uid: position for position, uid in enumerate(listed)}
     projects = content.every(Project)
@@ -67,9 +80,9 @@ def index_rows(sha256: str, file: bytes) -> tuple[list[dict[str, object]], list[
     )
 
 
-def _index_file(session: Session, sha256: str) -> int:
+def _insert(session: Session, index: IndexRows) -> int:
     """Index the projects of a sealed file, and return their number."""
-    projects, amounts = index_rows(sha256, sealed_bytes(session, sha256))
+    projects, amounts = index
     for model, rows in ((SealedProject, projects), (SealedAmount, amounts)):
         if rows:
             session.connection().execute(insert(model), rows)
