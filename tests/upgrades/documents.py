@@ -17,8 +17,8 @@ from saanphaen.workflows.install import open_engine
 from saanphaen.workflows.participation.opinions.intake.public_text import release_as_proposed
 from saanphaen.workflows.plans.content.queries import content_file, edition_content
 from saanphaen.workflows.plans.documents.book_jobs import BookRenderer, ask_for_book
-from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer
 from saanphaen.workflows.plans.documents.models import GeneratedDocument
+from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer
 from tests.support.participation.answers import with_effects
 from tests.support.participation.opinions import enter_opinions, group_opinions, round_transaction, to_the_hearing
 from tests.support.plans.drafting import CYCLE, LAMPANG
@@ -95,7 +95,7 @@ def _consult(product: Product) -> None:
 
 def _print(product: Product) -> list[str]:
     """Print the book; return the paths of the second edition's files and of the letters, which a download stores."""
-    EditableFormRenderer(product.engine, site="").print_due()
+    RemainingFormRenderer(product.engine, site="").print_due()
     with round_transaction(product) as (uow, _round):
         file = content_file(uow, LAMPANG, 2)[1]
         ask_for_book(uow, file)

@@ -16,6 +16,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from functools import cache, partial
 from typing import TYPE_CHECKING, Final
 
@@ -36,6 +37,7 @@ _DELIVERY_TIMEOUT: Final = 5.0  # the part of that time for messages that are be
 # A job's transaction regains the interpreter after each statement. While another thread prints, Python's default of
 # 5 ms for each of those waits would keep the job's locks for much longer.
 _SWITCH_INTERVAL: Final = 0.001  # seconds
+_PRINT_POLL_SECONDS: Final = 0.5
 
 
 @click.command("worker", short_help="Run the background worker.")
@@ -84,10 +86,13 @@ def command(*, with_parent: bool) -> None:
         worker.start()
         heartbeat_thread = threading.Thread(target=heartbeat.write_until_stopped, args=(ended,), daemon=True)
         heartbeat_thread.start()
+        print_thread = threading.Thread(target=_poll_printing, args=(engine, jobs, ended), daemon=True)
+        print_thread.start()
         signal.sigwait(_STOP_SIGNALS)
         threading.Thread(target=_exit_after_timeout, daemon=True).start()
         worker.stop()
         ended.set()
+        print_thread.join()
         for job in jobs:
             job.stop()
         mailer.stop()
@@ -106,6 +111,18 @@ def _create_worker(engine: ProcessEngine, settings: Settings, polled: list[_Poll
 
     may_tidy = partial(may_delete, engine, settings.data_dir, is_demo=settings.demo)
     return Worker(engine, after_beat=partial(poll_each, polled), may_tidy=may_tidy)
+
+
+def _poll_printing(engine: ProcessEngine, jobs: list[Runner], ended: threading.Event) -> None:
+    """Look for print jobs far more often than the worker polls, because people watch their progress."""
+    from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer
+    from saanphaen.workflows.plans.documents.render_job import DocumentRenderer
+
+    renderers = [job for job in jobs if isinstance(job, DocumentRenderer | RemainingFormRenderer)]
+    while not ended.wait(_PRINT_POLL_SECONDS):
+        with suppress(Exception):  # The worker's own poll meets the same error, and logs it.
+            for renderer in renderers:
+                renderer(engine.clock.now())
 
 
 def _maintenance(engine: ProcessEngine, settings: Settings) -> list[_Polled]:
@@ -151,8 +168,9 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
     from saanphaen.workflows.plans.content.publication.worker import PublicationChecker
     from saanphaen.workflows.plans.content.similarity.duplicate_search import DuplicateSearchRunner
     from saanphaen.workflows.plans.documents.book_jobs import BookRenderer
-    from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer
+    from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer
     from saanphaen.workflows.plans.documents.render_job import FormRenderer
+    from saanphaen.workflows.plans.documents.requested_forms import RequestedFormRenderer
     from saanphaen.workflows.plans.paper_records.exchange.print_job import ExchangePrinter
 
     sys.setswitchinterval(_SWITCH_INTERVAL)
@@ -160,7 +178,8 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
         _search_indexer(engine, settings),
         Deliveries(engine, settings),
         FormRenderer(engine, site=settings.printed_site_url),
-        EditableFormRenderer(engine, site=settings.printed_site_url),
+        RequestedFormRenderer(engine, site=settings.printed_site_url),
+        RemainingFormRenderer(engine, site=settings.printed_site_url),
         BookRenderer(
             engine, site=settings.printed_site_url, files=file_store(settings), seal=office_seal(engine, settings)
         ),

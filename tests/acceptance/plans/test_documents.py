@@ -8,15 +8,14 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from saanphaen.workflows.core.jobs.leases import LEASE
 from saanphaen.workflows.plans.content import commands
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.documents import book_jobs, print_data, print_orders
-from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer, retry_forms
 from saanphaen.workflows.plans.documents.errors import NotPrinted, PapersNotReady, PapersSettled, PrintProblem
 from saanphaen.workflows.plans.documents.forms import BookFormat, Format
 from saanphaen.workflows.plans.documents.models import BookPrinting, GeneratedDocument, Printing, Template
 from saanphaen.workflows.plans.documents.queries import find_editions_by_code
+from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer, retry_forms
 from saanphaen.workflows.plans.documents.render_job import FormRenderer
 from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
 from saanphaen.workflows.plans.editions.required_files import missing_files_at_step, signing_step_for
@@ -76,7 +75,7 @@ def test_a_decision_waits_for_the_papers_and_names_their_hashes(story: Story) ->
     (line,) = (one.details for one in history if one.kind == EDITION_DECIDED)
     assert (sorted(document["sha256"] for document in line["printed"]), len(hashes), line["hash"]) == (
         hashes,
-        2,
+        1,
         sealed,
     )
     assert lacks_forms(story) == {False}
@@ -85,7 +84,7 @@ def test_a_decision_waits_for_the_papers_and_names_their_hashes(story: Story) ->
 
 
 @pytest.mark.both_databases
-def test_word_and_excel_follow_the_decision_in_the_version_of_the_pdfs(story: Story, monkeypatch) -> None:
+def test_the_other_forms_follow_the_decision_in_the_version_of_the_summary(story: Story, monkeypatch) -> None:
     sent_on(story)
     monkeypatch.setattr(print_data, "render_forms", lambda form, *given: f"{form} {given[2].version}".encode())
     FormRenderer(story.engine, site="").print_due()
@@ -93,20 +92,64 @@ def test_word_and_excel_follow_the_decision_in_the_version_of_the_pdfs(story: St
     with story.engine.unit_of_work() as uow:
         usual = {"digits": "thai", "money": "baht", "font": "Sarabun", "note": "", "actor": "", "capacity": ""}
         uow.session.add(Template(unit="", from_year=2570, source="", at=uow.now, **usual))
-    renderer = EditableFormRenderer(story.engine, site="")
+    renderer = RemainingFormRenderer(story.engine, site="")
     with monkeypatch.context() as broken:
         broken.setattr(print_data, "render_forms", None)
         assert (renderer.print_due(), renderer.print_due()) == (1, 0)
 
-    for claimed in (1, 0):
+    for claimed in (2, 0):
         with story.engine.unit_of_work() as uow:
             retry_forms(uow, uow.session.scalars(select(PlanFile).where(PlanFile.role == "content")).one())
         assert renderer.print_due() == claimed
 
     history = story.engine.history(story.task("sign_submission", LAMPANG).instance_id, limit=1_000)
-    (line,) = (entry.details for entry in history if entry.kind == EDITION_PRINTED)
+    first, line = (entry.details for entry in history if entry.kind == EDITION_PRINTED)
+    assert [document["name"] for document in first["printed"]] == ["แบบ จ.1 และ จ.1-1.pdf", "แบบ จ.1.pdf"]
     hashes = {hashlib.sha256(f"{form} {DocumentStyle().version}".encode()).hexdigest() for form in Format}
     assert ({document["sha256"] for document in line["printed"]}, line["hash"]) == (hashes, edition(story, 1).hash)
+
+
+@pytest.mark.both_databases
+def test_during_a_rush_the_worker_prints_only_what_a_decision_waits_for(story: Story, monkeypatch) -> None:
+    def poll():
+        for kind in (FormRenderer, RemainingFormRenderer):
+            (renderer := kind(story.engine, site=""))(story.clock.now())
+            renderer.wait(60)
+        with story.engine.reading() as read:
+            return set(read.session.scalars(select(GeneratedDocument.format)))
+
+    monkeypatch.setattr(print_data, "render_forms", lambda form, *_given: form.encode())
+    sent_on(story)
+    assert poll() == {Format.SUMMARY}
+
+    story.clock.advance(seconds=9)
+    resolve(story)
+    story.clock.advance(seconds=9)
+    assert poll() == {Format.SUMMARY}
+
+    story.clock.advance(seconds=1)
+    assert poll() == set(Format)
+
+
+def test_the_briefs_fall_back_to_the_built_in_template_and_say_so(story: Story, monkeypatch) -> None:
+    def render(form, _file, _imprint, style):
+        if (form, style.version) == (Format.PDF, "1"):
+            raise NotPrinted(PrintProblem.TIME, "slow")
+        return style.version.encode()
+
+    monkeypatch.setattr(print_data, "render_forms", render)
+    sent_on(story)
+    with story.engine.unit_of_work() as uow:
+        usual = {"digits": "thai", "money": "baht", "font": "Sarabun", "note": "", "actor": "", "capacity": ""}
+        uow.session.add(Template(unit="", from_year=2570, source="", at=uow.now, **usual))
+
+    for kind in (FormRenderer, RemainingFormRenderer):
+        kind(story.engine, site="").print_due()
+
+    with story.engine.reading() as read:
+        versions = dict(read.session.execute(select(GeneratedDocument.format, GeneratedDocument.body)).all())
+        assert versions == dict.fromkeys(Format, b"1") | {Format.PDF: DocumentStyle().version.encode()}
+        assert '"version":"1"' in read.session.scalar(select(Printing.troubles))
 
 
 def test_papers_that_cannot_be_made_leave_ways_out(story: Story, monkeypatch) -> None:
@@ -130,7 +173,7 @@ def test_papers_that_cannot_be_made_leave_ways_out(story: Story, monkeypatch) ->
         with pytest.raises(SystemExit):
             press.print_due()
         assert press.print_due() == 0, "it is lent"
-        story.clock.advance(seconds=LEASE.total_seconds())
+        story.clock.advance(seconds=30)
     assert (press.print_due(), press.print_due()) == (1, 0), "the fourth gives it up"
     for error in (KeyError(), NotPrinted(PrintProblem.TIME, "slow")):
         failing(error)

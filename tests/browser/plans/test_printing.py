@@ -9,7 +9,7 @@ from playwright.sync_api import Page, expect
 
 from saanphaen.workflows.plans.content import commands
 from saanphaen.workflows.plans.content.objects.kinds import Project
-from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.documents.requested_forms import RequestedFormRenderer
 from tests.support.pages.browser import ConsoleErrors, flaws, served, sign_in
 from tests.support.plans.drafting import LAMPANG, open_drafting
 
@@ -26,12 +26,14 @@ def test_a_draft_says_that_it_is_being_printed_and_a_layout_is_tried(
     with served(product.app) as site:
         sign_in(desk, site, "กลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง")
         desk.goto(f"{site}/plans/{LAMPANG}?tab=documents")
-        link = desk.locator("a[href$='/papers/docx']").first
-        with desk.expect_download() as download, printing_turn():
-            link.click()
-            expect(link).to_contain_text("กำลัง")
+        desk.locator("a[href$='/papers#forms']").first.click()
+        forms = desk.locator("[data-requested-forms]")
+        forms.get_by_role("button").click()
+        expect(forms.get_by_role("progressbar")).to_be_visible()
+        RequestedFormRenderer(product.engine, site="").print_due()
+        with desk.expect_download() as download:
+            forms.locator("a[href$='/papers/docx']").click()
         assert download.value.suggested_filename == "แบบ จ.1 และ จ.1-1 (ร่างฉบับที่ 1).docx"
-        expect(link).to_contain_text("Word")
 
         desk.context.clear_cookies()
         sign_in(desk, site, "ผู้ดูแลระบบ")

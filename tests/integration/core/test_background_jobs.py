@@ -44,7 +44,7 @@ class Example(QueueRunner[Order]):
 @pytest.fixture
 def engine(driver, monkeypatch):
     """An engine with the job `a` in its queue, and no heartbeat."""
-    monkeypatch.setattr("saanphaen.workflows.core.jobs.queue.HEARTBEAT_SECONDS", 600)
+    monkeypatch.setattr("saanphaen.workflows.core.jobs.leases.HEARTBEAT_SECONDS", 600)
     enqueue(driver.engine, Order("a"))
     return driver.engine
 
@@ -111,7 +111,7 @@ def test_a_runner_that_lost_its_lease_cannot_end_the_job(engine):
 
 @pytest.mark.both_databases
 def test_the_heartbeat_stores_progress_and_keeps_the_lease(engine, monkeypatch):
-    monkeypatch.setattr("saanphaen.workflows.core.jobs.queue.HEARTBEAT_SECONDS", 0.01)
+    monkeypatch.setattr("saanphaen.workflows.core.jobs.leases.HEARTBEAT_SECONDS", 0.01)
 
     def long_work():
         engine.clock.advance(hours=1)
@@ -185,7 +185,7 @@ def test_a_stopped_worker_releases_its_job_without_using_an_attempt(engine):
 
 
 def test_a_hung_job_fails_and_the_next_job_runs_in_the_same_worker(engine, monkeypatch):
-    monkeypatch.setattr("saanphaen.workflows.core.jobs.queue.HEARTBEAT_SECONDS", 0.01)
+    monkeypatch.setattr("saanphaen.workflows.core.jobs.leases.HEARTBEAT_SECONDS", 0.01)
     hung, failed, wake = [], threading.Event(), threading.Event()
     runner = Example(engine, lambda: (hung.append(threading.current_thread()), wake.wait(60)))
     runner.stall_timeout = dt.timedelta(seconds=0.02)

@@ -307,12 +307,13 @@ def audit_anchors(site):
 
 LEASED = {
     "FormRenderer": "forms",
+    "RequestedFormRenderer": "requested_forms",
     "BookRenderer": "books",
     "PublicBookPrinter": "public_books",
     "DuplicateSearchRunner": "duplicate_searches",
     "SubscriptionRefresher": "subscriptions",
     **dict.fromkeys(
-        ("EditableFormRenderer", "ExchangePrinter", "Comparer", "ImportRunner", "Verifier", "PackMaker"), "jobs"
+        ("RemainingFormRenderer", "ExchangePrinter", "Comparer", "ImportRunner", "Verifier", "PackMaker"), "jobs"
     ),
 }
 QUEUES = {

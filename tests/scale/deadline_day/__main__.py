@@ -30,8 +30,9 @@ _SERVER = {"shared_buffers": "512MB", "max_wal_size": "4GB"}
 @click.option("--projects", type=click.IntRange(1), default=150, show_default=True, help="Projects in each plan.")
 @click.option("--workers", type=click.IntRange(1), default=2, show_default=True)
 @click.option("--kill-workers", is_flag=True, help="Kill the workers while they deliver a national decision.")
+@click.option("--until-signed", is_flag=True, help="Stop after the last signature.")
 @click.option("--json", "path", type=click.Path(path_type=Path), help="Also write the figures here.")
-def main(*, units: int, projects: int, workers: int, kill_workers: bool, path: Path | None) -> None:
+def main(*, units: int, projects: int, workers: int, kill_workers: bool, until_signed: bool, path: Path | None) -> None:
     """Measure the country's busiest day on this machine. The status is 1 if a request failed or a result is wrong."""
     logging.basicConfig(level=logging.ERROR)
     binaries = find_binaries()
@@ -49,7 +50,9 @@ def main(*, units: int, projects: int, workers: int, kill_workers: bool, path: P
             closing(open_engine(country.url)) as engine,
             running_cluster(ClusterLayout(2, workers), country.url, home / "site", country.data_dir) as cluster,
         ):
-            report = Day(country, cluster, engine, kills_workers=kill_workers, say=console.log).run()
+            report = Day(country, cluster, engine, kills_workers=kill_workers, say=console.log).run(
+                until_signed=until_signed
+            )
     print_report(report, Console(width=None if sys.stdout.isatty() else 160))
     if path is not None:
         path.write_text(json.dumps(asdict(report), indent=1))

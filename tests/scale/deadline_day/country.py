@@ -95,7 +95,7 @@ def prepare(country: Country, after_each_unit: Callable[[], object]) -> None:
         for first_year in (2576, 2571):
             _open_cycle(engine, country.units, first_year)
         today = day_of(engine.clock.now())
-        _complete(engine, CYCLE, "circular", {"document_number": "นร 1100/ว 1", "document_date": today})
+        complete_step(engine, CYCLE, "circular", {"document_number": "นร 1100/ว 1", "document_date": today})
         engine.run_due()
         with ProcessPoolExecutor(os.cpu_count(), multiprocessing.get_context("spawn")) as pool:
             for level in (provinces(), clusters()):
@@ -129,12 +129,14 @@ def _open_cycle(engine: ProcessEngine, units: Sequence[str], first_year: int) ->
         cycle = commands.open_cycle(uow, new)
     today = day_of(engine.clock.now())
     meeting = {"meeting_no": "1/2569", "meeting_date": today}
-    _complete(engine, cycle, "draft_criteria", {"basis": "มติ ก.น.บ.", "calendar": usual_calendar(today)})
-    _complete(engine, cycle, "criteria_resolution", meeting, "approve")
-    _complete(engine, cycle, "cabinet_criteria", meeting, "approve")
+    complete_step(engine, cycle, "draft_criteria", {"basis": "มติ ก.น.บ.", "calendar": usual_calendar(today)})
+    complete_step(engine, cycle, "criteria_resolution", meeting, "approve")
+    complete_step(engine, cycle, "cabinet_criteria", meeting, "approve")
 
 
-def _complete(engine: ProcessEngine, key: str, step: str, answers: Mapping[str, object], outcome: str | None = None):
+def complete_step(
+    engine: ProcessEngine, key: str, step: str, answers: Mapping[str, object], outcome: str | None = None
+):
     (task,) = engine.tasks(business_key=key, element_id=step)
     actor = office_holder(engine, task.candidate_groups[0], engine.clock.now()).actor
     engine.complete(task.id, {**answers, **({"outcome": outcome} if outcome else {})}, actor, outcome=outcome)
@@ -144,7 +146,7 @@ def _prepare_plan(country: Country, unit: str) -> None:
     """Consult on an uploaded first edition, have the committee return it, and write the second edition."""
     key = f"{CYCLE}/{unit}"
     with closing(install.open_engine(country.url)) as engine:
-        complete = partial(_complete, engine, key)
+        complete = partial(complete_step, engine, key)
         today = day_of(engine.clock.now())
         if unit in provinces():
             complete("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
@@ -169,10 +171,10 @@ def _prepare_plan(country: Country, unit: str) -> None:
         complete("hold_meeting", {"held_on": today, "attendance": [], "opinions": [], "summary": "สรุป"})
         resolution = {"meeting_no": "1/2569", "meeting_date": today, "comment": "ปรับตามความเห็นของที่ประชุม"}
         complete("committee_resolution", resolution, "return")
-        _write_content(engine, country, unit)
+        write_content(engine, country, unit)
 
 
-def _write_content(engine: ProcessEngine, country: Country, unit: str) -> None:
+def write_content(engine: ProcessEngine, country: Country, unit: str) -> None:
     """Write the benchmarks' plan with the unit's own places and IDs."""
     province = next(code for code, one in provinces().items() if unit in (code, one.cluster))
     content_plans._places.cache_clear()

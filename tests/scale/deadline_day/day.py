@@ -55,7 +55,7 @@ class DayReport:
     shape: str
     stages: list[Stage] = field(default_factory=list)
     signed_after: list[float] = field(default_factory=list)
-    printed_after: float = 0.0
+    printed_after: float | None = None  # None if the day ended with the last signature
     requests: int = 0
     peak_megabytes: Mapping[str, int] = field(default_factory=dict)
     killed_after_plans: int | None = None
@@ -91,8 +91,8 @@ class Day:
         self._today = day_of(engine.clock.now())
         self._meeting = {"meeting_no": "2/2569", "meeting_date": self._today}
 
-    def run(self) -> DayReport:
-        """Run all stages, and return their figures with every fault found."""
+    def run(self, *, until_signed: bool = False) -> DayReport:
+        """Run all stages or only the first, and return their figures with every fault found."""
         report = self._report
         with ThreadPoolExecutor(_AT_ONCE) as pool:
             self._say("People sign in")
@@ -101,20 +101,17 @@ class Day:
                 begun = time.monotonic()
                 with self._stage("Units submit and sign"):
                     self._submit_and_sign(pool, begun)
-                self._review(pool)
-                with self._stage("The next cycle starts"):
-                    letter = {"document_number": "นร 1100/ว 2", "document_date": self._today}
-                    self._people.complete(*self._tasks(NEXT_CYCLE, "circular"), letter)
-                    self._wait_for_jobs()
-                with self._stage("Printing ends"):
-                    self._wait(self._is_all_printed, "Word, Excel and the signed books")
-                report.printed_after = time.monotonic() - begun
+                if not until_signed:
+                    self._review(pool)
+                    self._end_the_day()
+                    report.printed_after = time.monotonic() - begun
         report.requests = sum(map(len, (*self._people.seconds.values(), *self._people.page_seconds.values())))
         report.peak_megabytes = dict(self._watch.peak_megabytes)
         report.faults += [*self._people.faults, *self._cluster.complaints()]
         self._say("The results are checked")
         self._cluster.workers.stop()
-        report.faults += [*examine(self._engine, self._people.completed).faults(), *self._wrong_results()]
+        report.faults += examine(self._engine, self._people.completed).faults()
+        report.faults += () if until_signed else self._wrong_results()
         return report
 
     @contextmanager
@@ -142,7 +139,7 @@ class Day:
         )
 
     def _submit_and_sign(self, pool: ThreadPoolExecutor, begun: float) -> None:
-        """Submit all plans. Each committee and signer then acts as soon as the plan's PDFs are ready."""
+        """Submit all plans. Each committee and signer then acts as soon as the product lets them."""
 
         def submit(key: str) -> None:
             self._people.complete(*self._tasks(key, "amend"), {"substance_changed": False})
@@ -162,7 +159,7 @@ class Day:
             signings.update({key: pool.submit(sign, key) for key in self._ready_plans() if key not in signings})
             return len(signings) == len(submissions)
 
-        self._wait(are_all_ready, "the PDFs of all plans")
+        self._wait(are_all_ready, "the summaries of all plans")
         for signing in signings.values():
             signing.result()
 
@@ -188,6 +185,14 @@ class Day:
             self._people.complete(*self._tasks(CYCLE, "circulate"), letter)
             self._wait_for_jobs()
 
+    def _end_the_day(self) -> None:
+        with self._stage("The next cycle starts"):
+            letter = {"document_number": "นร 1100/ว 2", "document_date": self._today}
+            self._people.complete(*self._tasks(NEXT_CYCLE, "circular"), letter)
+            self._wait_for_jobs()
+        with self._stage("Printing ends"):
+            self._wait(self._is_all_printed, "the remaining forms and the signed books")
+
     def _kill_workers_during(self, body: DecisionBody) -> None:
         first = sum(self._decisions_of(body).values())
         self._wait(lambda: sum(self._decisions_of(body).values()) > first, "the worker's first delivery", pause=0.005)
@@ -203,7 +208,7 @@ class Day:
             if wrong := [key for key in keys if counts.get(key) != 1]:
                 yield f"Expected one decision of {body} on each plan, but not these: {wrong}"
         with self._engine.reading() as read:
-            states = dict(read.session.execute(select(Document.plan_key, Document.state)).tuples().all())
+            states = dict(read.session.execute(select(Document.plan_key, Document.state)).all())
         if wrong := [
             key for key in keys if states[key] != DocumentState.APPROVED or len(self._tasks(key, "announce")) != 1
         ]:
@@ -219,7 +224,7 @@ class Day:
             select(Document.plan_key, func.count()).join(Decision).where(Decision.body == body).group_by(Document.id)
         )
         with self._engine.reading() as read:
-            return dict(read.session.execute(query).tuples().all())
+            return dict(read.session.execute(query).all())
 
     def _ready_plans(self) -> list[str]:
         query = select(Document.plan_key).join(PlanFile).join(Printing).where(Printing.state.in_(SETTLED))

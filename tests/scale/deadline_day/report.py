@@ -36,9 +36,10 @@ def print_report(report: DayReport, console: Console) -> None:
     parts = report.cpu_for_each_plan
     by_part = ", ".join(f"{part} {seconds:.1f}" for part, seconds in parts.items())
     console.print(f"CPU seconds for each plan: {sum(parts.values()):.1f} ({by_part})")
+    printed = "" if report.printed_after is None else f", all printed {report.printed_after:.0f}"
     console.print(
-        f"Minutes after the first submission: half signed {statistics.median(report.signed_after) / 60:.1f}, "
-        f"all signed {max(report.signed_after) / 60:.1f}, all printed {report.printed_after / 60:.1f}"
+        f"Seconds after the first submission: half signed {statistics.median(report.signed_after):.1f}, "
+        f"all signed {max(report.signed_after):.1f}{printed}"
     )
     console.print("Peak memory in MB: " + ", ".join(f"{part} {size}" for part, size in report.peak_megabytes.items()))
     if report.killed_after_plans is not None:

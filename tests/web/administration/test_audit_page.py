@@ -177,7 +177,7 @@ def test_a_long_verification_tells_how_far_it_is_runs_once_and_may_break_off(dra
 
     monkeypatch.setattr(ProcessEngine, "verify_audit", slowly)
     monkeypatch.setattr(verify_views, "WAIT_SECONDS", 0.01)
-    monkeypatch.setattr("saanphaen.workflows.core.jobs.queue.HEARTBEAT_SECONDS", 0.02)
+    monkeypatch.setattr("saanphaen.workflows.core.jobs.leases.HEARTBEAT_SECONDS", 0.02)
 
     def comes(told: str) -> bool:
         return any(told in auditor.get("/audit/check").text or threading.Event().wait(0.02) for _ in range(500))

@@ -21,7 +21,7 @@ from saanphaen.web.administration.operations.request_counts import RequestCounte
 from saanphaen.web.administration.operations.worker import HeartbeatWriter
 from saanphaen.workflows.core.search.indexing import queue_record
 from saanphaen.workflows.core.search.models import SearchChange
-from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer
+from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer
 from tests.support.web import Office
 
 RULES = Path(__file__).parents[3] / "docs/administration/alerts.yml"
@@ -106,7 +106,7 @@ def test_a_queue_is_as_old_as_its_oldest_waiting_item(office):
     expected = {"editable_forms": (2, 120), "search_index": (2, 120), "other_jobs": (0, 0), "citizen_emails": (0, 0)}
     for number in (1, 2):
         with office.engine.unit_of_work() as uow:
-            EditableFormRenderer.order(uow, number)
+            RemainingFormRenderer.order(uow, number)
             queue_record(uow.session, "draft", number)
         ages()
         office.clock.advance(minutes=1)

@@ -24,12 +24,13 @@ from saanphaen.workflows.core.money import to_fixed_baht
 from saanphaen.workflows.organization.geography import provinces
 from saanphaen.workflows.plans.content.objects.annual_values import Evidence
 from saanphaen.workflows.plans.content.objects.rule_facts import Facts, Works
-from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer
 from saanphaen.workflows.plans.documents.models import GeneratedDocument, Printing
+from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer
 from saanphaen.workflows.plans.documents.render_job import FormRenderer
 from saanphaen.workflows.plans.documents.reports.layout import PROVISIONAL
 from saanphaen.workflows.plans.documents.reports.model import Heading, PrintableReport, ReportColumn, ReportTable
 from saanphaen.workflows.plans.documents.reports.printing import print_report
+from saanphaen.workflows.plans.documents.requested_forms import RequestedFormRenderer
 from saanphaen.workflows.plans.models import Document
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.project_changes import CUT, ChangeOffice
@@ -60,6 +61,12 @@ def links(office, planner):
     return {url.rpartition("/")[2].replace("?format=", "."): url for url in urls}
 
 
+def print_draft_book(office, planner, urls):
+    papers, _anchor = planner.get(urls["annual-book.pdf"]).location.split("#")
+    planner.post(f"{papers}/forms", {})
+    RequestedFormRenderer(office.engine, site="").print_due()
+
+
 def fill(office):
     evidence = (Evidence(topic="other", note="หนังสือยินยอม"),)
     add_projects(office, {"a": MILLION + 1}, activities=2, part=1, evidence=evidence, brief={"reason": "ขาดน้ำ"})
@@ -88,6 +95,7 @@ def test_a_draft_prints_every_document_with_its_overrides(sqlite_url, tmp_path):
         fill(office)
         planner = office.browser("planner")
         urls = links(office, planner)
+        print_draft_book(office, planner, urls)
         files = {name: planner.get(url).data for name, url in urls.items()}
         assert [data[:2] for data in files.values()] == [b"%P", b"PK", b"PK"] * 4
         for name in ("annual-book", "ranking", "briefs"):
@@ -114,7 +122,7 @@ def test_replies_appear_in_the_lists_but_leave_the_sealed_book_unchanged(databas
         fill(office)
         office.play_to("sign_submission")
         FormRenderer(office.engine, site="https://plan.example").print_due()
-        EditableFormRenderer(office.engine, site="https://plan.example").print_due()
+        RemainingFormRenderer(office.engine, site="https://plan.example").print_due()
         with office.engine.reading() as read:
             names, code = (
                 read.session.scalars(select(GeneratedDocument.name)).all(),
@@ -145,6 +153,7 @@ def test_a_cluster_prints_its_own_forms_even_without_projects(sqlite_url, tmp_pa
         planner = office.browser("planner")
         urls = links(office, planner)
         assert "กจ.๑-๑" in word_text(planner.get(urls["briefs.docx"]).data)
+        print_draft_book(office, planner, urls)
         assert "กลุ่มจังหวัด" in word_text(planner.get(urls["annual-book.docx"]).data)
 
 

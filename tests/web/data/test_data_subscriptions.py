@@ -217,7 +217,7 @@ def test_a_crash_is_reported_and_keeps_the_schedule(s, monkeypatch):
 
 @pytest.mark.both_databases
 def test_no_transaction_is_open_during_a_request(s, monkeypatch):
-    monkeypatch.setattr("saanphaen.workflows.core.jobs.queue.HEARTBEAT_SECONDS", 3600)
+    monkeypatch.setattr("saanphaen.workflows.core.jobs.leases.HEARTBEAT_SECONDS", 3600)
     browser, steps, open_counts = s.product.browser(s.actor.id), [], []
     s.site.before_request = lambda: open_counts.append(sum(steps))
 

@@ -19,8 +19,8 @@ from saanphaen.workflows.core.search.models import SearchChange
 from saanphaen.workflows.participation.invitations.models import InviteeContact
 from saanphaen.workflows.participation.opinions.contacts import due_times
 from saanphaen.workflows.plans.content.models import DuplicateSearch
-from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer
-from saanphaen.workflows.plans.documents.models import BookPrinting, Printing, PublicBook
+from saanphaen.workflows.plans.documents.models import BookPrinting, Printing, PublicBook, RequestedForms
+from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer
 
 
 def read_backlogs(session: Session, now: dt.datetime, settings: Settings) -> dict[str, Backlog]:
@@ -38,9 +38,10 @@ def _due_times(now: dt.datetime, settings: Settings) -> Iterator[tuple[str, Sele
     def due(column: SQLColumnExpression[Any], *conditions: ColumnElement[bool]) -> Select[Any]:
         return select(column).where(column <= now, *conditions)
 
-    is_editable = QueuedJob.kind == EditableFormRenderer.kind
+    is_editable = QueuedJob.kind == RemainingFormRenderer.kind
     yield "forms", due(Printing.due_at)
     yield "editable_forms", due(QueuedJob.due_at, is_editable)
+    yield "requested_forms", due(RequestedForms.due_at)
     yield "books", due(BookPrinting.due_at)
     yield "public_books", due(PublicBook.due_at)
     yield "duplicate_searches", due(DuplicateSearch.due_at)

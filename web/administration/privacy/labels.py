@@ -117,6 +117,7 @@ TABLE_LABELS: Final[dict[str, LazyString]] = {
     "seal_key_change": _l("Office key"),
     "paper_earlier_book": _l("Replaced or withdrawn copies"),
     "paper_book": _l("Generated plan book"),
+    "paper_requested_forms": _l("Printed forms"),
     "paper_file": _l("Forms printed from the content of plans"),
     "paper_letter": _l("Letters and minutes"),
     "paper_letterhead": _l("Letterhead"),

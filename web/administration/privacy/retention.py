@@ -32,7 +32,7 @@ from saanphaen.workflows.participation.partnerships.offers import expired_offers
 from saanphaen.workflows.participation.stakeholders.queries import has_unused_contact
 from saanphaen.workflows.participation.surveys.replies import TEXT_RETENTION
 from saanphaen.workflows.plans.content.storage.images import UPLOAD_RETENTION
-from saanphaen.workflows.plans.documents.book_jobs import DRAFT_BOOK_RETENTION
+from saanphaen.workflows.plans.documents.book_jobs import DRAFT_PRINT_RETENTION
 
 _ROWS_PER_BATCH: Final = 1_000
 _ADDRESS_LOGS: Final = "address_log_files"
@@ -66,7 +66,8 @@ def rules(settings: Settings, now: dt.datetime) -> list[RetentionRule]:
         _rule("web_kept_page", "created_at", now - post_redirect_get.LIFETIME),
         _rule("web_received_form", "created_at", now - received_forms.LIFETIME),
         _rule("import_file", "changed_at", now - IMPORT_RETENTION),
-        _books_of_drafts(now - DRAFT_BOOK_RETENTION),
+        _books_of_drafts(now - DRAFT_PRINT_RETENTION),
+        _requested_forms(now - DRAFT_PRINT_RETENTION),
         _rule("committee_pack", "made_at", now - PACK_RETENTION),
         _rule("web_draft_presence", "seen_at", now - dt.timedelta(days=1)),
         _rule("content_presence", "seen_at", now - dt.timedelta(days=1)),
@@ -160,6 +161,11 @@ def _books_of_drafts(before: dt.datetime) -> RetentionRule:
     """Return the rule for the printable plan books that were generated from drafts."""
     columns = table("paper_book").c
     return RetentionRule("paper_book", before, and_(columns.of_draft, columns.changed_at < before))
+
+
+def _requested_forms(before: dt.datetime) -> RetentionRule:
+    """Return the rule for the forms that were printed on request, which can be printed again."""
+    return RetentionRule("paper_requested_forms", before, table("paper_requested_forms").c.changed_at < before)
 
 
 def _count(session: Session, rule: RetentionRule) -> int:

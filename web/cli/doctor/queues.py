@@ -25,7 +25,7 @@ from saanphaen.workflows.data.subscriptions.models import Subscription
 from saanphaen.workflows.participation.invitations import contacts as invitation_contacts
 from saanphaen.workflows.participation.opinions import contacts as opinion_contacts
 from saanphaen.workflows.plans.content.models import DuplicateSearch
-from saanphaen.workflows.plans.documents.models import BookPrinting, Printing, PublicBook
+from saanphaen.workflows.plans.documents.models import BookPrinting, Printing, PublicBook, RequestedForms
 
 _MAX_DELAY: Final = dt.timedelta(hours=1)
 _REPORT_PERIOD: Final = dt.timedelta(days=7)  # for an item that is no longer retried
@@ -35,6 +35,7 @@ _LABELS: Final = {
     "citizen_emails": _l("Emails to citizens"),
     "password_requests": _l("Requests for a new password"),
     "forms": _l("Printing of official forms"),
+    "requested_forms": _l("Printing of the forms of working copies"),
     "books": _l("Printing of plan books"),
     "public_books": _l("Printing of public books"),
     "duplicate_searches": _l("Searches for duplicate projects"),
@@ -71,6 +72,7 @@ def _troubled_items(now: dt.datetime, settings: Settings) -> Iterator[tuple[str,
     is_postponed = PasswordRequest.asked_at > now + dt.timedelta(minutes=1)
     yield "password_requests", select(PasswordRequest.id).where(is_postponed | (PasswordRequest.asked_at < overdue))
     yield "forms", Printing.troubled(overdue=overdue, since=since)
+    yield "requested_forms", RequestedForms.troubled(overdue=overdue, since=since)
     yield "books", BookPrinting.troubled(overdue=overdue, since=since)
     yield "public_books", PublicBook.troubled(overdue=overdue, since=since)
     yield "duplicate_searches", DuplicateSearch.troubled(overdue=overdue, since=since)

@@ -24,15 +24,24 @@ from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.organization.geography import clusters
 from saanphaen.workflows.plans.content.storage.sealing import find_content_file
 from saanphaen.workflows.plans.documents.errors import LAYOUT_ERROR_PREFIXES, PrintProblem
-from saanphaen.workflows.plans.documents.forms import DECISION_FORMATS, EDITABLE_FORMATS, BookFormat, Format
-from saanphaen.workflows.plans.documents.models import GeneratedDocument, Printing, PrintState, RenderingJob
+from saanphaen.workflows.plans.documents.forms import BookFormat, Format
+from saanphaen.workflows.plans.documents.models import (
+    GeneratedDocument,
+    Printing,
+    PrintState,
+    RenderingJob,
+    RequestedForms,
+)
+from saanphaen.workflows.plans.documents.print_data import file_name
 from saanphaen.workflows.plans.documents.print_orders import PRINTINGS, SETTLED, list_generated_documents
+from saanphaen.workflows.plans.documents.requested_forms import is_outdated
 from saanphaen.workflows.plans.editions.lifecycle import find_document, find_edition, has_content
 from saanphaen.workflows.plans.editions.required_files import ACTION_PLAN_RESOLUTION_STEP, UNIT_DECISION_STEPS
 from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.workflows.plans.models import Document, PlanFile
 from saanphaen.workflows.plans.states import is_action_key
 
-FORMATS: Final[Mapping[str, str | LazyString]] = {
+FORMATS: Final[Mapping[Format, str | LazyString]] = {
     Format.PDF: "PDF",
     Format.SUMMARY: _l("PDF without briefs"),
     Format.DOCX: "Word",
@@ -86,7 +95,6 @@ class GeneratedDocuments:
     printing: Printing | None
     generated_documents: Sequence[GeneratedDocument]
     formats = FORMATS
-    decision_formats = DECISION_FORMATS
     book_formats = tuple(BookFormat)
 
     @property
@@ -100,9 +108,9 @@ class GeneratedDocuments:
         return {document.format for document in self.generated_documents}
 
     @property
-    def lacks_editable_forms(self) -> bool:
-        """Whether the PDFs are stored, and the Word and Excel files are not yet."""
-        return bool(self.generated_documents) and self.stored_formats.isdisjoint(EDITABLE_FORMATS)
+    def lacks_remaining_forms(self) -> bool:
+        """Whether the summary is stored, and some of the files that follow it are not yet."""
+        return bool(self.generated_documents) and not self.stored_formats.issuperset(Format)
 
     @property
     def is_of_cluster(self) -> bool:
@@ -113,6 +121,11 @@ class GeneratedDocuments:
     def is_annual(self) -> bool:
         """Whether the documents belong to an annual action plan."""
         return is_action_key(self.cycle)
+
+    @property
+    def shows_current_ranking(self) -> bool:
+        """Whether the summary is the ranked list of a draft action plan, on which a committee decides."""
+        return self.is_annual and not self.state
 
     @property
     def is_coming(self) -> bool:
@@ -134,6 +147,26 @@ def load_generated_documents(session: Session, cycle: str, unit: str, file_id: i
     )
 
 
+@dataclass(frozen=True, slots=True)
+class RequestedFormsView:
+    """The last request for the forms of a working copy."""
+
+    job: RequestedForms | None
+    is_outdated: bool
+    file_names: Mapping[Format, str]  # of the files that show the present content
+
+
+def load_requested_forms(session: Session, document: Document, file: PlanFile) -> RequestedFormsView:
+    """Return the forms that were printed on request from a content file."""
+    job = session.get(RequestedForms, file.id)
+    is_old = job is not None and is_outdated(session, job, file)
+    printed = job.formats.split() if job and not is_old else []
+    names = {
+        form: file_name(document.level, form, annual=document.is_action_plan) for form in FORMATS if form in printed
+    }
+    return RequestedFormsView(job, is_old, names)
+
+
 def troubles_of(job: RenderingJob | None) -> list[tuple[str, str]]:
     """Return each template version that failed in a job, with its error message."""
     # Each stored failure has a `PrintProblem` in "trouble" and its details in "said".
@@ -144,8 +177,8 @@ def troubles_of(job: RenderingJob | None) -> list[tuple[str, str]]:
     ]
 
 
-def describe_editable_forms_failure(error: str) -> str:
-    """Return why the Word and Excel files failed. Their job stores a `PrintProblem` or an exception's class."""
+def describe_remaining_forms_failure(error: str) -> str:
+    """Return why the remaining forms failed. Their job stores a `PrintProblem` or an exception's class."""
     if error in {PrintProblem.TIME, PrintProblem.MEMORY, PrintProblem.SEAL}:
         return str(_PROBLEM_MESSAGES[error])
     return describe_rendering_error(PrintProblem.MACHINE, error, None)

@@ -28,9 +28,9 @@ from saanphaen.web.plans.attachments.first_pages import no_first_page, send_firs
 from saanphaen.web.plans.attachments.read_permissions import readable_content, readable_contents
 from saanphaen.web.plans.documents.page import (
     GeneratedDocuments,
-    describe_editable_forms_failure,
-    describe_rendering_error,
+    describe_remaining_forms_failure,
     load_generated_documents,
+    load_requested_forms,
     troubles_of,
 )
 from saanphaen.web.plans.documents.printed_downloads import keep_hash
@@ -53,15 +53,15 @@ from saanphaen.workflows.plans.documents.book_jobs import (
     find_book_job,
     read_stored_book,
 )
-from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer, retry_forms
-from saanphaen.workflows.plans.documents.errors import NotPrinted
 from saanphaen.workflows.plans.documents.forms import MEDIA_TYPES, BookFormat, Format
 from saanphaen.workflows.plans.documents.models import BookPrinting, EarlierBook
-from saanphaen.workflows.plans.documents.print_data import file_name
+from saanphaen.workflows.plans.documents.print_data import Manuscript, file_name, load_manuscript
 from saanphaen.workflows.plans.documents.print_records import PrintSource
-from saanphaen.workflows.plans.documents.queries import stored_document_or_manuscript
+from saanphaen.workflows.plans.documents.queries import read_stored_form
+from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer, retry_forms
 from saanphaen.workflows.plans.documents.render_job import FormRenderer
 from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.documents.requested_forms import order_forms, read_requested_form
 from saanphaen.workflows.plans.editions.lifecycle import latest_edition_status
 from saanphaen.workflows.plans.models import Document, Edition, PlanFile
 
@@ -109,7 +109,7 @@ def progress(cycle: str, unit: str, file_id: int) -> str:
 @signed_in
 @describe_route(_l("A form of an edition as a file"), expect.EDITION_READERS, trace=_l("File access is logged."))
 def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
-    """Send a stored document or, for a working copy, one that is generated now."""
+    """Send a document, or open the page on which it is ordered or awaited."""
     if form in set(BookFormat):
         return _serve_book(cycle, unit, file_id, BookFormat(form))
     if form == AnnualDocument.BOOK:
@@ -127,39 +127,34 @@ def _serve_form(cycle: str, unit: str, file_id: int, form: Format) -> Response:
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
         documents = load_generated_documents(read.session, cycle, unit, file_id)
-        if documents.state and form not in documents.stored_formats:
-            return redirect(documents.url(), code=303)
         printed_from = PrintSource.of_content(read.session, file)
         try:
-            site = composition().settings.printed_site_url
-            output = stored_document_or_manuscript(read.session, file, form, site=site, now=read.now)
+            body = (read_stored_form if documents.state else read_requested_form)(read.session, file, form)
         except SealBroken:
-            output = None
-    if output is None:
+            body = b""
+    if form is Format.SUMMARY and documents.shows_current_ranking:
+        return _serve_annual_document(cycle, unit, file_id, AnnualDocument.RANKING)
+    if body is None:
+        return redirect(documents.url(_anchor="forms"), code=303)
+    if not body:
         return respond_to_damaged_file(file)
     name = file_name(document.level, form, annual=document.is_action_plan)
-    if not isinstance(output, bytes):
-        try:
-            with printing_turn():
-                output = output.print(form)[0]
-        except NotPrinted as error:
-            # The category "late" is styled as an error.
-            flash(describe_rendering_error(error.trouble, error.said, error.line), "late")
-            return redirect(documents.url(), code=303)
-    return serve_document(file, name, form.suffix, output, printed_from)
+    return serve_document(file, name, form.suffix, body, printed_from)
 
 
 def _first_page_of_summary(cycle: str, unit: str, file_id: int) -> Response:
+    source: bytes | Manuscript | None
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
-        documents = load_generated_documents(read.session, cycle, unit, file_id)
-        if documents.state and Format.SUMMARY not in documents.stored_formats:
-            return no_first_page()
         try:
-            site = composition().settings.printed_site_url
-            source = stored_document_or_manuscript(read.session, file, Format.SUMMARY, site=site, now=read.now)
+            if load_generated_documents(read.session, cycle, unit, file_id).shows_current_ranking:
+                source = load_manuscript(read.session, file, site=composition().settings.printed_site_url, now=read.now)
+            else:
+                source = read_stored_form(read.session, file, Format.SUMMARY)
         except SealBroken:
-            return no_first_page()
+            source = None
+    if source is None:
+        return no_first_page()
     return send_first_page(source, lambda: source if isinstance(source, bytes) else source.print(Format.SUMMARY)[0])
 
 
@@ -237,9 +232,36 @@ def mend(cycle: str, unit: str, file_id: int) -> Response:
         flash(_("The edition continues without printed forms. Add your own to the plan as a whole."), "done")
     else:
         transact(lambda uow: retry_forms(uow, file))
-        for renderer in (FormRenderer, EditableFormRenderer):
+        for renderer in (FormRenderer, RemainingFormRenderer):
             renderer(composition().engine, site=composition().settings.printed_site_url).print_due(file_id)
     return redirect(return_url, code=303)
+
+
+@blueprint.post(f"{_GENERATED_DOCUMENTS_URL}/forms")
+@signed_in
+@describe_route(_l("Print the forms"), expect.EDITION_READERS)
+def ask_forms(cycle: str, unit: str, file_id: int) -> Response:
+    """Queue the forms of a working copy for printing."""
+    with reading() as read:
+        _document, file = readable_content(read, cycle, unit, file_id)
+        return_url = load_generated_documents(read.session, cycle, unit, file_id).url(_anchor="forms")
+    transact(lambda uow: order_forms(uow, file))
+    return redirect(return_url, code=303)
+
+
+@blueprint.get(f"{_GENERATED_DOCUMENTS_URL}/forms/progress")
+@signed_in
+@background
+@describe_route(_l("Progress of an edition's forms"), expect.EDITION_READERS)
+def forms_progress(cycle: str, unit: str, file_id: int) -> str:
+    """Render the progress of a working copy's forms, for a page that polls it."""
+    with reading() as read:
+        document, file = readable_content(read, cycle, unit, file_id)
+        return render_template(
+            "papers/_requested_forms.html",
+            edition_documents=load_generated_documents(read.session, cycle, unit, file_id),
+            requested=load_requested_forms(read.session, document, file),
+        )
 
 
 @blueprint.post(f"{_GENERATED_DOCUMENTS_URL}/book")
@@ -319,12 +341,13 @@ def _page(cycle: str, unit: str, file_id: int, waiver: ReasonForm) -> str:
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
         documents = load_generated_documents(read.session, cycle, unit, file_id)
-        job = EditableFormRenderer.find(read.session, str(file_id)) if documents.lacks_editable_forms else None
+        job = RemainingFormRenderer.find(read.session, str(file_id)) if documents.lacks_remaining_forms else None
         return render_template(
             "papers/show.html",
             edition_documents=documents,
-            editable_forms_failure=describe_editable_forms_failure(job.error) if job and job.error else "",
+            remaining_forms_failure=describe_remaining_forms_failure(job.error) if job and job.error else "",
             book=find_book_job(read.session, file),
+            requested=None if documents.state else load_requested_forms(read.session, document, file),
             content=file,
             document=document,
             edition=read.session.get_one(Edition, file.edition_id),

@@ -3,22 +3,24 @@
 from __future__ import annotations
 
 import datetime as dt
+import threading
 from abc import abstractmethod
-from collections.abc import Callable, Mapping
-from contextlib import AbstractContextManager, nullcontext, suppress
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass
 from typing import Any, ClassVar, Final, TypeAlias
 
 from sqlalchemy import ColumnElement, select, true, update
 from typing_extensions import override
 
-from saanphaen.engine import DatabaseUnavailable, ProcessEngine, UnitOfWork
+from saanphaen.engine import DatabaseUnavailable, EngineError, ProcessEngine, UnitOfWork
 from saanphaen.workflows.core.jobs.backoff import DEFAULT_BACKOFF
 from saanphaen.workflows.core.jobs.models import LeasedRow
 from saanphaen.workflows.core.jobs.runner import Runner
 
 LEASE: Final = dt.timedelta(minutes=5)
 MAX_ATTEMPTS: Final = 3
+HEARTBEAT_SECONDS: Final = 1.0
 
 Save: TypeAlias = Callable[[UnitOfWork], object]
 """Stores a job's result, in the transaction that ends the job."""
@@ -26,6 +28,10 @@ Save: TypeAlias = Callable[[UnitOfWork], object]
 
 class AttemptsExhaustedError(Exception):
     """No attempt at a job ended, so the job itself may be what crashes its runners."""
+
+
+class JobStalledError(Exception):
+    """A job has reported no progress within its `stall_timeout`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,6 +49,7 @@ class LeasedRunner(Runner):
 
     table: ClassVar[type[LeasedRow]]
     lease_time: ClassVar[dt.timedelta] = LEASE
+    stall_timeout: ClassVar[dt.timedelta] = dt.timedelta(hours=1)
     retry_on: ClassVar[tuple[type[Exception], ...]] = ()
     # values that a claim writes to the subclass table's own columns
     on_claim: ClassVar[Mapping[str, object]] = {}
@@ -58,8 +65,8 @@ class LeasedRunner(Runner):
 
     @override
     def __call__(self, now: dt.datetime, /) -> None:
-        if self._find_due_job(now) is not None:
-            self._start(self.run_due)
+        if self._find_due_job(now, self._worker_may_start()) is not None:
+            self._start(lambda: self.run_due(self._worker_may_start()))
 
     @override
     def stop(self, *, timeout: float = 0) -> None:
@@ -76,7 +83,7 @@ class LeasedRunner(Runner):
             if previous_lease is None:
                 break
             with self._turn(), self._isolated(previous_lease.job_id):
-                if not self._stopping.is_set() and (lease := self._claim(previous_lease)) is not None:
+                if not self._stopping.is_set() and (lease := self._claim(previous_lease, *where)) is not None:
                     claimed += 1
                     self._current_lease = lease
                     try:
@@ -101,6 +108,10 @@ class LeasedRunner(Runner):
         """Select the rows of the table that belong to this runner."""
         return true()
 
+    def _worker_may_start(self) -> ColumnElement[bool]:
+        """Select the due jobs that the worker need not put off. A direct call of `run_due` runs the others too."""
+        return true()
+
     def _renew(self, lease: Lease, /, **values: object) -> None:
         """Store progress and extend the lease."""
         self._write(lease, {**values, "due_at": self._engine.clock.now() + self.lease_time})
@@ -108,6 +119,41 @@ class LeasedRunner(Runner):
     def _finish(self, lease: Lease, save: Save | None = None, /, **values: object) -> None:
         """End the job and store its result."""
         self._write(lease, {**values, "due_at": None}, save=save)
+
+    def _abandon(self, lease: Lease) -> None:
+        """Fail a hung job. Its thread cannot be killed, so the next poll starts another for the remaining jobs."""
+        error = JobStalledError(f"no progress for {self.stall_timeout}")
+        with self._isolated(lease.job_id):
+            self._give_up(lease, error)
+        self._threads.clear()
+        self._log_failure(error)
+
+    @contextmanager
+    def _heartbeat(self, lease: Lease, progress: Callable[[], Mapping[str, object]] = dict) -> Iterator[None]:
+        """Renew the lease and store the `progress` every second, so that a short lease suits a long job."""
+        ended = threading.Event()
+
+        def renew() -> None:
+            # Counting heartbeats ignores a jump of the clock.
+            last = progress()
+            idle = 0.0
+            while not ended.wait(HEARTBEAT_SECONDS):
+                current = progress()
+                idle = idle + HEARTBEAT_SECONDS if current == last else 0.0
+                last = current
+                with suppress(EngineError):  # the next heartbeat tries again
+                    if idle > self.stall_timeout.total_seconds():
+                        self._abandon(lease)
+                        return
+                    self._renew(lease, **current)
+
+        thread = threading.Thread(target=renew, name=f"heartbeat-{type(self).__name__.lower()}", daemon=True)
+        thread.start()
+        try:
+            yield
+        finally:
+            ended.set()
+            thread.join()
 
     def _find_due_job(self, now: dt.datetime, *where: ColumnElement[bool]) -> Lease | None:
         """Return the latest lease of the job that has been due the longest, or None if no job is due."""
@@ -119,12 +165,12 @@ class LeasedRunner(Runner):
             row = read.session.execute(due.order_by(table.due_at, self._id).limit(1)).first()
         return None if row is None else Lease(*row)
 
-    def _claim(self, previous_lease: Lease) -> Lease | None:
+    def _claim(self, previous_lease: Lease, *where: ColumnElement[bool]) -> Lease | None:
         """Take a new lease on a job. Return None if the job has changed, as when another runner has claimed it."""
         now = self._engine.clock.now()
         lease = Lease(previous_lease.job_id, previous_lease.turn + 1, previous_lease.attempt + 1)
         values = {**self.on_claim, "turn": lease.turn, "attempts": lease.attempt, "due_at": now + self.lease_time}
-        return lease if self._write(previous_lease, values, self.table.due_at <= now) else None
+        return lease if self._write(previous_lease, values, self.table.due_at <= now, *where) else None
 
     def _attempt(self, lease: Lease) -> None:
         if lease.attempt > MAX_ATTEMPTS:

@@ -3,30 +3,22 @@
 from __future__ import annotations
 
 import datetime as dt
-import threading
 from abc import abstractmethod
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass
 from types import MappingProxyType
-from typing import ClassVar, Final, Generic, TypeVar
+from typing import ClassVar, Generic, TypeVar
 
 from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from saanphaen.engine import EngineError, UnitOfWork
+from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.core.database.payloads import dump_payload, load_payload
 from saanphaen.workflows.core.jobs.leases import Lease, LeasedRunner, Save
 from saanphaen.workflows.core.jobs.models import QueuedJob
 
 Payload = TypeVar("Payload")
-HEARTBEAT_SECONDS: Final = 1.0  # seconds
-
-
-class JobStalledError(Exception):
-    """A job has reported no progress within its `stall_timeout`."""
 
 
 @dataclass(slots=True)
@@ -47,7 +39,6 @@ class QueueRunner(LeasedRunner, Generic[Payload]):
 
     kind: ClassVar[str]
     payload_type: type[Payload]
-    stall_timeout: ClassVar[dt.timedelta] = dt.timedelta(hours=1)
     table = QueuedJob
     lease_time = dt.timedelta(minutes=1)
     on_failure = MappingProxyType({"error": Exception.__name__})
@@ -84,45 +75,11 @@ class QueueRunner(LeasedRunner, Generic[Payload]):
     def _execute(self, lease: Lease) -> None:
         with self._engine.reading() as read:
             stored = read.session.get_one(QueuedJob, lease.job_id).payload
-        with self._heartbeat(lease) as progress:
+        progress = Progress()
+        with self._heartbeat(lease, lambda: asdict(progress)):
             save = self.run(load_payload(stored, self.payload_type), progress)
         self._finish(lease, save, **asdict(progress))
 
     @override
     def _fail(self, lease: Lease, error: Exception) -> None:
         self._finish(lease, error=type(error).__name__)
-
-    def _abandon(self, lease: Lease) -> None:
-        """Fail a hung job. Its thread cannot be killed, so the next poll starts another for the remaining jobs."""
-        error = JobStalledError(f"no progress for {self.stall_timeout}")
-        with self._isolated(lease.job_id):
-            self._give_up(lease, error)
-        self._threads.clear()
-        self._log_failure(error)
-
-    @contextmanager
-    def _heartbeat(self, lease: Lease) -> Iterator[Progress]:
-        progress = Progress()
-        ended = threading.Event()
-
-        def renew() -> None:
-            # Counting heartbeats ignores a jump of the clock.
-            last = asdict(progress)
-            idle = 0.0
-            while not ended.wait(HEARTBEAT_SECONDS):
-                current = asdict(progress)
-                idle = idle + HEARTBEAT_SECONDS if current == last else 0.0
-                last = current
-                with suppress(EngineError):  # the next heartbeat tries again
-                    if idle > self.stall_timeout.total_seconds():
-                        self._abandon(lease)
-                        return
-                    self._renew(lease, **current)
-
-        thread = threading.Thread(target=renew, name=f"heartbeat-{self.kind}", daemon=True)
-        thread.start()
-        try:
-            yield progress
-        finally:
-            ended.set()
-            thread.join()

@@ -38,6 +38,7 @@ class Runner(ABC):
     def __init__(self, engine: ProcessEngine) -> None:
         self._engine = engine
         self._threads: dict[str, threading.Thread] = {}
+        self._starting = threading.Lock()  # Two threads may poll a runner.
         self._stopping = threading.Event()
         self._failed_at: dict[Hashable, dt.datetime] = {}
 
@@ -68,11 +69,12 @@ class Runner(ABC):
                 self._log_failure(error, **labels)
 
         name = "-".join([type(self).__name__.lower(), *labels.values()])
-        running = self._threads.get(name)
-        if not (self._stopping.is_set() or (running and running.is_alive())):
-            thread = threading.Thread(target=run, name=name, daemon=True)
-            thread.start()
-            self._threads[name] = thread
+        with self._starting:
+            running = self._threads.get(name)
+            if not (self._stopping.is_set() or (running and running.is_alive())):
+                thread = threading.Thread(target=run, name=name, daemon=True)
+                thread.start()
+                self._threads[name] = thread
 
     @contextmanager
     def _isolated(

@@ -15,7 +15,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
@@ -33,6 +33,7 @@ from saanphaen.workflows.plans.documents.models import BookPrinting, EarlierBook
 from saanphaen.workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript, printed_styles
 from saanphaen.workflows.plans.documents.render_job import DocumentRenderer
 from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.rush import is_rush
 from saanphaen.workflows.plans.documents.signatures import build_seal_statement, online_signature
 from saanphaen.workflows.plans.editions.lifecycle import includes_planner_group
 from saanphaen.workflows.plans.models import Document, Edition, PlanFile
@@ -45,8 +46,8 @@ from saanphaen.workflows.plans.states import EditionState
 if TYPE_CHECKING:
     from saanphaen.engine import ProcessEngine, UnitOfWork
 
-DRAFT_BOOK_RETENTION: Final = dt.timedelta(days=1)
-"""How long the book of a working copy is kept. The book of a sealed edition is kept permanently."""
+DRAFT_PRINT_RETENTION: Final = dt.timedelta(days=1)
+"""How long the book and the forms of a working copy are kept. The book of a sealed edition is kept permanently."""
 _MAX_EARLIER_BOOKS: Final = 1_000
 _MAX_REUSABLE: Final = 2  # an unsigned book, and the signed one that replaced it
 _STEPS_BEFORE_OFFICE_SEAL: Final = 3
@@ -203,6 +204,10 @@ class BookRenderer(DocumentRenderer):
         super().__init__(engine, site=site)
         self._files = files
         self._seal = seal
+
+    @override
+    def _worker_may_start(self) -> ColumnElement[bool]:
+        return BookPrinting.of_draft | ~is_rush(self._engine.clock)
 
     @override
     def _render_and_store(self, lease: Lease, failed: FailureCallback) -> None:

@@ -5,6 +5,8 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import Final
 
+import orjson
+
 from saanphaen.workflows.core.errors import N_, DomainError
 
 
@@ -117,3 +119,10 @@ class LetterNumberChanged(DomainError):
 
     code = "letter_number_changed"
     user_message = N_("A colleague has changed this letter. Check its number above before you save again.")
+
+
+def with_trouble(troubles: str, version: str, error: NotPrinted) -> str:
+    """Return the JSON of a print job's `troubles` with one more error of a version of the forms."""
+    entries = orjson.loads(troubles)
+    entry = {"version": version, "trouble": error.trouble, "said": error.said, "line": error.line}
+    return troubles if entry in entries else orjson.dumps([*entries, entry]).decode()

@@ -45,10 +45,8 @@ class Format(StrEnum):
         return self in {Format.PDF, Format.DOCX}
 
 
-DECISION_FORMATS: Final = (Format.PDF, Format.SUMMARY)
-"""The documents that a decision waits for."""
-EDITABLE_FORMATS: Final = (Format.DOCX, Format.XLSX)
-"""The documents that follow them."""
+REMAINING_FORMATS: Final = ((Format.PDF,), (Format.DOCX, Format.XLSX))
+"""The documents that follow the summary, in the groups in which they are stored. No decision waits for them."""
 
 
 class BookFormat(StrEnum):
@@ -128,21 +126,16 @@ def _build_forms(formatter: ContentFormatter, imprint: Imprint, *, briefs: bool 
     )
 
 
-def render_forms(form: Format, file: bytes, imprint: Imprint, style: DocumentStyle, full_pdf: bytes = b"") -> bytes:
+def render_forms(form: Format, file: bytes, imprint: Imprint, style: DocumentStyle) -> bytes:
     """Render the forms of a content file in one format.
-
-    `full_pdf` may be the same forms as `Format.PDF`, whose first pages are the summary.
 
     Raises:
         NotPrinted: The layout or the template fails, or needs too much time or memory.
     """
     from saanphaen.workflows.plans.documents.rendering.excel import as_excel
-    from saanphaen.workflows.plans.documents.rendering.reused_pages import first_sheets
     from saanphaen.workflows.plans.documents.rendering.word import as_word
 
     forms = fill_forms(file, imprint, style, briefs=form.has_briefs)
-    if form is Format.SUMMARY and full_pdf and forms.summary and style.has_builtin_template:
-        return first_sheets(full_pdf, len(forms.summary))
     if form.suffix == Format.PDF:
         return as_pdf(forms, style, file)
     return as_word(forms, style) if form is Format.DOCX else as_excel(forms, style)

@@ -97,7 +97,7 @@ class RenderingJob(LeasedRow):
 
 
 class Printing(RenderingJob):
-    """The job that renders the forms of one sealed content file as PDF."""
+    """The job that renders the summary form of one sealed content file as PDF."""
 
     __tablename__ = "paper_printing"
 
@@ -129,6 +129,24 @@ class BookPrinting(RenderingJob):
     def hashes(self) -> dict[str, str]:
         """The hashes of the book's files by suffix, or an empty dict until the book is ready."""
         return {"pdf": self.pdf_sha256, "docx": self.docx_sha256} if self.state == PrintState.READY else {}
+
+
+class RequestedForms(RenderingJob):
+    """The job that renders the forms of a content file that has no `Printing`, with its output."""
+
+    __tablename__ = "paper_requested_forms"
+
+    file_id: Mapped[Ref] = mapped_column(
+        ForeignKey("plan_file.id", ondelete="CASCADE"), primary_key=True, autoincrement=False
+    )
+    of_draft: Mapped[bool]
+    content_sha256: Mapped[Txt]
+    formats: Mapped[Txt]  # those that were printed, separated by spaces
+    # Each `Format` has the column of its name.
+    pdf: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
+    docx: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
+    xlsx: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
+    summary: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
 
 
 class EarlierBook(Base):

@@ -68,11 +68,9 @@ class Manuscript:
     earlier_books: Sequence[bytes] = field(default=(), repr=False)  # PDFs whose pages a new book may reuse
 
     def print(
-        self, form: Format, failed: FailureCallback = lambda _version, _error: None, full_pdf: bytes = b""
+        self, form: Format, failed: FailureCallback = lambda _version, _error: None
     ) -> tuple[bytes, DocumentStyle]:
         """Render a document with the first version that works, and return the file and that version.
-
-        `full_pdf` may be `Format.PDF` in the manuscript's only version. The summary then reuses its pages.
 
         Raises:
             NotPrinted: Every version fails.
@@ -83,7 +81,7 @@ class Manuscript:
             )
         with printing_turn():
             return render_with_fallback(
-                self.styles, lambda style: render_forms(form, self.file, self.imprint, style, full_pdf), failed
+                self.styles, lambda style: render_forms(form, self.file, self.imprint, style), failed
             )
 
     def document(self, file_id: int, form: Format, body: bytes) -> GeneratedDocument:

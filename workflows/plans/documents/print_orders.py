@@ -1,6 +1,6 @@
 """Orders an edition's generated documents when it is submitted (sealed), and retries or waives failures.
 
-Decisions on the edition wait until the PDFs of its forms are ready or waived. The Word and Excel files follow them.
+Decisions on the edition wait until the PDF of its summary form is ready or waived. The other files follow it.
 """
 
 from __future__ import annotations
@@ -61,7 +61,7 @@ class PrintOrders:
         session.add(Printing(file_id=file.id, code=file.sha256[:CODE_LENGTH], troubles="[]", **empty, **counts, **due))
 
     def ensure_ready(self, session: Session, file: PlanFile) -> None:
-        """Refuse a decision until the PDFs of the forms are ready or waived.
+        """Refuse a decision until the summary form is ready or waived.
 
         Content that was sealed before document generation existed has no print job, and passes.
 

@@ -51,6 +51,18 @@ class VerifiedEdition:
     earlier_hashes: tuple[tuple[str, str], ...] = ()  # the file names and hashes of replaced books
 
 
+def read_stored_form(session: Session, file: PlanFile, form: Format) -> bytes | None:
+    """Return a form that was printed when its edition was submitted, or None if there is none.
+
+    Raises:
+        SealBroken: The document does not match its hash.
+    """
+    stored = session.get(GeneratedDocument, (file.id, str(form)))
+    if stored is not None and hashlib.sha256(stored.body).hexdigest() != stored.sha256:
+        raise SealBroken(sha256=stored.sha256, damage=Damage.ALTERED)
+    return stored.body if stored else None
+
+
 def stored_document_or_manuscript(
     session: Session, file: PlanFile, form: Format, *, site: str, now: dt.datetime
 ) -> bytes | Manuscript:
@@ -59,12 +71,7 @@ def stored_document_or_manuscript(
     Raises:
         SealBroken: The document or the content does not match its hash.
     """
-    stored = session.get(GeneratedDocument, (file.id, str(form)))
-    if stored is None:
-        return load_manuscript(session, file, site=site, now=now)
-    if hashlib.sha256(stored.body).hexdigest() != stored.sha256:
-        raise SealBroken(sha256=stored.sha256, damage=Damage.ALTERED)
-    return stored.body
+    return read_stored_form(session, file, form) or load_manuscript(session, file, site=site, now=now)
 
 
 def find_editions_by_code(session: Session, code: str, *, now: dt.datetime) -> list[VerifiedEdition]:

@@ -1,34 +1,32 @@
-"""Renders an edition's forms as PDF in a background job.
+"""Renders the summary form of a submitted edition in a background job, and holds what all print jobs share.
 
-The job renders outside any transaction, and then stores all the documents together. Its row counts the finished
-documents in `made`, and lists the errors as JSON in `troubles`.
+A job renders outside any transaction. Its row counts the finished steps in `made`, and lists the errors as JSON in
+`troubles`.
 
-The two PDFs that a decision waits for, one with the briefs and one without, are printed before any other document. The
-Word and Excel files follow, and an audit entry ties their hashes to the edition's hash.
+The summary is the PDF that a deciding task shows, so it is printed before any other document. The briefs and the Word
+and Excel files follow, and audit entries tie their hashes to the edition's hash.
 """
 
 from __future__ import annotations
 
+import datetime as dt
 import logging
 from abc import abstractmethod
 from contextlib import AbstractContextManager
-from dataclasses import replace
 from functools import partial
 from types import MappingProxyType
 from typing import TYPE_CHECKING, ClassVar
 
-import orjson
 from sqlalchemy import ColumnElement, select
 from typing_extensions import override
 
 from saanphaen.workflows.core.jobs.leases import AttemptsExhaustedError, Lease, LeasedRunner
 from saanphaen.workflows.plans.content.errors import SealBroken
-from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer
-from saanphaen.workflows.plans.documents.errors import NotPrinted, PrintProblem
-from saanphaen.workflows.plans.documents.forms import DECISION_FORMATS, Format
+from saanphaen.workflows.plans.documents.errors import NotPrinted, PrintProblem, with_trouble
+from saanphaen.workflows.plans.documents.forms import Format
 from saanphaen.workflows.plans.documents.models import Printing, PrintState, RenderingJob
-from saanphaen.workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript
-from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.print_data import FailureCallback, load_manuscript
+from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer
 from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
 from saanphaen.workflows.plans.models import PlanFile
 
@@ -42,6 +40,7 @@ class DocumentRenderer(LeasedRunner):
     """Runs the jobs that render a content file's documents, and records why a version of the forms fails."""
 
     table: ClassVar[type[RenderingJob]]
+    lease_time = dt.timedelta(seconds=30)  # how long the job of a killed worker looks alive
     on_claim = MappingProxyType({"state": PrintState.PRINTING, "made": 0, "troubles": "[]"})
     on_release = MappingProxyType({"state": PrintState.WAITING})
     on_failure = MappingProxyType({"state": PrintState.FAILED})
@@ -63,7 +62,8 @@ class DocumentRenderer(LeasedRunner):
     @override
     def _execute(self, lease: Lease) -> None:
         try:
-            self._render_and_store(lease, partial(self._record_error, lease))
+            with self._heartbeat(lease):
+                self._render_and_store(lease, partial(self._record_error, lease))
         except NotPrinted:  # the error of each template version is already recorded
             self._finish(lease, state=PrintState.FAILED)
 
@@ -82,8 +82,7 @@ class DocumentRenderer(LeasedRunner):
         log.warning("printing_failed", extra={"reason": error.trouble})
         with self._engine.reading() as read:
             earlier = read.session.scalar(select(self.table.troubles).filter_by(file_id=lease.job_id))
-        entry = {"version": version, "trouble": error.trouble, "said": error.said, "line": error.line}
-        self._renew(lease, troubles=orjson.dumps([*orjson.loads(earlier or "[]"), entry]).decode())
+        self._renew(lease, troubles=with_trouble(earlier or "[]", version, error))
 
     @abstractmethod
     def _render_and_store(self, lease: Lease, failed: FailureCallback) -> None:
@@ -91,7 +90,7 @@ class DocumentRenderer(LeasedRunner):
 
 
 class FormRenderer(DocumentRenderer):
-    """Renders the PDFs that decisions wait for, and then orders the Word and Excel files."""
+    """Renders the summary that decisions wait for, and then orders the remaining forms."""
 
     table = Printing
 
@@ -106,19 +105,10 @@ class FormRenderer(DocumentRenderer):
         with self._engine.reading() as read:
             file = read.session.get_one(PlanFile, lease.job_id)
             manuscript = load_manuscript(read.session, file, site=self._site, now=read.now)
-        full_pdf, style = self._render_full_pdf(lease.job_id, manuscript, failed)
-        self._renew(lease, made=1)
-        summary, _style = replace(manuscript, styles=[style]).print(Format.SUMMARY, failed, full_pdf)
-        bodies = zip(DECISION_FORMATS, (full_pdf, summary), strict=True)
-        documents = [manuscript.document(lease.job_id, form, body) for form, body in bodies]
+        summary, style = manuscript.print(Format.SUMMARY, failed)
 
         def save(uow: UnitOfWork) -> None:
-            uow.session.add_all(documents)
-            EditableFormRenderer.order(uow, lease.job_id)
+            uow.session.add(manuscript.document(lease.job_id, Format.SUMMARY, summary))
+            RemainingFormRenderer.order(uow, lease.job_id)
 
-        self._finish(lease, save, state=PrintState.READY, made=len(documents), version=style.version)
-
-    def _render_full_pdf(
-        self, _file_id: int, manuscript: Manuscript, failed: FailureCallback, /
-    ) -> tuple[bytes, DocumentStyle]:
-        return manuscript.print(Format.PDF, failed)
+        self._finish(lease, save, state=PrintState.READY, made=1, version=style.version)

@@ -12,33 +12,33 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 from typing_extensions import override
 
-from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer
 from saanphaen.workflows.plans.documents.forms import Format, render_forms
 from saanphaen.workflows.plans.documents.models import Printing
 from saanphaen.workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript
+from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer
 from saanphaen.workflows.plans.documents.render_job import FormRenderer
-from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Imprint
 from saanphaen.workflows.plans.models import Document, PlanFile
 
 if TYPE_CHECKING:
     from saanphaen.engine import ProcessEngine
 
 
-class ParallelRenderer(FormRenderer):
+class ParallelRenderer(RemainingFormRenderer):
     """Starts rendering when an edition is sealed, and waits for the files only when the script needs them."""
 
     def __init__(self, engine: ProcessEngine, *, site: str, pool: Executor | None) -> None:
         super().__init__(engine, site=site)
-        self._editable = EditableFormRenderer(engine, site=site)
+        self._summaries = FormRenderer(engine, site=site)
         self._pool = pool
         self._plan_key_by_file_id: dict[int, str] = {}
-        self._results: dict[int, Future[bytes]] = {}
+        self._results: dict[tuple[Imprint, str], Future[bytes]] = {}
 
     def start(self) -> None:
         """Start rendering the newly sealed editions. Without a pool, render and store them now."""
         if self._pool is None:
+            self._summaries.print_due()
             self.print_due()
-            self._editable.print_due()
             return
         with self._engine.reading() as read:
             due_file_ids = set(read.session.scalars(select(Printing.file_id).where(Printing.due_at <= read.now)))
@@ -48,22 +48,21 @@ class ParallelRenderer(FormRenderer):
                 manuscript = load_manuscript(read.session, file, site=self._site, now=read.now)
                 if manuscript.annual:  # `finish` renders action plans
                     continue
-                self._results[file_id] = self._pool.submit(
+                self._results[manuscript.imprint, manuscript.styles[0].version] = self._pool.submit(
                     render_forms, Format.PDF, manuscript.file, manuscript.imprint, manuscript.styles[0]
                 )
 
     def finish(self, plan_key: str | None = None) -> None:
         """Wait for the files of one plan, or of all plans, and store them."""
         for file_id in [file_id for file_id, key in self._plan_key_by_file_id.items() if plan_key in {None, key}]:
+            self._summaries.print_due(file_id)
             self.print_due(file_id)
-            self._editable.print_due(file_id)
             del self._plan_key_by_file_id[file_id]
 
     @override
-    def _render_full_pdf(
-        self, file_id: int, manuscript: Manuscript, failed: FailureCallback
-    ) -> tuple[bytes, DocumentStyle]:
-        future = self._results.pop(file_id, None)
+    def _print(self, manuscript: Manuscript, form: Format, failed: FailureCallback) -> bytes:
+        key = (manuscript.imprint, manuscript.styles[0].version)
+        future = self._results.pop(key, None) if form is Format.PDF else None
         if future is None or future.exception() is not None:  # the normal path retries and records the failure
-            return super()._render_full_pdf(file_id, manuscript, failed)
-        return future.result(), manuscript.styles[0]
+            return super()._print(manuscript, form, failed)
+        return future.result()

@@ -369,6 +369,10 @@ def test_no_column_of_bytes_but_state_and_hashes_is_searched_in_vain(product: Pr
         "committee_pack.body",  # the same
         "paper_book.pdf",  # the same
         "paper_book.docx",
+        "paper_requested_forms.pdf",
+        "paper_requested_forms.docx",
+        "paper_requested_forms.xlsx",
+        "paper_requested_forms.summary",
         "paper_earlier_book.pdf",
         "paper_earlier_book.docx",
         "paper_public_book.pdf",

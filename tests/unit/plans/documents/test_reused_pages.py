@@ -9,7 +9,7 @@ import pytest
 from pypdf import PdfReader
 from pypdfium2 import PdfDocument
 
-from saanphaen.workflows.plans.documents.forms import Format, lay_out_book, render_forms
+from saanphaen.workflows.plans.documents.forms import lay_out_book
 from saanphaen.workflows.plans.documents.rendering import pdf
 from saanphaen.workflows.plans.documents.rendering.reused_pages import book_fingerprint, find_book
 from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_source
@@ -50,15 +50,6 @@ def typeset_chapters(monkeypatch):
     return runs
 
 
-def test_the_summary_is_the_start_of_the_full_forms(typeset_chapters):
-    full = render_forms(Format.PDF, FILE, SEALED, STYLE)
-
-    summary = render_forms(Format.SUMMARY, FILE, SEALED, STYLE, full)
-
-    assert len(typeset_chapters) == 1
-    assert looks(summary) == looks(render_forms(Format.SUMMARY, FILE, SEALED, STYLE)) != looks(full)
-
-
 def test_a_signature_replaces_only_the_cover(unsigned, typeset_chapters, caplog):
     signed, pages = print_book(SIGNED, b"another book", unsigned)
     assert print_book(SEALED, signed, unsigned) == (unsigned, pages)
@@ -92,4 +83,3 @@ def test_a_book_with_a_warning_or_a_custom_template_is_not_reused():
     books = print_book(SEALED, file=file_with(*blocks("中")))[0], print_book(SEALED, style=own)[0]
 
     assert [b"Fingerprint" in book for book in books] == [False, False]
-    assert render_forms(Format.SUMMARY, FILE, SEALED, own, b"not read").startswith(b"%PDF")

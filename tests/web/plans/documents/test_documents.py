@@ -8,15 +8,19 @@ import zipfile
 from pathlib import Path
 from urllib.parse import quote
 
+import pytest
 from lxml import html
 from sqlalchemy import select
 
 from saanphaen.web.core.composition import EXTENSION
 from saanphaen.workflows.plans.content import commands
 from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.documents import print_data
+from saanphaen.workflows.plans.documents.errors import NotPrinted, PrintProblem
 from saanphaen.workflows.plans.documents.form_versions import render_sample, styles_for
 from saanphaen.workflows.plans.documents.models import Template
 from saanphaen.workflows.plans.documents.rendering.style import shipped_layout, shipped_source
+from saanphaen.workflows.plans.documents.requested_forms import RequestedFormRenderer
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.models import Edition
 from tests.support.command import Command
@@ -31,18 +35,14 @@ from tests.support.product import Product
 from tests.web.organization.approvals.conftest import SECOND
 
 
-def test_forms_are_printed_of_a_draft_awaited_when_sealed_and_checked_by_anybody(
-    drafting: Product, tmp_path: Path
-) -> None:
+def test_forms_are_awaited_when_sealed_and_checked_by_anybody(drafting: Product, tmp_path: Path) -> None:
     planner, anybody = drafting.browser(PLANNER), drafting.app.test_client()
     send(planner)
     with drafting.engine.unit_of_work() as uow:
         commands.add(uow, PLAN, Project(name="ฝายลับ"))
     content = files_of(drafting)[1]
     papers, check = f"{LAMPANG}/files/{content.id}/papers", f"/check/{content.sha256[:20]}"
-    assert f"{papers}/pdf" in planner.get(f"{LAMPANG}?tab=documents").text
-    with planner.get(f"{papers}/docx") as draft:
-        assert quote("ร่างฉบับที่ 1") in draft.headers["Content-Disposition"]
+    assert f"{papers}#forms" in planner.get(f"{LAMPANG}?tab=documents").text
     assert (anybody.get(check).status_code, planner.get(f"{papers}/odt").status_code) == (404, 404)
 
     drafting.act(PLAN, "draft", {"edition": 1})
@@ -54,7 +54,7 @@ def test_forms_are_printed_of_a_draft_awaited_when_sealed_and_checked_by_anybody
     assert set(waiting.xpath("//*[@data-papers='waiting']/@hx-get")) == {f"{papers}/progress"}
     assert "บันทึกผลการพิจารณาได้เมื่อ" in waiting.text_content()
     assert waiting.xpath("//button[@name='v:outcome'][not(@disabled)]/@value") == ["return"]
-    assert planner.get(f"{papers}/pdf").location == papers
+    assert planner.get(f"{papers}/pdf").location == f"{papers}#forms"
     assert planner.post(papers, {"act": "waive"}).status_code == 422
 
     planner.post(papers, {})
@@ -88,6 +88,57 @@ def test_forms_are_printed_of_a_draft_awaited_when_sealed_and_checked_by_anybody
     with planner.get(f"{papers}/form-pdf") as alone:
         assert (alone.data, alone.mimetype) == ((tmp_path / "pdf").read_bytes(), "application/pdf")
         assert quote("แบบ จ.1 (ฉบับที่ 1).pdf") in alone.headers["Content-Disposition"]
+
+
+@pytest.mark.both_databases
+def test_the_forms_of_a_working_copy_are_printed_by_the_worker_and_never_served_outdated(
+    drafting: Product, monkeypatch
+) -> None:
+    planner, worker = drafting.browser(PLANNER), RequestedFormRenderer(drafting.engine, site="")
+    send(planner)
+
+    def add_project(name):
+        with drafting.engine.unit_of_work() as uow:
+            commands.add(uow, PLAN, Project(name=name))
+
+    def render(form, file, *_style):
+        if form == "pdf":
+            raise NotPrinted(PrintProblem.MEMORY, "")
+        progress.extend(shown("//progress/@value"))
+        return f"{form} {'ถนน' in file.decode()}".encode()
+
+    def shown(path):
+        return html.fromstring(planner.get(f"{papers}/forms/progress").text).xpath(path)
+
+    def press_the_button():
+        (form,) = html.fromstring(planner.get(papers).text).xpath("//*[@data-requested-forms]//form")
+        assert planner.post(form.action, dict(form.form_values())).location == f"{papers}#forms"
+
+    progress = []
+    monkeypatch.setattr(print_data, "render_forms", render)
+    add_project("ฝาย")
+    papers = f"{LAMPANG}/files/{files_of(drafting)[1].id}/papers"
+    assert (planner.get(f"{papers}/docx").location, worker.print_due()) == (f"{papers}#forms", 0)
+
+    press_the_button()
+    planner.post(f"{papers}/forms", {})
+    assert shown("//*[@data-requested-forms='waiting']/@hx-get") == [f"{papers}/forms/progress"]
+    assert (worker.print_due(), progress) == (1, ["2", "3", "4"])
+    assert shown("//a[@download]/@href") == [f"{papers}/{form}" for form in ("form-pdf", "docx", "xlsx")]
+    assert (len(shown("//*[@data-trouble]")), shown("//@hx-get")) == (1, [])
+    with planner.get(f"{papers}/docx") as draft:
+        assert (draft.data, quote("ร่างฉบับที่ 1") in draft.headers["Content-Disposition"]) == (b"docx False", True)
+
+    add_project("ถนน")
+    assert (planner.get(f"{papers}/docx").status_code, shown("//a"), len(shown("//@data-older"))) == (303, [], 1)
+    press_the_button()
+    worker.print_due()
+    with planner.get(f"{papers}/docx") as draft:
+        assert draft.data == b"docx True"
+
+    drafting.act(PLAN, "draft", {"edition": 1})
+    planner.post(f"{papers}/forms", {})
+    assert (planner.get(f"{papers}/docx").status_code, worker.print_due()) == (303, 0)
 
 
 def test_a_version_is_tried_and_approved_first_and_prints_in_the_font_of_an_office(drafting: Product) -> None:

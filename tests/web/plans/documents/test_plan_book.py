@@ -86,11 +86,14 @@ def test_a_book_is_made_when_asked_for_and_that_of_a_draft_is_not_the_editions(
 
     drafting.act(PLAN, "draft", {"edition": 1})
     FormRenderer(engine, site="").print_due()
-    assert (planner.get(f"{papers}/xlsx").status_code, "data-editable-forms" in planner.get(papers).text) == (303, True)
+    assert (planner.get(f"{papers}/xlsx").status_code, "data-remaining-forms" in planner.get(papers).text) == (
+        303,
+        True,
+    )
     with monkeypatch.context() as broken:
         broken.setattr(print_data, "render_forms", Mock(side_effect=NotPrinted(PrintProblem.MEMORY, "")))
         planner.post(papers, {})
-    assert "(RAM)" in planner.get(papers).text.partition('data-editable-forms="failed"')[2].partition("</p>")[0]
+    assert "(RAM)" in planner.get(papers).text.partition('data-remaining-forms="failed"')[2].partition("</p>")[0]
     planner.post(papers, {})
     with engine.unit_of_work() as uow:
         texts = dict.fromkeys(("unit", "source", "note", "actor", "capacity"), "")

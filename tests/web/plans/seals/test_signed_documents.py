@@ -11,9 +11,11 @@ from saanphaen.workflows.plans.content.queries import content_file
 from saanphaen.workflows.plans.documents import forms, print_data
 from saanphaen.workflows.plans.documents.book_jobs import BookRenderer
 from saanphaen.workflows.plans.documents.models import Letterhead
+from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer
 from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
 from saanphaen.workflows.plans.documents.rendering.letter_layout import build_letter, sample_facts
 from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.requested_forms import RequestedFormRenderer
 from saanphaen.workflows.plans.documents.signatures import online_signature
 from saanphaen.workflows.plans.models import Decision
 from saanphaen.workflows.plans.seals.statement import seal_note
@@ -79,6 +81,8 @@ def test_a_draft_stays_a_draft_after_its_edition_is_signed(drafting, monkeypatch
     add_content_object(drafting, chapter("ข้อมูล", "จังหวัดมีฝาย 12 แห่ง"))
     with drafting.engine.reading() as read:
         papers = f"/plans/{LAMPANG}/files/{content_file(read, LAMPANG, 1)[1].id}/papers"
+    planner.post(f"{papers}/forms", {})
+    RequestedFormRenderer(drafting.engine, site="").print_due()
     drafts = [download(planner, f"{papers}/{suffix}") for suffix in ("docx", "xlsx")]
     bring_to_signature(drafting)
     drafts.append(download(drafting.browser("demo-th52-planner"), f"{LETTERS}/submission.docx"))
@@ -91,6 +95,7 @@ def test_unsealed_files_are_recognised_and_superseded_by_a_new_print(drafting, p
     planner = drafting.browser("demo-th52-planner")
     sign_plan(drafting)
     print_books(drafting)
+    RemainingFormRenderer(drafting.engine, site="").print_due()
     book, letter = (download(planner, path) for path in (f"{papers}/book-docx", f"{LETTERS}/submission.docx"))
     kind, is_replaced, in_force = checked(drafting, book)
     assert (kind, is_replaced, "ลงนามแล้ว" in in_force) == ("edition", False, True)

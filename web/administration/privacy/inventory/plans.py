@@ -87,6 +87,12 @@ TABLES: Final = (
         ("the plan as a book", PUBLIC_TASK, "who reads the edition", f"{ARCHIVED}; of a working copy a day"),
     ),
     table(
+        "paper_requested_forms",
+        Treatment.DELETED,
+        "plain:state,version,content_sha256,formats data:troubles,pdf,docx,xlsx,summary",
+        ("the official forms of a working copy", PUBLIC_TASK, "who reads the edition", "a day"),
+    ),
+    table(
         "paper_earlier_book",
         Treatment.BY_LAW,
         "plain:pdf_sha256,docx_sha256 data:pdf,docx",

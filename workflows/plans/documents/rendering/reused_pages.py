@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import orjson
 from pypdf import PdfReader, PdfWriter
-from pypdf.generic import ArrayObject, NameObject, NumberObject
+from pypdf.generic import NameObject, NumberObject
 
 if TYPE_CHECKING:
     from saanphaen.workflows.plans.documents.rendering.passages import Book
@@ -22,26 +22,7 @@ if TYPE_CHECKING:
 
 FINGERPRINT_KEY: Final = "/SaanphaenFingerprint"
 """The entry of a PDF's document information that marks an unsigned book whose pages can be reused."""
-_PAGE_COUNT: Final = re.compile(rb"(?<=<xmpTPg:NPages>)\d+")
 _COVER_AND_CONTENTS: Final = 2
-
-
-def first_sheets(pdf: bytes, count: int) -> bytes:
-    """Return the first sheets of the forms, with their bookmarks. Each sheet has a bookmark and begins a page."""
-    reader = PdfReader(io.BytesIO(pdf))
-    root: Any = reader.root_object
-    outline, pages = root["/Outlines"], root["/Pages"]
-    if outline["/Count"] <= count:
-        return pdf
-    last = outline["/First"]
-    for _ in range(count - 1):
-        last = last["/Next"]
-    page_count = pages["/Kids"].index(last.pop("/Next").get_object()["/Dest"][0])
-    outline.update({NameObject("/Last"): last.indirect_reference, NameObject("/Count"): NumberObject(count)})
-    kept = ArrayObject(pages["/Kids"][:page_count])
-    pages.update({NameObject("/Kids"): kept, NameObject("/Count"): NumberObject(page_count)})
-    root["/Metadata"].set_data(_PAGE_COUNT.sub(b"%d" % page_count, root["/Metadata"].get_data()))
-    return _write(reader)
 
 
 def book_fingerprint(book: Book, style: DocumentStyle) -> str:

@@ -35,6 +35,7 @@ ROUTES = {
     "papers.check_seal": READS,
     "papers.add_font": ADDS,
     "papers.ask_book": PRINTS,
+    "papers.ask_forms": PRINTS,
     "papers.mend": PRINTS,
     "papers.renew_letter": PRINTS,
     "papers.save": OwnVersion("seen", "test_a_new_version_waits_until_a_colleagues_version_is_seen"),

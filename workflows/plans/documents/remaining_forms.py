@@ -1,6 +1,6 @@
-"""Renders the Word and Excel files of an edition's forms after its PDFs. No decision waits for them.
+"""Renders an edition's forms after the summary: first the PDF with the briefs, and then the Word and Excel files.
 
-A decision may therefore not name their hashes, so an audit entry of their own ties them to the edition's hash.
+No decision waits for them, so it may not name their hashes. Audit entries of their own tie them to the edition's hash.
 """
 
 from __future__ import annotations
@@ -9,6 +9,7 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
+from sqlalchemy import ColumnElement
 from typing_extensions import override
 
 from saanphaen.engine import EngineError
@@ -16,12 +17,13 @@ from saanphaen.workflows.core.jobs.leases import Lease, Save
 from saanphaen.workflows.core.jobs.models import QueuedJob
 from saanphaen.workflows.core.jobs.queue import Progress, QueueRunner
 from saanphaen.workflows.plans.content.errors import SealBroken
-from saanphaen.workflows.plans.documents.errors import NotPrinted, PrintProblem
-from saanphaen.workflows.plans.documents.forms import EDITABLE_FORMATS
+from saanphaen.workflows.plans.documents.errors import NotPrinted, PrintProblem, with_trouble
+from saanphaen.workflows.plans.documents.forms import REMAINING_FORMATS, Format
 from saanphaen.workflows.plans.documents.models import Printing
-from saanphaen.workflows.plans.documents.print_data import load_manuscript, printed_styles
-from saanphaen.workflows.plans.documents.print_orders import retry_printing
+from saanphaen.workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript, printed_styles
+from saanphaen.workflows.plans.documents.print_orders import list_generated_documents, retry_printing
 from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.documents.rush import is_rush
 from saanphaen.workflows.plans.models import PlanFile
 from saanphaen.workflows.plans.signing.document_evidence import attest_printed_documents
 
@@ -30,17 +32,17 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class EditableFormsOrder:
-    """The content file whose PDFs are stored."""
+class RemainingFormsOrder:
+    """The content file whose summary is stored."""
 
     file_id: int
 
 
-class EditableFormRenderer(QueueRunner[EditableFormsOrder]):
-    """Renders the Word and Excel files in the version of the forms that the PDFs have."""
+class RemainingFormRenderer(QueueRunner[RemainingFormsOrder]):
+    """Renders the next group of `REMAINING_FORMATS`, and queues itself again behind the other plans."""
 
     kind = "editable_forms"
-    payload_type = EditableFormsOrder
+    payload_type = RemainingFormsOrder
     retry_on = (EngineError,)  # The plan's instance may be locked when the audit entry is due.
     failure_event = "printing_failed"
     offline_event = "printing_without_database"
@@ -52,7 +54,7 @@ class EditableFormRenderer(QueueRunner[EditableFormsOrder]):
     @classmethod
     def order(cls, uow: UnitOfWork, file_id: int) -> None:
         """Queue the files of a content file."""
-        cls.enqueue(uow, EditableFormsOrder(file_id), key=str(file_id))
+        cls.enqueue(uow, RemainingFormsOrder(file_id), key=str(file_id))
 
     def print_due(self, only: int | None = None) -> int:
         """Render what is due, or `only` one file, and return how many jobs were claimed."""
@@ -63,20 +65,38 @@ class EditableFormRenderer(QueueRunner[EditableFormsOrder]):
         return printing_turn()
 
     @override
-    def run(self, payload: EditableFormsOrder, progress: Progress, /) -> Save:
+    def _worker_may_start(self) -> ColumnElement[bool]:
+        return ~is_rush(self._engine.clock)
+
+    @override
+    def run(self, payload: RemainingFormsOrder, progress: Progress, /) -> Save:
         with self._engine.reading() as read:
             file = read.session.get_one(PlanFile, payload.file_id)
             manuscript = load_manuscript(read.session, file, site=self._site, now=read.now)
             styles = printed_styles(read.session, file, read.session.get_one(Printing, file.id))
-        manuscript = replace(manuscript, styles=styles[:1])
-        documents = [manuscript.document(file.id, form, manuscript.print(form)[0]) for form in EDITABLE_FORMATS]
+            stored = {document.format for document in list_generated_documents(read.session, file.id)}
+        group = next((group for group in REMAINING_FORMATS if stored.isdisjoint(group)), ())
+        # The briefs are the first to try the rest of an office's PDF template, so only they may fall back.
+        manuscript = replace(manuscript, styles=styles if Format.PDF in group else styles[:1])
+        failures: dict[str, NotPrinted] = {}
+        documents = [
+            manuscript.document(file.id, form, self._print(manuscript, form, failures.__setitem__)) for form in group
+        ]
 
         def save(uow: UnitOfWork) -> None:
             uow.session.add_all(documents)
+            printing = uow.session.get_one(Printing, file.id)
+            for version, error in failures.items():
+                printing.troubles = with_trouble(printing.troubles, version, error)
             uow.session.flush()
-            attest_printed_documents(uow, uow.session.get_one(PlanFile, payload.file_id))
+            attest_printed_documents(uow, uow.session.get_one(PlanFile, file.id))
+            if group in REMAINING_FORMATS[:-1]:
+                self.order(uow, file.id)
 
         return save
+
+    def _print(self, manuscript: Manuscript, form: Format, failed: FailureCallback) -> bytes:
+        return manuscript.print(form, failed)[0]
 
     @override
     def _fail(self, lease: Lease, error: Exception) -> None:
@@ -96,6 +116,6 @@ def retry_forms(uow: UnitOfWork, file: PlanFile) -> None:
         NotAuthorized: The actor does not belong to the plan's unit.
     """
     retry_printing(uow, file)
-    job = uow.session.scalar(EditableFormRenderer.select_job(str(file.id)).with_for_update())
+    job = uow.session.scalar(RemainingFormRenderer.select_job(str(file.id)).with_for_update())
     if job is not None and job.error:
-        EditableFormRenderer.order(uow, file.id)
+        RemainingFormRenderer.order(uow, file.id)

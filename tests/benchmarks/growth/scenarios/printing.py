@@ -1,0 +1,54 @@
+"""Printing a working copy's forms, and taking a draft through its submission to the signature."""
+
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.plans.content.queries import content_file
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.plans.documents.requested_forms import RequestedFormRenderer
+from tests.scale.deadline_day.country import CYCLE, MISSING_FILES, Country, complete_step, write_content
+
+UNIT = "TH-51"
+PLAN = f"{CYCLE}/{UNIT}"
+PLANNER = "demo-th51-planner"
+
+
+def grow_forms_of_a_working_copy(trial):
+    papers = _amend_plan(trial)
+    planner = trial.visitor(PLANNER)
+    (form,) = (form for form in planner.get(papers).forms("csrf_token") if form.action.endswith("/papers/forms"))
+    with trial.measure("Order a working copy's forms"):
+        waiting = planner.send(form)
+    assert waiting.root.xpath("//*[@data-requested-forms='waiting']")
+    with trial.measure("Print a working copy's forms", through="worker"):
+        trial.run_worker(RequestedFormRenderer)
+    with trial.measure("Download a working copy's forms"):
+        pdf = planner.get(f"{papers}/pdf")
+    assert pdf.data.startswith(b"%PDF"), planner.get(papers).text
+
+
+def grow_submission(trial):
+    papers = _amend_plan(trial)
+    planner = trial.visitor(PLANNER)
+    (task,) = trial.engine.tasks(business_key=PLAN, element_id="amend")
+    form = _completion_form(planner.get(f"/tasks/{task.id}"))
+    with trial.measure("Submit the draft and seal it"):
+        result = planner.send(form, {"v:substance_changed": "false", "v:comment": MISSING_FILES})
+        if result.root.xpath("//*[@data-confirm]"):
+            result = planner.send(_completion_form(result))
+    assert trial.engine.tasks(business_key=PLAN, element_id="committee_resolution"), result.text
+    with trial.measure("Print the summary that a decision waits for", through="worker"):
+        trial.run_worker(FormRenderer)
+    assert planner.get(f"{papers}/form-pdf").data.startswith(b"%PDF")
+
+
+def _amend_plan(trial):
+    """Have the committee return a plan, fill its next edition, and return the address of that edition's forms."""
+    today = day_of(trial.engine.clock.now())
+    resolution = {"meeting_no": "9/2569", "meeting_date": today, "comment": "เพิ่มโครงการ"}
+    complete_step(trial.engine, PLAN, "committee_resolution", resolution, "return")
+    write_content(trial.engine, Country("", trial.folder, 94, trial.size(150)), UNIT)
+    with trial.engine.reading() as read:
+        return f"/plans/{PLAN}/files/{content_file(read, PLAN, 2)[1].id}/papers"
+
+
+def _completion_form(page):
+    return next(form for form in page.forms("csrf_token") if form.action.endswith("/complete"))

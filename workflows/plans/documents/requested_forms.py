@@ -1,0 +1,98 @@
+"""Orders and renders the forms of a working copy, which anyone who may read it can request.
+
+The same job serves an edition that was sealed without printing its forms. Its files are kept for a day.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from saanphaen.workflows.core.jobs.leases import Lease
+from saanphaen.workflows.plans.documents.errors import NotPrinted
+from saanphaen.workflows.plans.documents.forms import Format
+from saanphaen.workflows.plans.documents.models import Printing, PrintState, RequestedForms
+from saanphaen.workflows.plans.documents.print_data import FailureCallback, load_manuscript
+from saanphaen.workflows.plans.documents.render_job import DocumentRenderer
+from saanphaen.workflows.plans.models import Edition, PlanFile
+from saanphaen.workflows.plans.states import EditionState
+
+if TYPE_CHECKING:
+    from saanphaen.engine import UnitOfWork
+
+_COLUMNS: Final = {form: form.name.lower() for form in Format}
+_NO_FILES: Final = dict.fromkeys(_COLUMNS.values(), b"")
+
+
+def order_forms(uow: UnitOfWork, file: PlanFile) -> None:
+    """Order the forms as the content is now. The caller has checked that the actor may read it."""
+    session = uow.session
+    # The lock serialises concurrent requests.
+    if (locked := session.get(PlanFile, file.id, with_for_update=True)) is None or session.get(Printing, file.id):
+        return
+    job = session.get(RequestedForms, file.id, with_for_update=True)
+    if job is not None and job.state == PrintState.WAITING:
+        return
+    if job is not None and job.state == PrintState.PRINTING and not is_outdated(session, job, locked):
+        return
+    waiting = RequestedForms(
+        file_id=file.id,
+        turn=job.turn + 1 if job else 0,  # A runner that is still printing older content loses its lease.
+        state=PrintState.WAITING,
+        due_at=uow.now,
+        changed_at=uow.now,
+        attempts=0,
+        made=0,
+        version="",
+        troubles="[]",
+        formats="",
+        **_source(session, locked),
+        **_NO_FILES,
+    )
+    session.merge(waiting)
+
+
+def is_outdated(session: Session, job: RequestedForms, file: PlanFile) -> bool:
+    """Return whether the content has been changed or sealed since a job read it."""
+    return any(getattr(job, name) != value for name, value in _source(session, file).items())
+
+
+def read_requested_form(session: Session, file: PlanFile, form: Format) -> bytes | None:
+    """Return a form that shows the present content, or None if it has to be printed first."""
+    job = session.get(RequestedForms, file.id)
+    return None if job is None or is_outdated(session, job, file) else getattr(job, _COLUMNS[form]) or None
+
+
+def _source(session: Session, file: PlanFile) -> dict[str, object]:
+    is_draft = session.get_one(Edition, file.edition_id).state == EditionState.DRAFT
+    return {"of_draft": is_draft, "content_sha256": file.sha256}
+
+
+class RequestedFormRenderer(DocumentRenderer):
+    """Renders the forms in every format. A format that fails does not withhold the others."""
+
+    table = RequestedForms
+
+    @override
+    def _render_and_store(self, lease: Lease, failed: FailureCallback) -> None:
+        with self._engine.reading() as read:
+            file = read.session.get_one(PlanFile, lease.job_id)
+            manuscript = load_manuscript(read.session, file, site=self._site, now=read.now)
+            source = _source(read.session, file)
+        bodies: dict[Format, bytes] = {}
+        version = ""
+        for made, form in enumerate(Format):
+            self._renew(lease, made=made, **source)
+            with suppress(NotPrinted):  # `failed` has recorded it
+                bodies[form], style = manuscript.print(form, failed)
+                version = version or style.version
+        self._finish(
+            lease,
+            state=PrintState.READY if bodies else PrintState.FAILED,
+            version=version,
+            formats=" ".join(bodies),
+            **{_COLUMNS[form]: body for form, body in bodies.items()},
+        )
