@@ -11,7 +11,6 @@ import hashlib
 import io
 import re
 from collections.abc import Callable
-from contextlib import suppress
 from dataclasses import replace
 from http import HTTPStatus
 from typing import IO, Any, Final
@@ -33,6 +32,7 @@ from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.imports.drafts import draft_of, with_draft
 from saanphaen.workflows.imports.errors import PreviewOutdated, QuestionsOpen
 from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.preparation import require_unchanged, until_current
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.findings import Code
 from saanphaen.workflows.imports.readers.formats.format_detection import load_file
@@ -54,7 +54,6 @@ from saanphaen.workflows.organization.approvals.commands import ChangeCommand
 from saanphaen.workflows.plans.content.objects.codec import clean_content_text
 
 _JSON: Final = re.compile(rb'[\s\[]*\{\s*"')
-_PREPARATION_ATTEMPTS: Final = 3
 
 
 class PreviewAction(Action):
@@ -68,10 +67,6 @@ class PreviewAction(Action):
 
 class ReadingRefused(Exception):
     """Expected a file that can be previewed, but it cannot. The arguments are sentences for the user."""
-
-
-class _PreparationOutdated(Exception):
-    """Expected the preview and its target as they were when the import was prepared, but one has changed."""
 
 
 def open_import(read: Reading, import_id: int) -> tuple[Importer, StoredImport]:
@@ -164,13 +159,23 @@ def seen_revision(importer: Importer) -> int | None:
 def save_draft(importer: TableImporter, import_id: int, revision: int | None = None) -> None:
     """Store the entries of the preview's form. Raises `PreviewOutdated`."""
 
-    def save(uow: UnitOfWork) -> None:
-        stored = importer.find(uow, import_id, lock=True)
-        require_preview(stored, revision)
-        if stored.content:
+    def attempt() -> None:
+        with reading() as read:
+            previewed = importer.find(read, import_id)
+            require_preview(previewed, revision)
+            if not previewed.content:
+                return
+            prepared_from = _versions(read, importer, previewed)
+            importer.prepare_draft(read, previewed)
+
+        def save(uow: UnitOfWork) -> None:
+            stored = importer.find(uow, import_id, lock=True)
+            require_unchanged(prepared_from, _versions(uow, importer, stored))
             importer.save_draft(uow, stored)
 
-    transact(save)
+        transact(save)
+
+    until_current(attempt)
 
 
 def apply(importer: Importer, import_id: int, return_url: str = "") -> Response:
@@ -208,13 +213,10 @@ def apply_once(importer: Importer, import_id: int, revision: int | None = None) 
     The slow work happens before the write lock is taken, and is repeated if somebody changes what it has read.
     """
     revision = seen_revision(importer) if revision is None else revision
-    for _attempt in range(_PREPARATION_ATTEMPTS):
-        with suppress(_PreparationOutdated):
-            is_applied, command = transact(_prepare_transaction(importer, import_id, revision))
-            if command is not None:
-                importer.submit(command)
-            return is_applied
-    raise PreviewOutdated(target=True)
+    is_applied, command = until_current(lambda: transact(_prepare_transaction(importer, import_id, revision)))
+    if command is not None:
+        importer.submit(command)
+    return is_applied
 
 
 def _prepare_transaction(
@@ -234,8 +236,7 @@ def _prepare_transaction(
         stored = importer.find(uow, import_id, lock=True)
         if not stored.is_preview:
             return False, None
-        if _versions(uow, importer, stored) != prepared_from:
-            raise _PreparationOutdated
+        require_unchanged(prepared_from, _versions(uow, importer, stored))
         command = importer.apply(uow, stored)
         if command is not None or stored.applied_at is not None:
             remember(uow, current_user_office())

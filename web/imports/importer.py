@@ -219,6 +219,9 @@ class TableImporter(Importer):
     def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
         """Return the rejected rows with their reasons as a workbook."""
 
+    def prepare_draft(self, _read: Reading, _stored: StoredImport, /) -> None:
+        """Do the slow part of `save_draft` before the write lock is taken, as `prepare` does for `apply`."""
+
     def save_draft(self, _uow: UnitOfWork, _stored: StoredImport, /) -> None:
         """Store the entries of the preview's form without importing anything."""
 

@@ -29,9 +29,10 @@ from tests.support.plans.drafting import LAMPANG
 
 
 def import_projects(uow, file, choices):
-    return content.apply_list_import(
-        uow, LAMPANG, read_list(file, content.frame_for_list(uow, LAMPANG), choices=choices)
-    ).items
+    listed = read_list(file, content.frame_for_list(uow, LAMPANG), choices=choices)
+    proposal = content.preview_list_import(uow, LAMPANG, listed)
+    content.apply_list_import(uow, LAMPANG, listed, proposal)
+    return proposal.items
 
 
 def import_staff(uow, file, choices):

@@ -43,7 +43,8 @@ def import_one_year(product, answer):
         listed = load_list(parsed.content)
         question = preview_list_import(uow, LAMPANG, listed).open_year_question
         answered = replace(listed, answers={question.choice.key: answer})
-        apply_list_import(uow, LAMPANG, answered, overriding=[line.at for line in listed.lines])
+        proposal = preview_list_import(uow, LAMPANG, answered, overriding=[line.at for line in listed.lines])
+        apply_list_import(uow, LAMPANG, answered, proposal)
         return [finding.text for finding in question.findings]
 
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from lxml import html
 
-from saanphaen.web.plans.projects.importing.store import ListReader, apply_list, load_list
+from saanphaen.web.plans.projects.importing.store import ListReader, apply_list, load_list, prepare_list
 from saanphaen.workflows.imports.models import ImportKind
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.imports.reading import read_table
@@ -43,7 +43,8 @@ def import_list(product, *rows, headings=HEADINGS, overrides=False, same_as=None
             load_list(parsed.content),
         )
         listed = replace(listed, lines=[replace(line, same_as=same_as) for line in listed.lines])
-        apply_list(uow, stored, PLAN, listed, overriding=[line.at for line in listed.lines if overrides])
+        prepared = prepare_list(uow, PLAN, listed, overriding=[line.at for line in listed.lines if overrides])
+        apply_list(uow, stored, PLAN, prepared)
         return stored.id
 
 

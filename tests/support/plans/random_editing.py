@@ -9,7 +9,7 @@ from contextlib import closing
 from dataclasses import replace
 
 from saanphaen.engine import NotAuthorized, sqlite3
-from saanphaen.web.plans.projects.importing.store import ListReader, apply_list, apply_text, load_list
+from saanphaen.web.plans.projects.importing.store import ListReader, apply_list, apply_text, load_list, prepare_list
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.readers.formats.docx.passages import Passage, PassageKind, Text, TextFragment
@@ -328,7 +328,8 @@ class Drafting:
             )
             stored = self.store_import(uow, ImportKind.CONTENT, parsed)
             listed = load_list(parsed.content)
-            apply_list(uow, stored, self.key, listed, overriding=[line.at for line in listed.lines])
+            prepared = prepare_list(uow, self.key, listed, overriding=[line.at for line in listed.lines])
+            apply_list(uow, stored, self.key, prepared)
         self.imports.append(stored.id)
 
     def import_text(self, person, heading, subheading, word):

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -429,26 +428,34 @@ def _import_list(
     from saanphaen.web.cli.context import open_installation
     from saanphaen.web.cli.importing.common import begin_import
     from saanphaen.web.cli.importing.content_pairs import require_same_projects, rows_to_overwrite, with_same_projects
-    from saanphaen.web.plans.projects.importing.store import apply_list, load_list
-    from saanphaen.workflows.imports.errors import QuestionsOpen
+    from saanphaen.web.plans.projects.importing.store import apply_list, load_list, prepare_list
     from saanphaen.workflows.imports.models import ImportKind
-    from saanphaen.workflows.plans.content.imports.applying import preview_list_import
+    from saanphaen.workflows.imports.preparation import require_unchanged, until_current
+    from saanphaen.workflows.plans.content.imports.applying import import_target_version, preview_list_import
     from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
 
-    with open_installation() as engine:
-        parsed_list = with_same_projects(load_list(parsed.content), same)
-        overriding = rows_to_overwrite(parsed_list, keep)
-        with engine.reading() if dry_run else engine.unit_of_work() as uow:
+    listed = with_same_projects(load_list(parsed.content), same)
+    overriding = rows_to_overwrite(listed, keep)
+
+    def attempt() -> ListImportProposal:
+        with engine.reading() as read:
+            version = import_target_version(read, plan)
+            confirmed = confirm
             if "all" in confirm:
-                confirm = tuple(guess.key for guess, _lines in preview_list_import(uow, plan, parsed_list).guesses())
-            parsed_list = replace(parsed_list, confirmed=confirm, answers=parsed.choices)
-            proposal = None
-            if not dry_run:
-                stored = begin_import(uow, ImportKind.CONTENT, str(get_writable_plan(uow, plan).id), file, parsed)
-                with suppress(QuestionsOpen):  # Nothing has been written, and the preview has the questions.
-                    proposal = apply_list(uow, stored, plan, parsed_list, overriding=overriding)
-                    if proposal.items or proposal.removed:
-                        uow.session.add(stored)
-            proposal = proposal or preview_list_import(uow, plan, parsed_list, overriding=overriding)
-            require_same_projects(proposal, same)
+                confirmed = tuple(guess.key for guess, _lines in preview_list_import(read, plan, listed).guesses())
+            answered = replace(listed, confirmed=confirmed, answers=parsed.choices)
+            prepared = prepare_list(read, plan, answered, overriding=overriding)
+        proposal = prepared.proposal
+        require_same_projects(proposal, same)
+        if dry_run or proposal.has_open_question or not (proposal.items or proposal.removed):
             return proposal
+        with engine.unit_of_work() as uow:
+            document = get_writable_plan(uow, plan, lock=True)
+            require_unchanged(version, import_target_version(uow, plan))
+            stored = begin_import(uow, ImportKind.CONTENT, str(document.id), file, parsed)
+            apply_list(uow, stored, plan, prepared)
+            uow.session.add(stored)
+        return proposal
+
+    with open_installation() as engine:
+        return until_current(attempt)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Self
 
 from flask import abort
+from flask_login import current_user
 from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
@@ -12,6 +13,8 @@ from saanphaen.web.core.composition import Reading, reading
 from saanphaen.web.imports.importer import Importer
 from saanphaen.web.plans.projects.working_copy import require_writable_plan_share
 from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.plans.content.imports.applying import import_target_version
 from saanphaen.workflows.plans.content.objects.rows import load_plan_frame
 from saanphaen.workflows.plans.models import Document
 
@@ -42,6 +45,10 @@ class PlanImporter(Importer):
     @override
     def for_scope(cls, read: Reading, scope: str, /) -> Self:
         return cls(read, **plan_url_arguments((read.session.get(Document, int(scope)) or abort(404)).plan_key))
+
+    @override
+    def target_version(self, read: Reading, _stored: StoredImport, /) -> object:
+        return import_target_version(read, self.plan_key, actor=current_user.actor)
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:

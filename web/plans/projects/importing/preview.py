@@ -172,7 +172,8 @@ class ListReview:
 
     def ticked(self, numbers: Collection[str], state: str = "") -> set[RowLocation]:
         """Return the locations of the rows in a state that are ticked in the form."""
-        return {line.at for line in self.lines(state) if self.number(line) in numbers or "all" in numbers}
+        ticks = set(numbers)
+        return {line.at for line in self.lines(state) if self.number(line) in ticks or "all" in ticks}
 
     def counts(self) -> Mapping[str, int]:
         """Return the number of rows for each filter."""

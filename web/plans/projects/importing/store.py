@@ -6,14 +6,15 @@ has a warning.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
-from dataclasses import fields, replace
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, fields, replace
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import orjson
 from typing_extensions import override
 
-from saanphaen.engine import UnitOfWork
+from saanphaen.engine import Actor, UnitOfWork
 from saanphaen.web.plans.projects.importing.preview import ListReview
 from saanphaen.workflows.core.files.errors import ImageRefused
 from saanphaen.workflows.core.files.store import FileStore
@@ -39,7 +40,7 @@ from saanphaen.workflows.imports.reading import TableReader
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied
 from saanphaen.workflows.plans.content.document_reader.refused_images import without_images
 from saanphaen.workflows.plans.content.history.undo_import import recording_content
-from saanphaen.workflows.plans.content.imports.applying import apply_list_import, apply_text_import
+from saanphaen.workflows.plans.content.imports.applying import apply_list_import, apply_text_import, preview_list_import
 from saanphaen.workflows.plans.content.imports.lines import (
     FILE_KINDS,
     ImportOutcomeState,
@@ -102,35 +103,36 @@ def load_list(content: str) -> ParsedList:
     return build(parse(content), ParsedList)
 
 
-def store_list(uow: UnitOfWork, stored: StoredImport, listed: ParsedList) -> None:
-    """Replace the list of a preview with one that has the user's answers."""
-    stored.content = dump_list(listed)
-    stored.changed_at = uow.now
+@dataclass(frozen=True, slots=True)
+class PreparedList:
+    """A list with the changes that it makes, and what its import records about them."""
+
+    listed: ParsedList
+    proposal: ListImportProposal
+    outcome: Mapping[str, object]
+    rejected: str
 
 
-def apply_list(
-    uow: UnitOfWork,
-    stored: StoredImport,
+def prepare_list(
+    read: UnitOfWork,
     plan_key: str,
     listed: ParsedList,
     *,
+    actor: Actor | None = None,
     review: ListReview | None = None,
     skipped: Collection[RowLocation] = (),
     overriding: Collection[RowLocation] = (),
     skip_doubtful: bool = False,
-) -> ListImportProposal:
-    """Import a list and record the outcome. To leave rows out, pass the `review` of the whole list.
+) -> PreparedList:
+    """Work out an import without writing anything. Pass the `review` of the whole list if it is already known.
 
     The rows in `overriding` may overwrite edits that were made in the plan.
     """
-    doubtful_rows = (
-        {line.at for line in review.lines(ImportOutcomeState.DOUBTFUL)} if review and skip_doubtful else set()
-    )
-    with recording_content(uow, stored, plan_key):
-        applied = ListReview(
-            apply_list_import(uow, plan_key, listed, without={*doubtful_rows, *skipped}, overriding=overriding)
-        )
-    review = review or applied
+    propose = partial(preview_list_import, read, plan_key, listed, actor=actor, overriding=overriding)
+    review = review or ListReview(propose())
+    doubtful_rows = {line.at for line in review.lines(ImportOutcomeState.DOUBTFUL)} if skip_doubtful else set()
+    left_out = {*doubtful_rows, *skipped}
+    applied = ListReview(propose(without=left_out)) if left_out else review
     rejected_rows = rejected_lines(
         listed, review, also=ImportOutcomeState.DOUBTFUL if doubtful_rows else ImportOutcomeState.LEFT
     )
@@ -147,9 +149,15 @@ def apply_list(
         "meant": applied.referenced_uids() or review.referenced_uids(),
     }
     rejected = dump_list(replace(listed, lines=[line for line, _reason in rejected_rows]))
-    keys = [line.uid for line in applied.lines() if line.uid]
-    mark_applied(stored, outcome=outcome, rejected=rejected, now=uow.now, item_keys=keys)
-    return applied.proposal
+    return PreparedList(listed, applied.proposal, outcome, rejected)
+
+
+def apply_list(uow: UnitOfWork, stored: StoredImport, plan_key: str, prepared: PreparedList) -> None:
+    """Import a list that was prepared for the plan's present state, and record the outcome."""
+    with recording_content(uow, stored, plan_key):
+        apply_list_import(uow, plan_key, prepared.listed, prepared.proposal)
+    keys = [line.uid for line in prepared.proposal.lines if line.uid]
+    mark_applied(stored, outcome=prepared.outcome, rejected=prepared.rejected, now=uow.now, item_keys=keys)
 
 
 def rejected_lines(listed: ParsedList, review: ListReview, *, also: ImportOutcomeState) -> list[tuple[ListRow, str]]:

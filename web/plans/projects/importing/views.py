@@ -14,7 +14,7 @@ import hashlib
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
-from typing import IO, Any, ClassVar, Final
+from typing import IO, Any, ClassVar, Final, NamedTuple
 
 from flask import abort, g, url_for
 from flask_babel import LazyString
@@ -48,11 +48,12 @@ from saanphaen.web.plans.projects.importing.plan_importer import PlanImporter
 from saanphaen.web.plans.projects.importing.preview import EDITED, ROW_FILTERS, ListReview, totals_after_import
 from saanphaen.web.plans.projects.importing.store import (
     ListReader,
+    PreparedList,
     apply_list,
     dump_list,
     load_list,
+    prepare_list,
     rejected_lines,
-    store_list,
 )
 from saanphaen.web.plans.projects.working_copy import load_project_workspace, require_writable_plan_share
 from saanphaen.web.plans.working_copy import plan_url_arguments
@@ -116,6 +117,13 @@ class PreviewAnswers(Action):
     paired_project = Code(name="pair-gone")
 
 
+class _FormEntries(NamedTuple):
+    """What a preview's form adds to its import: the list with the answers, and the keys of the ticked boxes by name."""
+
+    content: str
+    ticks: Mapping[str, list[str]]
+
+
 class ListImporter(PlanImporter, TableImporter):
     """Imports projects or indicators."""
 
@@ -127,6 +135,7 @@ class ListImporter(PlanImporter, TableImporter):
         ListKind.PROJECTS: _l("Read this file as projects"),
         ListKind.INDICATORS: _l("Read this file as indicators"),
     }
+    _prepared: PreparedList | _FormEntries
 
     @override
     def templates(self) -> list[list[str]]:
@@ -165,9 +174,17 @@ class ListImporter(PlanImporter, TableImporter):
         return parsed if previous is None else with_answers(parsed, previous)
 
     @override
-    def save_draft(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+    def prepare_draft(self, read: Reading, stored: StoredImport, /) -> None:
         listed = load_list(stored.content)
-        _save_preview_answers(uow, stored, listed, self._review(uow, listed))
+        review = self._review(read, listed)
+        self._prepared = _form_entries(_with_form_answers(listed, review), review)
+
+    @override
+    def save_draft(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        assert isinstance(self._prepared, _FormEntries)
+        stored.content = self._prepared.content
+        stored.changed_at = uow.now
+        update_draft(stored, **self._prepared.ticks)
 
     @override
     def outlook(self, read: Reading, stored: StoredImport, /) -> Outlook:
@@ -207,31 +224,39 @@ class ListImporter(PlanImporter, TableImporter):
         return ImportPage("projects/list_review.html", self.context | context)
 
     @override
-    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        """Import the list, or only save the form's answers if the user must see the preview again."""
+    def prepare(self, read: Reading, stored: StoredImport, /) -> None:
+        """Work out the import, or only the form's answers if the user must see the preview again."""
         saved = load_list(stored.content)
         action = PreviewAnswers().act
-        previewed = self._review(uow, saved)
+        previewed = self._review(read, saved)
         if previewed.fingerprint() != self.sent_fingerprint(PreviewAnswers().seen):
             raise PreviewOutdated(target=True)
         answered = _with_form_answers(saved, previewed)
         only_saves = action in ("answer", "others")
-        review = None if only_saves else self._review_if_ready(uow, saved, answered, previewed)
+        review = None if only_saves else self._review_if_ready(read, saved, answered, previewed)
         if review is None:
-            _save_preview_answers(uow, stored, answered, previewed)
+            self._prepared = _form_entries(answered, previewed)
             return
-        if overriding := _rows_to_overwrite(review):
-            review = ListReview(preview_list_import(uow, self.plan_key, answered, overriding=overriding))
-        apply_list(
-            uow,
-            stored,
+        overriding = _rows_to_overwrite(review)
+        if overriding:
+            review = self._review(read, answered, overriding)
+        self._prepared = prepare_list(
+            read,
             self.plan_key,
             answered,
+            actor=current_user.actor,
             review=review,
             skipped=review.ticked(PreviewAnswers().skipped),
             overriding=overriding,
             skip_doubtful=action == "sure",
         )
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        if isinstance(self._prepared, PreparedList):
+            apply_list(uow, stored, self.plan_key, self._prepared)
+        else:
+            self.save_draft(uow, stored)
 
     @override
     def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
@@ -269,8 +294,9 @@ class ListImporter(PlanImporter, TableImporter):
             tables.append(WorkbookSheet(_("About the file"), [_("What to check")], [[notice] for notice in notices]))
         return as_workbook(as_sheets(tables))
 
-    def _review(self, read: Reading, listed: ParsedList) -> ListReview:
-        return ListReview(preview_list_import(read, self.plan_key, listed, actor=current_user.actor))
+    def _review(self, read: Reading, listed: ParsedList, overriding: Collection[RowLocation] = ()) -> ListReview:
+        actor = current_user.actor
+        return ListReview(preview_list_import(read, self.plan_key, listed, actor=actor, overriding=overriding))
 
     def _review_if_ready(
         self, read: Reading, saved: ParsedList, answered: ParsedList, previewed: ListReview
@@ -278,12 +304,7 @@ class ListImporter(PlanImporter, TableImporter):
         """Return the review to import, or None if a question is open or the user has not seen an answer's effect."""
         has_new_pair_answers = answered.lines != list(saved.lines)
         has_new_year_answer = answered.answers != saved.answers
-        if (
-            has_new_pair_answers
-            or has_new_year_answer
-            or previewed.unanswered()
-            or previewed.proposal.open_year_question
-        ):
+        if has_new_pair_answers or has_new_year_answer or previewed.proposal.has_open_question:
             return None
         if answered.confirmed == saved.confirmed:
             return previewed
@@ -356,10 +377,12 @@ def list_export(cycle: str, unit: str) -> Response:
     return download_print(as_workbook(sheets), name, XLSX)
 
 
-def _save_preview_answers(uow: UnitOfWork, stored: StoredImport, listed: ParsedList, review: ListReview) -> None:
-    store_list(uow, stored, _with_form_answers(listed, review))
+def _form_entries(answered: ParsedList, review: ListReview) -> _FormEntries:
     overriding = _rows_to_overwrite(review) if review.fingerprint() == PreviewAnswers().seen else set()
-    save_ticks(stored, review, skip=review.ticked(PreviewAnswers().skipped), override=overriding)
+    ticked = {"skip": review.ticked(PreviewAnswers().skipped), "override": overriding}
+    boxes = _checkbox_keys(review)
+    ticks = {name: [key for place, key in boxes[name].items() if place in ticked[name]] for name in ticked}
+    return _FormEntries(dump_list(answered), ticks)
 
 
 def _rows_to_overwrite(review: ListReview) -> set[RowLocation]:
@@ -437,14 +460,6 @@ def open_attached(file: ReturnFile) -> Iterator[IO[bytes]]:
     with stream:
         log_file_access(file, FileAccessMethod.SHOWN, is_continuation=False)
         yield stream
-
-
-def save_ticks(stored: StoredImport, review: ListReview, **ticked: Collection[RowLocation]) -> None:
-    """Store the rows to `skip` and to `override`."""
-    boxes = _checkbox_keys(review)
-    update_draft(
-        stored, **{name: [key for place, key in boxes[name].items() if place in ticked[name]] for name in ticked}
-    )
 
 
 def saved_ticks(stored: StoredImport, review: ListReview) -> Mapping[str, list[str]]:

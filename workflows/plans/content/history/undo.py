@@ -10,9 +10,10 @@ Undoing never restores an anonymised name.
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
+from functools import cached_property
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import func, select
@@ -36,7 +37,7 @@ from saanphaen.workflows.plans.content.objects.codec import to_plain
 from saanphaen.workflows.plans.content.objects.funder_proposals import differs_only_in_funders
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
 from saanphaen.workflows.plans.content.objects.rows import item_from_entry
-from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.tree import Item, by_parent
 from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.offers.queries import is_removed_copy_obsolete, offers_to
 from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
@@ -209,8 +210,9 @@ class Reversal:
             self._plan_revert(uid, object_entries)
         if budget_conflicts:
             earlier = budgets_before(Log(uow.session, copy.document.id), entries[0].id, self._bodies_in_budget_conflict)
+            to_restore = by_parent(item for item, _before in self._to_restore.values())
             for project, uid in budget_conflicts.items():
-                self._restore_budget(project, uid, earlier)
+                self._restore_budget(project, uid, earlier, to_restore)
             added = {
                 uid: item for uid, item in added.items() if overrules or uid not in self._bodies_in_budget_conflict
             }
@@ -318,12 +320,15 @@ class Reversal:
     def _with_activities(self, project: str) -> list[Item[Body]]:
         return [self._content.items[project], *self._content.parts(project, Activity)]
 
-    def _restore_budget(self, project: str, uid: str, earlier: dict[str, ChangeUnits]) -> None:
-        """Restore all years and activities of a project if later changes are overruled, and otherwise none."""
+    def _restore_budget(
+        self, project: str, uid: str, earlier: dict[str, ChangeUnits], to_restore: Mapping[str | None, list[Item[Body]]]
+    ) -> None:
+        """Restore all years and activities of a project if later changes are overruled, and otherwise none.
+
+        `to_restore` has the removed objects by their parent.
+        """
         items = self._with_activities(project)
-        removed = [
-            item for item, _ in self._to_restore.values() if item.parent == project and item.body.kind is Kind.ACTIVITY
-        ]
+        removed = [item for item in to_restore.get(project, ()) if item.body.kind is Kind.ACTIVITY]
         present = [item.body for item in items]
         undone = [*(with_budget(item.body, earlier[item.uid]) for item in items), *(item.body for item in removed)]
         writers = self._writers([item.uid for item in items])
@@ -336,15 +341,22 @@ class Reversal:
                     self._reverted_bodies.get(item.uid, item.body), earlier[item.uid]
                 )
         else:
-            staying_out = {activity.uid for activity in removed}
-            self._to_restore = {
-                key: restore for key, restore in self._to_restore.items() if not staying_out & {key, restore[0].parent}
-            }
+            for activity in removed:
+                for item in (activity, *to_restore.get(activity.uid, ())):
+                    del self._to_restore[item.uid]
+
+    @cached_property
+    def _next_siblings(self) -> dict[str, str | None]:
+        """The uid of the sibling of the same kind that follows each object."""
+        following: dict[str, str | None] = {}
+        first_of_group: dict[tuple[str | None, Kind], str] = {}
+        for item in reversed(list(self._content.items.values())):
+            following[item.uid] = first_of_group.get((item.parent, item.body.kind))
+            first_of_group[item.parent, item.body.kind] = item.uid
+        return following
 
     def _plan_move_back(self, item: Item[Body], parent: str | None, before: str | None) -> None:
-        siblings = [sibling.uid for sibling in self._content.parts(item.parent, type(item.body))]
-        next_sibling = [*siblings, None][siblings.index(item.uid) + 1]
-        if (item.parent, next_sibling) == (parent, self._neighbour(item, parent, before)):
+        if (item.parent, self._next_siblings[item.uid]) == (parent, self._neighbour(item, parent, before)):
             return
         is_inside = parent in {part.uid for part in self._content.subtree(item.uid)}
         has_place = self._copy.can_edit(parent) if parent is not None else self._copy.share is None
@@ -406,7 +418,7 @@ class Reversal:
 
     def _neighbour(self, item: Item[Body], parent: str | None, uid: str | None) -> str | None:
         """Return `uid`, the object's former next sibling, if it is still below the same parent."""
-        return uid if uid in self._copy.children_of(parent, item.body.kind) else None
+        return uid if self._copy.has_child(parent, item.body.kind, uid) else None
 
     def _writers(self, uids: Sequence[str]) -> list[str]:
         return sorted({author.person for uid in uids for author, _act in self._later_actions.get(uid, ())})

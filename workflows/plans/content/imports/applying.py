@@ -16,13 +16,13 @@ from saanphaen.workflows.imports.readers.formats.docx.passages import Text
 from saanphaen.workflows.plans.content.imports.edits import ManualEdits
 from saanphaen.workflows.plans.content.imports.lines import ParsedList
 from saanphaen.workflows.plans.content.imports.preview import ListImportProposal, propose_list_import
-from saanphaen.workflows.plans.content.imports.project_pairs import load_earlier_lists
+from saanphaen.workflows.plans.content.imports.project_pairs import earlier_list_ids, load_earlier_lists
 from saanphaen.workflows.plans.content.imports.strategies import load_strategies
 from saanphaen.workflows.plans.content.linking.planned_projects import PROPOSAL_LINKER
 from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from saanphaen.workflows.plans.content.objects.rows import load_plan_frame
 from saanphaen.workflows.plans.content.objects.tree import PlanFrame
-from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.cache import get_working_content, working_copy_version
 from saanphaen.workflows.plans.content.storage.working_copy import (
     edit_working_copy_or_share,
     get_writable_plan,
@@ -45,11 +45,12 @@ def preview_list_import(
     parsed_list: ParsedList,
     *,
     actor: Actor | None = None,
+    without: Collection[RowLocation] = (),
     overriding: Collection[RowLocation] = (),
 ) -> ListImportProposal:
     """Return the changes that a list would make if `actor`, by default the current user, imported it.
 
-    Raises the same errors as `get_writable_plan`.
+    The rows in `without` are left out. Raises the same errors as `get_writable_plan`.
     """
     document, share = get_writable_plan_and_share(read, plan_key, actor=actor)
     content = get_working_content(read.session, document)
@@ -60,6 +61,7 @@ def preview_list_import(
         content,
         parsed_list,
         matcher,
+        without=without,
         share=share,
         edits=edits,
         overriding=overriding,
@@ -68,17 +70,25 @@ def preview_list_import(
     )
 
 
-def apply_list_import(
-    uow: UnitOfWork,
-    plan_key: str,
-    parsed_list: ParsedList,
-    *,
-    without: Collection[RowLocation] = (),
-    overriding: Collection[RowLocation] = (),
-) -> ListImportProposal:
-    """Import a list, except for the rows in `without`, and return the changes.
+def import_target_version(read: UnitOfWork, plan_key: str, *, actor: Actor | None = None) -> object:
+    """Return a value that changes with everything that the previews read. Under the plan's lock, it stays the same."""
+    document, share = get_writable_plan_and_share(read, plan_key, actor=actor)
+    frame = load_plan_frame(read.session, document)
+    return (
+        frame,
+        share,
+        working_copy_version(read.session, document.id),
+        earlier_list_ids(read.session, document.id),
+        OfficeAndAreaMatcher.of(read.session, document.unit).office_names,
+        [(node.code, node.name) for node in load_strategies(read.session, frame)],
+    )
 
-    The errors of `get_writable_plan` are raised too.
+
+def apply_list_import(uow: UnitOfWork, plan_key: str, parsed_list: ParsedList, proposal: ListImportProposal) -> None:
+    """Write the changes that `preview_list_import` has proposed for a list.
+
+    The caller holds the plan's lock, and has checked that `import_target_version` is the same as at the preview. The
+    errors of `get_writable_plan` are raised too.
 
     Raises:
         ContentTooLarge: The plan would have too many objects.
@@ -86,37 +96,24 @@ def apply_list_import(
             project has money in a year that the list lacks.
     """
     require_answered(parsed_list.interpretation)
+    if proposal.has_open_question:
+        raise QuestionsOpen
     with edit_working_copy_or_share(uow, plan_key) as copy:
-        before = copy.content()
-        matcher = OfficeAndAreaMatcher.of(uow.session, copy.frame.unit)
-        edits = ManualEdits(uow.session, copy.document.id, before)
-        proposal = propose_list_import(
-            before,
-            parsed_list,
-            matcher,
-            without=without,
-            share=copy.share,
-            edits=edits,
-            overriding=overriding,
-            strategies=load_strategies(uow.session, copy.frame),
-            earlier_lists=partial(load_earlier_lists, uow.session, copy.document.id, before),
-        )
-        if proposal.open_pairs() or proposal.open_year_question:
-            raise QuestionsOpen
         # changes in an exported workbook count as manual edits
         copy.is_import = not any(line.uid for line in parsed_list.lines)
+        added = set()
         for item in proposal.items:
-            if item.uid not in before.items:
+            if (stored := copy.find(item.uid)) is None:
                 copy.add(item)
+                added.add(item.uid)
                 continue
             copy.change(item.uid, item.body)
-            if item.parent != before.items[item.uid].parent:
+            if item.parent != stored.parent:
                 copy.move(item.uid, item.parent)
         for uid in filter(copy.find, proposal.removed):
             copy.remove(uid)
         if copy.document.is_action_plan:
-            PROPOSAL_LINKER.get()(uow, copy, {item.uid for item in proposal.items} - before.items.keys())
-    return proposal
+            PROPOSAL_LINKER.get()(uow, copy, added)
 
 
 def preview_text(

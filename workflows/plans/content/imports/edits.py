@@ -6,6 +6,7 @@ a change log entry, `by_list` means that an import wrote it, and `said` holds it
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
@@ -41,7 +42,10 @@ _CELLS_BY_FIELD: Final = {"name": ("name", "measure"), "places": ("place", POINT
 
 
 class ManualEdits:
-    """Looks up manual edits in a plan's change log, only for the objects that a list would change."""
+    """Looks up manual edits in a plan's change log, in a fixed number of queries.
+
+    It reads the history only of the objects that a person has touched, because imports write most of a long log.
+    """
 
     def __init__(self, session: Session, document_id: int, content: Content) -> None:
         self._log = Log(session, document_id)
@@ -53,11 +57,7 @@ class ManualEdits:
 
     def _last_writes(self, uid: str) -> dict[str, Entry]:
         """Return the latest log entry for each cell of an object, including the amounts of its activities."""
-        parts = {activity.uid for activity in self._content.parts(uid, Activity)}
-        parts |= {
-            entry.uid for entry in self._removed if entry.old["parent"] == uid and entry.old["kind"] == Kind.ACTIVITY
-        }
-        entries = self._entries(ContentChange.uid.in_([uid, *parts]))
+        entries = self._histories.get(uid, ())
         first_import_id = min((entry.id for entry in entries if entry.by_list), default=None)
         last: dict[str, Entry] = {}
         for entry in entries:
@@ -69,7 +69,7 @@ class ManualEdits:
 
     def remover(self, uid: str) -> str | None:
         """Return the name of the person who removed an object, if anyone did."""
-        return next((entry.by for entry in self._removed if entry.uid == uid), None)
+        return self._removers.get(uid)
 
     @cached_property
     def former_content(self) -> Content:
@@ -97,6 +97,22 @@ class ManualEdits:
     @cached_property
     def _removed(self) -> Sequence[Entry]:
         return self._entries(ContentChange.act == ChangeAction.REMOVED)
+
+    @cached_property
+    def _removers(self) -> dict[str, str]:
+        return {entry.uid: entry.by for entry in reversed(self._removed)}
+
+    @cached_property
+    def _histories(self) -> dict[str, list[Entry]]:
+        """The entries of each project or indicator that a person has touched, with its activities', latest first."""
+        owners = {entry.uid: entry.old["parent"] for entry in self._removed if entry.old["kind"] == Kind.ACTIVITY}
+        owners |= {activity.uid: activity.parent for activity in self._content.every(Activity)}
+        owners |= {item.uid: item.uid for item in (*self._content.every(Project), *self._content.every(Indicator))}
+        touched = {owners[uid] for uid in self._log.manually_changed_uids() if uid in owners}
+        histories: defaultdict[str, list[Entry]] = defaultdict(list)
+        for entry in self._log.of_objects([uid for uid, owner in owners.items() if owner in touched]):
+            histories[owners[entry.uid]].append(entry)
+        return histories
 
     def _entries(self, *conditions: ColumnElement[bool]) -> list[Entry]:
         return self._log.latest(*conditions, most=_MAX_ENTRIES)

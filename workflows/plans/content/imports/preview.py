@@ -121,6 +121,11 @@ class ListImportProposal:
         question = self.year_question
         return question if question and question.choice.origin is not ChoiceOrigin.USER else None
 
+    @property
+    def has_open_question(self) -> bool:
+        """Whether the user must answer something before the list is imported."""
+        return bool(self.open_pairs() or self.open_year_question)
+
     def open_pairs(self) -> list[ProposedRow]:
         """Return the rows that may be an object of the plan. Nothing is imported until the user has decided."""
         return [row for row in self.lines if row.pair and row.pair.is_open]

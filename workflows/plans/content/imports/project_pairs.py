@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import cache
 from typing import Final, cast
 
-from sqlalchemy import select
+from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.thai import comparison_key
@@ -40,18 +40,26 @@ EarlierLists = Callable[[], Iterable[Sequence[str]]]
 
 def load_earlier_lists(session: Session, document_id: int, content: Content) -> list[list[str]]:
     """Return the uids that a plan's latest list imports named, the latest import first."""
-    query = (
-        select(StoredImport.item_keys)
-        .filter_by(kind=ImportKind.CONTENT.value, scope=str(document_id), state=ImportState.APPLIED.value)
-        .order_by(StoredImport.changed_at.desc(), StoredImport.id.desc())
-        .limit(_MAX_EARLIER_LISTS)
-    )
     lists = []
-    for stored_keys in session.scalars(query):
+    for stored_keys in session.scalars(_earlier_imports(document_id).with_only_columns(StoredImport.item_keys)):
         uids = [uid for uid in parse(stored_keys or "[]") if uid in content.items]
         # Releases before 2.0.0 sorted the uids, so the plan's order stands in for the list's.
         lists.append(sorted(uids, key=content.index_by_uid.__getitem__) if uids == sorted(uids) else uids)
     return lists
+
+
+def earlier_list_ids(session: Session, document_id: int) -> Sequence[int]:
+    """Return the IDs of the imports that `load_earlier_lists` reads."""
+    return session.scalars(_earlier_imports(document_id)).all()
+
+
+def _earlier_imports(document_id: int) -> Select[int]:
+    return (
+        select(StoredImport.id)
+        .filter_by(kind=ImportKind.CONTENT.value, scope=str(document_id), state=ImportState.APPLIED.value)
+        .order_by(StoredImport.changed_at.desc(), StoredImport.id.desc())
+        .limit(_MAX_EARLIER_LISTS)
+    )
 
 
 def pair_new_rows(

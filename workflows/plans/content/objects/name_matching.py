@@ -89,6 +89,11 @@ class OfficeAndAreaMatcher:
                 former[province] = former_codes
         return cls(unit, current, former)
 
+    @property
+    def office_names(self) -> tuple[_OfficeCodes, _OfficeCodes]:
+        """The codes of the offices by their present and their former names."""
+        return self._offices, self._former
+
     def office(self, typed: str) -> str | None:
         """Return the code of the office that has a name now, or else had it before it was renamed."""
         return self.current_office(typed) or self._find_office(typed, self._former)

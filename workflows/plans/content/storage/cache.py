@@ -7,7 +7,7 @@ becomes stale.
 from __future__ import annotations
 
 import threading
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 from weakref import WeakKeyDictionary
@@ -28,9 +28,11 @@ from saanphaen.workflows.plans.content.objects.rows import (
 )
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
-from saanphaen.workflows.plans.content.storage.working_copy import WRITES_CONTENT_KEY, ChangeAction
 from saanphaen.workflows.plans.models import Document, PlanFile
 
+WRITES_CONTENT_KEY: Final = "writes_content"
+"""Marks a session in which a working copy was opened."""
+_PARSER_KEY: Final = "content_parser"
 _MAX_CHARACTERS: Final = 6_000_000
 """The size of the cache in characters, which is about 30 MB."""
 _MAX_CHANGES: Final = 500
@@ -45,7 +47,7 @@ _STATE_QUERY: Final = Prepared(
     ).where(_OBJECTS_OF_PLAN)
 )
 _CHANGES_SINCE_QUERY: Final = Prepared(
-    select(ContentChange.uid, ContentChange.act)
+    select(ContentChange.uid, ContentChange.field)
     .where(_CHANGES_OF_PLAN, ContentChange.id > bindparam("after"))
     .limit(_MAX_CHANGES)
 )
@@ -79,6 +81,44 @@ _MAX_SEALED_BYTES: Final = 8_000_000
 _sealed: Final = Cache[str, tuple[int, Content]](_MAX_SEALED_BYTES, weigh=lambda entry: entry[0])
 
 
+class RowParser:
+    """Parses the rows of one working copy, unless this transaction or the cache has an object for an equal row."""
+
+    def __init__(self, session: Session, document_id: int) -> None:
+        self.document_id = document_id
+        cached = _cached_copies(session).get(document_id)
+        self._cached = cached.rows if cached is not None else {}
+        self._parsed: dict[str, _CachedRow] = {}
+
+    @classmethod
+    def of(cls, session: Session, document_id: int) -> RowParser:
+        """Return the transaction's parser. It keeps only that of the last plan, because some work visits all plans."""
+        parser: RowParser | None = session.info.get(_PARSER_KEY)
+        if parser is None or parser.document_id != document_id:
+            parser = session.info[_PARSER_KEY] = cls(session, document_id)
+        return parser
+
+    def parse(self, row: ContentObject | StoredRow) -> _CachedRow:
+        """Return a row with its object."""
+        fingerprint = hash((row.kind, row.parent, row.body, row.derived_from, row.revision, row.unseen))
+        known = self._parsed.get(row.uid) or self._cached.get(row.uid)
+        if known is None or known.fingerprint != fingerprint:
+            item = item_from_row(row)
+        elif known.position != row.position:
+            item = known.item
+        else:
+            return known
+        parsed = _CachedRow(row.uid, row.kind, row.parent, row.position, len(row.body), fingerprint, item)
+        self._parsed[row.uid] = parsed
+        return parsed
+
+
+def working_copy_version(session: Session, document_id: int) -> tuple[int, ...]:
+    """Return numbers that change with a working copy: the ID of its last log entry, and its checksums."""
+    session.flush()
+    return tuple(_STATE_QUERY.rows(session.connection(), {"plan": document_id})[0].values())
+
+
 def get_sealed_content(session: Session, file: PlanFile) -> Content:
     """Return the content of a sealed edition's file, which is read and parsed once for each hash.
 
@@ -91,15 +131,9 @@ def get_sealed_content(session: Session, file: PlanFile) -> Content:
 
 def get_working_content(session: Session, document: Document) -> Content:
     """Return the current working copy of a plan. The same object is returned until the content changes."""
-    session.flush()
-    connection = session.connection()
+    last_change_id, *sums = working_copy_version(session, document.id)
     frame = load_plan_frame(session, document)
-    last_change_id, *sums = _STATE_QUERY.rows(connection, {"plan": document.id})[0].values()
-    with _lock:
-        if (copies := _copies.get(connection.engine)) is None:
-            copies = _copies[connection.engine] = Cache[int, _CachedCopy](
-                _MAX_CHARACTERS, weigh=lambda entry: entry.characters
-            )
+    copies = _cached_copies(session)
     cached = copies.get(document.id)
     copy = (
         cached
@@ -109,13 +143,19 @@ def get_working_content(session: Session, document: Document) -> Content:
     if copy is not None and copy.last_change_id < last_change_id:
         copy = _apply_logged_changes(session, document, copy, last_change_id)
     if copy is None or copy.checksums != tuple(sums):
-        stored = map(StoredRow._make, connection.execute(STORED_ROWS_QUERY, {"plan": document.id}))
-        copy = _build_copy(
-            frame, last_change_id, _parse_rows(stored, cached.rows if cached is not None else {}), cached
-        )
+        stored = map(StoredRow._make, session.connection().execute(STORED_ROWS_QUERY, {"plan": document.id}).all())
+        copy = _build_copy(frame, last_change_id, _parse_rows(session, document, stored), cached)
     if not session.info.get(WRITES_CONTENT_KEY):  # A writing transaction may roll back, so its copy is not cached.
         copies.put(document.id, copy)
     return copy.content
+
+
+def _cached_copies(session: Session) -> Cache[int, _CachedCopy]:
+    engine = session.connection().engine
+    with _lock:
+        if (copies := _copies.get(engine)) is None:
+            copies = _copies[engine] = Cache[int, _CachedCopy](_MAX_CHARACTERS, weigh=lambda entry: entry.characters)
+    return copies
 
 
 def _apply_logged_changes(
@@ -126,16 +166,11 @@ def _apply_logged_changes(
     if not 0 < len(changes) < _MAX_CHANGES:
         return None
     uids = {change["uid"] for change in changes}
-    reloaded = _parse_rows(
-        (
-            StoredRow(**columns)
-            for columns in _OBJECTS_BY_UID_QUERY.rows(session.connection(), uids, {"plan": document.id})
-        ),
-        cached.rows,
-    )
+    stored = _OBJECTS_BY_UID_QUERY.rows(session.connection(), uids, {"plan": document.id})
+    reloaded = _parse_rows(session, document, (StoredRow(**columns) for columns in stored))
     rows = cached.rows | reloaded
     pairs = [(cached.rows[uid], row) for uid, row in reloaded.items() if uid in cached.rows]
-    if len(pairs) == len(uids) and all(change["act"] == ChangeAction.CHANGED for change in changes):
+    if len(pairs) == len(uids) and all(change["field"] for change in changes):  # None was added, moved or removed.
         if any(old.parent != new.parent for old, new in pairs):  # An object was moved during this read.
             return None
         old_sums, new_sums = (_calculate_sums(side) for side in zip(*pairs, strict=True))
@@ -162,15 +197,8 @@ def _apply_logged_changes(
     return _build_copy(cached.content.frame, last_change_id, rows, cached)
 
 
-def _parse_rows(stored: Iterable[StoredRow], cached_rows: Mapping[str, _CachedRow]) -> dict[str, _CachedRow]:
-    """Parse stored rows, reusing the cached object of each row that is unchanged."""
-    rows = {}
-    for row in stored:
-        fingerprint = hash((row.kind, row.parent, row.body, row.derived_from, row.revision, row.unseen))
-        cached = cached_rows.get(row.uid)
-        item = cached.item if cached is not None and cached.fingerprint == fingerprint else item_from_row(row)
-        rows[row.uid] = _CachedRow(row.uid, row.kind, row.parent, row.position, len(row.body), fingerprint, item)
-    return rows
+def _parse_rows(session: Session, document: Document, stored: Iterable[StoredRow]) -> dict[str, _CachedRow]:
+    return {row.uid: row for row in map(RowParser.of(session, document.id).parse, stored)}
 
 
 def _build_copy(

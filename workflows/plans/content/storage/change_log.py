@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import islice
+from operator import attrgetter
 from typing import Any, Final, NamedTuple
 
 import orjson
@@ -29,6 +30,7 @@ Its `field` lists the `Spared` passages. The entries for the spellings of one pe
 """
 _LABEL: Final = "label"
 """The action of an entry without an object. Its `new` describes the bulk change or undo that precedes it."""
+_MAX_UIDS_IN_QUERY: Final = 10_000
 _Change: Final = ContentChange
 
 
@@ -155,6 +157,17 @@ class Log:
             for entry_id, uid, action, field, old, new, changed_at, author in rows
         ]
         return self._restore_blocks(entries)
+
+    def of_objects(self, uids: Sequence[str]) -> list[Entry]:
+        """Return all entries of some objects, the latest first."""
+        chunks = (uids[start : start + _MAX_UIDS_IN_QUERY] for start in range(0, len(uids), _MAX_UIDS_IN_QUERY))
+        entries = (entry for chunk in chunks for entry in self.latest(_Change.uid.in_(chunk)))
+        return sorted(entries, key=attrgetter("id"), reverse=True)
+
+    def manually_changed_uids(self) -> Sequence[str]:
+        """Return the objects with an entry that no list import wrote."""
+        is_manual = _Change.act.in_(list(map(str, ChangeAction)))
+        return self._session.scalars(select(_Change.uid).where(self._in_plan, is_manual).distinct()).all()
 
     def label(self, line: int, label: Mapping[str, object]) -> None:
         """Append a description of the bulk change or undo that has just ended. `line` is the id of its last entry."""

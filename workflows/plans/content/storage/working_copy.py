@@ -7,6 +7,7 @@ projects assigned to it. A typed link has only a name, which has not been matche
 from __future__ import annotations
 
 import uuid
+from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
@@ -14,7 +15,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Final, cast
 
 import orjson
-from sqlalchemy import insert, select
+from sqlalchemy import insert, inspect, select
 from sqlalchemy.orm import make_transient_to_detached
 
 from saanphaen.engine import Actor, NotAuthorized
@@ -45,11 +46,9 @@ from saanphaen.workflows.plans.content.objects.rows import (
     StoredRow,
     entry_from_row,
     in_plan_order,
-    item_from_row,
-    load_content_rows,
     load_plan_frame,
 )
-from saanphaen.workflows.plans.content.objects.tree import Content, Item, by_parent, walk
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.unmatched_names import (
     TARGET_KINDS,
     has_unmatched_link,
@@ -60,6 +59,7 @@ from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_
 from saanphaen.workflows.plans.content.ownership.budget_cuts import BudgetCuts
 from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
 from saanphaen.workflows.plans.content.ownership.withdrawals import recalled_uids
+from saanphaen.workflows.plans.content.storage.cache import WRITES_CONTENT_KEY, RowParser, get_working_content
 from saanphaen.workflows.plans.content.storage.chapter_log import shorten_blocks
 from saanphaen.workflows.plans.content.storage.funder_answers import FunderAnswers
 from saanphaen.workflows.plans.content.storage.image_uses import image_hashes_in, record_uses
@@ -81,8 +81,6 @@ if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
 
 POLICY: Final = Authority(Directory())
-WRITES_CONTENT_KEY: Final = "writes_content"
-"""Marks a session in which a working copy was opened."""
 IMPORT_SUFFIX: Final = " by list"
 """The suffix of a logged action that came from importing an office's project list."""
 STRUCTURE_LISTENER: Final = Hook[Callable[["UnitOfWork", "WorkingCopy"], None]]("structure listener")
@@ -154,8 +152,8 @@ def get_writable_plan_and_share(
                 raise PartRecalled(act="write_content") from None
             raise
     ensure_plan_in_progress(plan_behind(uow.session, document))
-    rows = load_content_rows(uow.session, document, ContentObject.kind != Kind.SECTION)
-    plan = Content(load_plan_frame(uow.session, document), map(item_from_row, rows))
+    content = get_working_content(uow.session, document)
+    plan = Content(content.frame, (item for item in content.items.values() if item.body.kind is not Kind.SECTION))
     return document, OfficeShare.of(uow.session, plan, open_parts, assigned.keys() - open_parts.keys())
 
 
@@ -196,7 +194,13 @@ class WorkingCopy:
             StoredRow._make, uow.session.connection().execute(STORED_ROWS_QUERY, {"plan": document.id}).all()
         )
         self._rows = {row.uid: row for row in in_plan_order(cast("Iterator[ContentObject]", stored_rows))}
-        self._children = by_parent(self._rows.values())
+        self._children: defaultdict[str | None, list[str]] = defaultdict(list)
+        for row in self._rows.values():
+            self._children[row.parent].append(row.uid)
+        # The parents and kinds of the siblings whose positions do not follow their order yet.
+        self._reordered: set[tuple[str | None, str]] = set()
+        self._removed_uids: set[str] = set()
+        self._parser = RowParser.of(uow.session, document.id)
         self._log: list[dict[str, object]] = []
         # Objects that were just added or renamed, and to which typed links may refer.
         self._newly_named: set[str] = set()
@@ -217,15 +221,15 @@ class WorkingCopy:
 
     def content(self) -> Content:
         """Return the whole current content."""
-        return Content(self.frame, map(item_from_row, in_plan_order(self._rows.values())))
+        return Content(self.frame, map(self._item, self._rows_in_order()))
 
     def subtree_content(self, uid: str) -> Content:
         """Return one object with all its descendants."""
-        return Content(self.frame, map(item_from_row, (self._get_editable_row(uid), *walk(self._children, uid))))
+        return Content(self.frame, map(self._item, (self._get_editable_row(uid), *self._descendants(uid))))
 
     def find(self, uid: str) -> Item[Body] | None:
         """Return an object, or None if the plan has no object with this id."""
-        return item_from_row(self._get_editable_row(uid)) if uid in self._rows else None
+        return self._item(self._get_editable_row(uid)) if uid in self._rows else None
 
     def revision(self, uid: str) -> int:
         """Return an object's revision without reading the object."""
@@ -241,7 +245,12 @@ class WorkingCopy:
 
     def children_of(self, parent: str | None, kind: Kind) -> list[str]:
         """Return the uids of an object's children of one kind, in order, including those of other offices."""
-        return [child.uid for child in self._children[parent] if child.kind == kind]
+        return [uid for uid in self._children[parent] if self._rows[uid].kind == kind]
+
+    def has_child(self, parent: str | None, kind: Kind, uid: str | None) -> bool:
+        """Return whether `uid` is one of `children_of`."""
+        row = self._rows.get(uid or "")
+        return row is not None and (row.parent, row.kind) == (parent, kind)
 
     def has_parts(self, uid: str | None) -> bool:
         """Return whether an object has children or, for None, whether the plan has any objects."""
@@ -295,7 +304,7 @@ class WorkingCopy:
             body = self.share.kept_in_share(Item(uid=uid, parent=row.parent, body=body), activities).body
         body = validated_body(body)
         if row.kind in FUNDED_KINDS and not keeps_funders:
-            stored = item_from_row(row)
+            stored = self._item(row)
             body = with_funders(self.frame, replace(stored, body=body), stored.body, self.funder_answers.funder)
         body_json = to_json(body).decode()
         if body_json == row.body:
@@ -320,28 +329,33 @@ class WorkingCopy:
         new = {"parent": parent, "before": before}
         if old != new and before != uid:
             row = self._attach_to_session(row)
-            self._children[row.parent].remove(row)
+            self._children[row.parent].remove(uid)
             self._place(row, parent, before)
             self._record_change(row, ChangeAction.MOVED, old=old, new=new)
 
     def descendants_to_remove(self, uid: str) -> list[Item[Body]]:
         """Return the descendants that would be removed with an object. Access is checked as in `remove`."""
         self._ensure_may_detach(self._get_editable_row(uid))
-        return [item_from_row(row) for row in walk(self._children, uid)]
+        return [self._item(row) for row in self._descendants(uid)]
 
     def remove(self, uid: str) -> None:
         """Remove an object with its descendants. The log keeps their content and the object's position."""
         row = self._get_editable_row(uid)
         self._ensure_may_detach(row)
-        removed_rows = [self._attach_to_session(part) for part in (row, *walk(self._children, uid))]
+        removed_rows = [self._attach_to_session(part) for part in (row, *self._descendants(uid))]
         place = {uid: {"before": self._next_sibling_uid(row)}}
-        self._children[row.parent].remove(removed_rows[0])
-        withdraw_parts(self._uow, self.document, {part.uid for part in removed_rows}, reason=_REMOVAL_REASON)
+        self._children[row.parent].remove(uid)
         for removed_row in removed_rows:
             self._record_change(
                 removed_row, ChangeAction.REMOVED, old={**entry_from_row(removed_row), **place.get(removed_row.uid, {})}
             )
-            self._uow.session.delete(self._rows.pop(removed_row.uid))
+            del self._rows[removed_row.uid]
+            self._children.pop(removed_row.uid, None)
+            self._removed_uids.add(removed_row.uid)
+            if inspect(removed_row).pending:
+                self._uow.session.expunge(removed_row)
+            else:
+                self._uow.session.delete(removed_row)
 
     def mark_seen(self, uid: str) -> None:
         """Record that somebody has viewed an object. This does not count as a change to the content."""
@@ -353,9 +367,12 @@ class WorkingCopy:
         actor = self._uow.actor
         now = self._uow.now
         self._resolve_typed_links()
+        self._renumber()
         session.flush()
         if not self._log:
             return
+        if self._removed_uids:
+            withdraw_parts(self._uow, self.document, self._removed_uids, reason=_REMOVAL_REASON)
         existing = existing_draft(session, self.document)
         draft = existing or get_or_start_draft(session, self.document, actor=actor, now=now)
         author_columns = {"actor": actor.id, "capacity": actor.capacity, "at": now}
@@ -363,7 +380,7 @@ class WorkingCopy:
         session.connection().execute(
             insert(ContentChange), [{**entry, **edition_columns, **author_columns} for entry in self._log]
         )
-        content_bytes = draft_file(session, self.frame, in_plan_order(self._rows.values())) if self._rows else None
+        content_bytes = draft_file(session, self.frame, self._rows_in_order()) if self._rows else None
         update_draft_content_file(session, draft, content_bytes, actor=actor, now=now)
         self._cuts.notify_offices(self._uow, self.document.id, self.frame, self._rows)
         self.offer_removals.notify_provinces(self._uow, self.document, self._rows)
@@ -410,8 +427,29 @@ class WorkingCopy:
         return self._rows[uid]
 
     def _next_sibling_uid(self, row: ContentObject) -> str | None:
-        sibling_uids = self.children_of(row.parent, Kind(row.kind))
-        return [*sibling_uids, None][sibling_uids.index(row.uid) + 1]
+        siblings = self._children[row.parent]
+        following = (siblings[index] for index in range(siblings.index(row.uid) + 1, len(siblings)))
+        return next((uid for uid in following if self._rows[uid].kind == row.kind), None)
+
+    def _descendants(self, uid: str) -> Iterator[ContentObject]:
+        for child in self._children.get(uid, ()):
+            yield self._rows[child]
+            yield from self._descendants(child)
+
+    def _item(self, row: ContentObject) -> Item[Body]:
+        return self._parser.parse(row).item
+
+    def _rows_in_order(self) -> list[ContentObject]:
+        self._renumber()
+        return in_plan_order(self._rows.values())
+
+    def _renumber(self) -> None:
+        """Make the positions follow the order of the siblings. Doing this after each insertion would be quadratic."""
+        while self._reordered:
+            parent, kind = self._reordered.pop()
+            for position, uid in enumerate(self.children_of(parent, Kind(kind)), 1):
+                if self._rows[uid].position != position:
+                    self._attach_to_session(self._rows[uid]).position = position
 
     def _attach_to_session(self, row: ContentObject) -> ContentObject:
         """Return a row as a writable ORM object, which replaces the read-only tuple in this working copy."""
@@ -420,10 +458,12 @@ class WorkingCopy:
             return row
         detached = ContentObject(document_id=self.document.id, **stored._asdict())
         make_transient_to_detached(detached)
-        attached = self._uow.session.merge(detached, load=False)
-        siblings = self._children[row.parent]
-        self._rows[row.uid] = siblings[siblings.index(row)] = attached
-        return attached
+        session = self._uow.session
+        if inspect(detached).key in session.identity_map:
+            detached = session.merge(detached, load=False)
+        session.add(detached)
+        self._rows[row.uid] = detached
+        return detached
 
     @lazy_property
     def _recalled_uids(self) -> set[str]:
@@ -459,7 +499,7 @@ class WorkingCopy:
         """Let an office move or remove its own project, but neither its assigned part nor one around another's."""
         if self.share is None:
             return
-        inner_uids = {descendant.uid for descendant in walk(self._children, row.uid)}
+        inner_uids = {descendant.uid for descendant in self._descendants(row.uid)}
         for uid in inner_uids & self.share.other_parts:
             self._ensure_within_share(uid)
         # A returned proposal is an assigned part, but its office may still withdraw it.
@@ -476,7 +516,7 @@ class WorkingCopy:
             raise ContentMisplaced(
                 f"Expected a {row.kind} in a {places}, but got a {parent_kind or 'plan'}.", field="parent"
             )
-        if parent in {row.uid, *(descendant.uid for descendant in walk(self._children, row.uid))}:
+        if parent in {row.uid, *(descendant.uid for descendant in self._descendants(row.uid))}:
             raise ContentMisplaced(f"Expected a place outside of {row.uid}, but got one in it.", field="parent")
         if before is None:
             return
@@ -489,15 +529,13 @@ class WorkingCopy:
         siblings = self._children[parent]
         row.parent = parent
         if before is None:
-            last = next((sibling.position for sibling in reversed(siblings) if sibling.kind == row.kind), 0)
-            row.position = last + 1
-            siblings.append(row)
-            return
-        siblings.insert(siblings.index(self._rows[before]), row)
-        same_kind = (sibling for sibling in siblings if sibling.kind == row.kind)
-        for position, sibling in enumerate(same_kind, 1):
-            if sibling.position != position:
-                self._attach_to_session(sibling).position = position
+            earlier = (self._rows[uid] for uid in reversed(siblings))
+            row.position = next((sibling.position for sibling in earlier if sibling.kind == row.kind), 0) + 1
+            siblings.append(row.uid)
+        else:
+            row.position = self._rows[before].position
+            siblings.insert(siblings.index(before), row.uid)
+            self._reordered.add((parent, row.kind))
 
     def _record_change(
         self, row: ContentObject, action: ChangeAction, *, field: str = "", old: object = None, new: object = None
