@@ -1,4 +1,7 @@
-"""Create the table for the forms of working copies, which holds each requested rendering job and its files."""
+"""Create the table for the forms of working copies, which holds each requested rendering job and its files.
+
+An index lets the worker see whether any summary form was printed in the last seconds.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +34,9 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("file_id", name="pk_paper_requested_forms"),
     )
     op.create_index("ix_paper_requested_forms_due_at", "paper_requested_forms", ["due_at"])
+    op.create_index("ix_paper_printing_changed_at", "paper_printing", ["changed_at"])
 
 
 def downgrade() -> None:
+    op.drop_index("ix_paper_printing_changed_at", "paper_printing")
     op.drop_table("paper_requested_forms")

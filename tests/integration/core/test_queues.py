@@ -325,8 +325,8 @@ QUEUES = {
     "Indexer": search_index,
     "Deliveries": audit_anchors,
 }
-# The base classes, and the variant of `FormRenderer` that only builds the demo.
-NOT_QUEUES = {"Runner", "LeasedRunner", "QueueRunner", "DocumentRenderer", "PackJob", "EmailQueue", "ParallelRenderer"}
+# The base classes.
+NOT_QUEUES = {"Runner", "LeasedRunner", "QueueRunner", "DocumentRenderer", "PackJob", "EmailQueue"}
 NOT_QUEUES |= {"PublicationChecker"}  # It claims nothing. test_private_files.py gives it a file that it cannot read.
 
 

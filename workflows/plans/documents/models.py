@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from enum import StrEnum
 
-from sqlalchemy import ColumnElement, ForeignKey, LargeBinary
+from sqlalchemy import ColumnElement, ForeignKey, Index, LargeBinary
 from sqlalchemy.orm import Mapped, mapped_column
 from typing_extensions import override
 
@@ -100,6 +100,7 @@ class Printing(RenderingJob):
     """The job that renders the summary form of one sealed content file as PDF."""
 
     __tablename__ = "paper_printing"
+    __table_args__ = (Index("ix_paper_printing_changed_at", "changed_at"),)  # for `is_rush`
 
     file_id: Mapped[Ref] = mapped_column(ForeignKey("plan_file.id"), primary_key=True, autoincrement=False)
     # The start of the content hash, which identifies the document's verification page.

@@ -5,6 +5,7 @@ No decision waits for them, so it may not name their hashes. Audit entries of th
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
@@ -31,6 +32,14 @@ if TYPE_CHECKING:
     from saanphaen.engine import ProcessEngine, UnitOfWork
 
 
+FormPrinter = Callable[[Manuscript, Format, FailureCallback], bytes]
+
+
+def print_form_now(manuscript: Manuscript, form: Format, failed: FailureCallback) -> bytes:
+    """Render a form in this thread. The demo's replay supplies forms that other processes rendered ahead instead."""
+    return manuscript.print(form, failed)[0]
+
+
 @dataclass(frozen=True, slots=True)
 class RemainingFormsOrder:
     """The content file whose summary is stored."""
@@ -47,9 +56,10 @@ class RemainingFormRenderer(QueueRunner[RemainingFormsOrder]):
     failure_event = "printing_failed"
     offline_event = "printing_without_database"
 
-    def __init__(self, engine: ProcessEngine, *, site: str) -> None:
+    def __init__(self, engine: ProcessEngine, *, site: str, print_form: FormPrinter = print_form_now) -> None:
         super().__init__(engine)
         self._site = site
+        self._print = print_form
 
     @classmethod
     def order(cls, uow: UnitOfWork, file_id: int) -> None:
@@ -94,9 +104,6 @@ class RemainingFormRenderer(QueueRunner[RemainingFormsOrder]):
                 self.order(uow, file.id)
 
         return save
-
-    def _print(self, manuscript: Manuscript, form: Format, failed: FailureCallback) -> bytes:
-        return manuscript.print(form, failed)[0]
 
     @override
     def _fail(self, lease: Lease, error: Exception) -> None:

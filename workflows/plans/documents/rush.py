@@ -9,23 +9,23 @@ from __future__ import annotations
 import datetime as dt
 from typing import Final
 
-from sqlalchemy import ColumnElement, bindparam, func, or_, select
+from sqlalchemy import ColumnElement, bindparam, exists, func, or_, select
 
 from saanphaen.engine import Clock
-from saanphaen.workflows.plans.models import Decision, Sending
+from saanphaen.workflows.plans.documents.models import Printing
+from saanphaen.workflows.plans.models import Decision
 
 QUIET_PERIOD: Final = dt.timedelta(seconds=10)
-"""A rush ends when no plan has been submitted or decided on for this long."""
+"""A rush ends when no summary has been ordered or printed, and no plan decided on, for this long."""
 
 
 def is_rush(clock: Clock) -> ColumnElement[bool]:
     """Return a condition that reads the clock whenever a statement with it runs."""
-
-    def is_recent(table: type[Sending | Decision]) -> ColumnElement[bool]:
-        start = bindparam(None, callable_=lambda: clock.now() - QUIET_PERIOD, type_=table.at.type)
-        # A time far ahead means that the clock was set back.
-        end = bindparam(None, callable_=lambda: clock.now() + QUIET_PERIOD, type_=table.at.type)
-        latest = select(func.max(table.id)).correlate(None).scalar_subquery()
-        return select(table.id).where(table.id == latest, table.at > start, table.at < end).exists()
-
-    return or_(is_recent(Sending), is_recent(Decision))
+    start = bindparam(None, callable_=lambda: clock.now() - QUIET_PERIOD, type_=Decision.at.type)
+    # A time far ahead means that the clock was set back.
+    end = bindparam(None, callable_=lambda: clock.now() + QUIET_PERIOD, type_=Decision.at.type)
+    last_decision = select(func.max(Decision.id)).correlate(None).scalar_subquery()
+    return or_(
+        exists().where(Printing.changed_at > start, Printing.changed_at < end),
+        exists().where(Decision.id == last_decision, Decision.at > start, Decision.at < end),
+    )

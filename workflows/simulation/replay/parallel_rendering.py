@@ -10,12 +10,11 @@ from concurrent.futures import Executor, Future
 from typing import TYPE_CHECKING
 
 from sqlalchemy import select
-from typing_extensions import override
 
 from saanphaen.workflows.plans.documents.forms import Format, render_forms
 from saanphaen.workflows.plans.documents.models import Printing
 from saanphaen.workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript
-from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer
+from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer, print_form_now
 from saanphaen.workflows.plans.documents.render_job import FormRenderer
 from saanphaen.workflows.plans.documents.rendering.filled_forms import Imprint
 from saanphaen.workflows.plans.models import Document, PlanFile
@@ -24,12 +23,14 @@ if TYPE_CHECKING:
     from saanphaen.engine import ProcessEngine
 
 
-class ParallelRenderer(RemainingFormRenderer):
+class ParallelRenderer:
     """Starts rendering when an edition is sealed, and waits for the files only when the script needs them."""
 
     def __init__(self, engine: ProcessEngine, *, site: str, pool: Executor | None) -> None:
-        super().__init__(engine, site=site)
+        self._engine = engine
+        self._site = site
         self._summaries = FormRenderer(engine, site=site)
+        self._remaining = RemainingFormRenderer(engine, site=site, print_form=self._print)
         self._pool = pool
         self._plan_key_by_file_id: dict[int, str] = {}
         self._results: dict[tuple[Imprint, str], Future[bytes]] = {}
@@ -38,7 +39,7 @@ class ParallelRenderer(RemainingFormRenderer):
         """Start rendering the newly sealed editions. Without a pool, render and store them now."""
         if self._pool is None:
             self._summaries.print_due()
-            self.print_due()
+            self._remaining.print_due()
             return
         with self._engine.reading() as read:
             due_file_ids = set(read.session.scalars(select(Printing.file_id).where(Printing.due_at <= read.now)))
@@ -56,13 +57,12 @@ class ParallelRenderer(RemainingFormRenderer):
         """Wait for the files of one plan, or of all plans, and store them."""
         for file_id in [file_id for file_id, key in self._plan_key_by_file_id.items() if plan_key in {None, key}]:
             self._summaries.print_due(file_id)
-            self.print_due(file_id)
+            self._remaining.print_due(file_id)
             del self._plan_key_by_file_id[file_id]
 
-    @override
     def _print(self, manuscript: Manuscript, form: Format, failed: FailureCallback) -> bytes:
         key = (manuscript.imprint, manuscript.styles[0].version)
         future = self._results.pop(key, None) if form is Format.PDF else None
         if future is None or future.exception() is not None:  # the normal path retries and records the failure
-            return super()._print(manuscript, form, failed)
+            return print_form_now(manuscript, form, failed)
         return future.result()

@@ -1,18 +1,17 @@
-"""Printing a working copy's forms, and taking a draft through its submission to the signature."""
+"""Printing a working copy's forms, and submitting and sealing a draft."""
 
-from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.plans.content.queries import content_file
 from saanphaen.workflows.plans.documents.render_job import FormRenderer
 from saanphaen.workflows.plans.documents.requested_forms import RequestedFormRenderer
 from tests.scale.deadline_day.country import CYCLE, MISSING_FILES, Country, complete_step, write_content
 
-UNIT = "TH-51"
+UNIT = "TH-58"
 PLAN = f"{CYCLE}/{UNIT}"
-PLANNER = "demo-th51-planner"
+PLANNER = "demo-th58-planner"
 
 
 def grow_forms_of_a_working_copy(trial):
-    papers = _amend_plan(trial)
+    papers = _write_plan(trial)
     planner = trial.visitor(PLANNER)
     (form,) = (form for form in planner.get(papers).forms("csrf_token") if form.action.endswith("/papers/forms"))
     with trial.measure("Order a working copy's forms"):
@@ -26,28 +25,28 @@ def grow_forms_of_a_working_copy(trial):
 
 
 def grow_submission(trial):
-    papers = _amend_plan(trial)
+    papers = _write_plan(trial)
     planner = trial.visitor(PLANNER)
-    (task,) = trial.engine.tasks(business_key=PLAN, element_id="amend")
+    (task,) = trial.engine.tasks(business_key=PLAN, element_id="draft")
     form = _completion_form(planner.get(f"/tasks/{task.id}"))
     with trial.measure("Submit the draft and seal it"):
-        result = planner.send(form, {"v:substance_changed": "false", "v:comment": MISSING_FILES})
+        result = planner.send(form, {"v:comment": MISSING_FILES})
         if result.root.xpath("//*[@data-confirm]"):
             result = planner.send(_completion_form(result))
-    assert trial.engine.tasks(business_key=PLAN, element_id="committee_resolution"), result.text
+    assert trial.engine.tasks(business_key=PLAN, element_id="plan_meeting"), result.text
     with trial.measure("Print the summary that a decision waits for", through="worker"):
         trial.run_worker(FormRenderer)
     assert planner.get(f"{papers}/form-pdf").data.startswith(b"%PDF")
 
 
-def _amend_plan(trial):
-    """Have the committee return a plan, fill its next edition, and return the address of that edition's forms."""
-    today = day_of(trial.engine.clock.now())
-    resolution = {"meeting_no": "9/2569", "meeting_date": today, "comment": "เพิ่มโครงการ"}
-    complete_step(trial.engine, PLAN, "committee_resolution", resolution, "return")
+def _write_plan(trial):
+    """Take a plan to its drafting step, fill its working copy, and return the address of its forms."""
+    complete_step(trial.engine, PLAN, "close_collection", {"comment": "ปิดรับตามกำหนด"})
+    complete_step(trial.engine, PLAN, "analysis", {"summary": "วิเคราะห์"})
+    complete_step(trial.engine, PLAN, "survey", {"respondents": 10, "summary": "สำรวจ"})
     write_content(trial.engine, Country("", trial.folder, 94, trial.size(150)), UNIT)
     with trial.engine.reading() as read:
-        return f"/plans/{PLAN}/files/{content_file(read, PLAN, 2)[1].id}/papers"
+        return f"/plans/{PLAN}/files/{content_file(read, PLAN, 1)[1].id}/papers"
 
 
 def _completion_form(page):

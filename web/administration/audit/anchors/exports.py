@@ -86,8 +86,8 @@ authority.csv  This file accompanies history.txt. It comes from the staff regist
 7. A kept_files_changed entry lists files that were "added" to or "removed" from the plan as a whole. "after" names the
    decision that preceded the change.
 8. A letter_kept entry lists, in "printed", the files generated for an official letter or for minutes. "replaces" names
-   the earlier printed version that they replace. An edition_printed entry lists, in "printed", the forms generated so far
-   from the edition with this "hash". An edition_decided entry lists those that existed then, including the summary.
+   the earlier printed version that they replace. An edition_printed entry lists, in "printed", the forms generated
+   so far from the edition with this "hash". An edition_decided entry lists those that existed then.
 9. In a plan's history, a recorded_from_paper entry precedes each task that was completed from a paper document, and
    edition_decided repeats its "paper" field. The actor of these entries recorded the document and did not make the
    decision. Their time is when the document was recorded. "paper" holds the letter's number ("reference"), its actual
