@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from sqlalchemy import func, select
 
 from saanphaen.engine import ProcessEngine, Task
+from saanphaen.web.administration.operations.models import WorkerSign
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.organization.bodies import DecisionBody
 from saanphaen.workflows.plans.documents.models import BookPrinting, GeneratedDocument, Printing, PrintState
@@ -97,6 +98,7 @@ class Day:
         with ThreadPoolExecutor(_AT_ONCE) as pool:
             self._say("People sign in")
             list(pool.map(self._people.sign_in, self._country.positions))
+            self._wait(self._have_workers_started, "the start of the workers")
             with self._watch, self._people.reading(self._country.units, _READERS):
                 begun = time.monotonic()
                 with self._stage("Units submit and sign"):
@@ -225,6 +227,10 @@ class Day:
         )
         with self._engine.reading() as read:
             return dict(read.session.execute(query).all())
+
+    def _have_workers_started(self) -> bool:
+        with self._engine.reading() as read:
+            return read.session.scalar(select(func.count()).select_from(WorkerSign)) == self._cluster.shape.workers
 
     def _ready_plans(self) -> list[str]:
         query = select(Document.plan_key).join(PlanFile).join(Printing).where(Printing.state.in_(SETTLED))
