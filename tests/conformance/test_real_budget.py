@@ -7,7 +7,7 @@ from contextlib import closing
 import pytest
 
 from saanphaen.workflows.budget.ledger.balances import load_year_position
-from saanphaen.workflows.budget.ledger.imports import BudgetReader, apply_statement, stage_statements
+from saanphaen.workflows.budget.ledger.imports import BudgetReader, apply_statement, prepare_statement, stage_statements
 from saanphaen.workflows.budget.ledger.lines import load_statement_lines
 from saanphaen.workflows.budget.ledger.matching.commands import confirm_matches
 from saanphaen.workflows.budget.ledger.matching.groups import group_lines
@@ -54,7 +54,8 @@ def test_all_lines_pair_although_the_act_has_damaged_text(bill, act, database_ur
         year = funded_year(uow, "TH-53", 2569, rows=planned_projects(bill), act=False)
         for stage, file in (("bill", bill), ("act", act)):
             parsed = read_table(uow.session, BudgetReader("TH-53", 2569, stage), open_file(file.read_bytes()), {})
-            apply_statement(uow, add_import(uow, ImportKind.BUDGET, str(year.id), file.name, parsed), day_of(uow.now))
+            stored = add_import(uow, ImportKind.BUDGET, str(year.id), file.name, parsed)
+            apply_statement(uow, stored, prepare_statement(uow.session, stored, day_of(uow.now)))
 
         statements = stage_statements(uow.session, year.id)
         before, after = ([one.line for one in load_statement_lines(uow.session, statement)] for statement in statements)

@@ -11,7 +11,8 @@ from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.core.composition import Reading, current_access, current_or_new_reading
 from saanphaen.web.core.navigation import Link
-from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position, load_year_positions
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.balances.excerpts import load_project_positions
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, readable_year
 from saanphaen.workflows.budget.ledger.spans import LinkedYear, Spans
@@ -124,12 +125,13 @@ class YearFrame:
             return bool(read.session.scalar(readable_changes(self.year, self.access).exists().select()))
 
     def load_project_years(self, read: Reading, project: YearProject, spans: Spans) -> dict[LinkedYear, YearPosition]:
-        """Return the ledgers of a project's readable years. The same queries fill this year's cached figures."""
+        """Return the ledgers of a project's readable years. The cached figures then hold only for that project."""
         years = spans.linked.get(project.id, ())
-        ledgers = load_year_positions(read.session, {self.year.id, *(year.year_id for year in years)})
+        ledgers = load_project_positions(read.session, project, spans)
         self.project_ledgers = list(ledgers.values())
         self._ledger = ledgers[self.year.id]
-        self._progress = reported_statuses(read.session, [self.year.id], day_of(read.now), spans)
+        today = day_of(read.now)
+        self._progress = reported_statuses(read.session, [self.year.id], today, spans, project_ids=[project.id])
         return {year: ledgers[year.year_id] for year in years if self.may_read_project(year)}
 
     def may_read_project(self, year: LinkedYear) -> bool:

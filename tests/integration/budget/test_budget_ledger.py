@@ -8,7 +8,7 @@ from dataclasses import replace
 from threading import Barrier
 
 import pytest
-from sqlalchemy import event, select
+from sqlalchemy import select
 from sqlalchemy.exc import DBAPIError
 
 from saanphaen.engine import Base, NotAuthorized
@@ -24,6 +24,7 @@ from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, 
 from saanphaen.workflows.budget.ledger.states import ProjectState
 from saanphaen.workflows.budget.ledger.years import amend_project, open_year
 from tests.support.budget.action_plans import ActionOffice
+from tests.support.budget.large_years import database_work
 from tests.support.budget.ledger import DAY, MILLION, funded_year, project_rows
 
 # The ids that `funded_year` gives its year, projects and activities in an empty database.
@@ -238,7 +239,6 @@ def test_a_submission_opens_the_year_and_its_process(ledger):
 def test_more_years_need_no_more_queries(ledger):
     with ledger.engine.unit_of_work() as uow:
         ids = [funded_year(uow, unit).id for unit in ("TH-50", "TH-51", "NU1")]
-        queries = []
-        event.listen(uow.session, "do_orm_execute", queries.append)
-        assert [year.total.budget for year in load_year_positions(uow.session, ids).values()] == [12 * MILLION] * 3
-        assert len(queries) == 8
+    with ledger.engine.reading() as read, database_work() as work:
+        assert [year.total.budget for year in load_year_positions(read.session, ids).values()] == [12 * MILLION] * 3
+    assert 0 < work.statements <= 8

@@ -8,7 +8,7 @@ from lxml import html
 
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.funds import Move, move_funds, reserve_funds
-from saanphaen.workflows.budget.ledger.imports import BudgetReader, apply_statement, stage_statements
+from saanphaen.workflows.budget.ledger.imports import BudgetReader, apply_statement, prepare_statement, stage_statements
 from saanphaen.workflows.budget.ledger.lines import Portion
 from saanphaen.workflows.budget.ledger.shares import confirm_shares
 from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
@@ -109,7 +109,7 @@ def test_an_unreadable_amount_keeps_the_line_of_the_statement_that_it_replaces(o
         with office.engine.unit_of_work() as uow:
             parsed = read_table(uow.session, BudgetReader(office.unit, 2570, "bill"), file, {"cell:D3": amount})
             stored = add_import(uow, ImportKind.BUDGET, "1", "bill.xlsx", parsed)
-            apply_statement(uow, stored, day_of(uow.now))
+            apply_statement(uow, stored, prepare_statement(uow.session, stored, day_of(uow.now)))
 
         assert position(office).total.bill == 284_500_00
 

@@ -32,10 +32,11 @@ from saanphaen.web.core.composition import reading
 from saanphaen.workflows.administration.exchange.queries import budget_access
 from saanphaen.workflows.budget.ledger import models
 from saanphaen.workflows.budget.ledger.balances import BudgetPosition, load_year_position, sum_positions
+from saanphaen.workflows.budget.ledger.balances.excerpts import load_excerpts
 from saanphaen.workflows.budget.ledger.breakdown import budget_breakdown, project_breakdown
 from saanphaen.workflows.budget.ledger.contracts.values import Contract
 from saanphaen.workflows.budget.ledger.permissions import readable_year
-from saanphaen.workflows.budget.ledger.spans import load_spans
+from saanphaen.workflows.budget.ledger.spans import load_project_spans
 from saanphaen.workflows.budget.ledger.states import ProjectState
 from saanphaen.workflows.budget.monitoring.national.figures import latest_report
 from saanphaen.workflows.budget.monitoring.overview import money_from_ledger, money_from_national_report
@@ -252,17 +253,18 @@ def list_budget_projects(query: Json, year_id: int) -> Json:
         page = page_by_id(
             session, select(models.YearProject).where(access.projects(year)), models.YearProject.id, query
         )
-        balances = load_year_position(session, year_id)
-        statuses = reported_statuses(session, [year_id], day_of(read.now))
-        spans = load_spans(session, [year_id]).work
-        paid_on = spending_dates(session, year_id, balances)
+        project_ids = [project.id for project in page["items"]]
+        links = load_project_spans(session, year_id, project_ids)
+        balances = load_excerpts(session, [year_id], {*project_ids, *links.linked})[year_id]
+        statuses = reported_statuses(session, [year_id], day_of(read.now), links, project_ids=project_ids)
+        spans = links.work
         items = [
             WithExtraFields(
                 project,
                 satang=balances.projects.get(project.id, BudgetPosition()),
                 breakdown=project_breakdown(balances, project.id),
                 status=determine_project_status(project, balances, statuses.get(project.id)),
-                spending_as_of=paid_on.get(project.id),
+                spending_as_of=balances.spending_date(balances.project_activities.get(project.id, ())),
                 accepts_progress=accepts_reports(project, balances.projects.get(project.id, BudgetPosition())),
                 progress=statuses.get(project.id),
                 planned_end=spans[project.id].end if project.id in spans else None,

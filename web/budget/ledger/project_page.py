@@ -33,14 +33,13 @@ from saanphaen.workflows.budget.ledger.models import LedgerStatement, StatementL
 from saanphaen.workflows.budget.ledger.origins import ProjectOrigin, find_project_origin
 from saanphaen.workflows.budget.ledger.permissions import readable_project
 from saanphaen.workflows.budget.ledger.projects_from_plan import load_project_brief
-from saanphaen.workflows.budget.ledger.spans import load_spans
+from saanphaen.workflows.budget.ledger.spans import load_project_spans
 from saanphaen.workflows.budget.monitoring.project_rows import ProjectSummary
 from saanphaen.workflows.budget.monitoring.public_commitments import promises_of_year
 from saanphaen.workflows.budget.monitoring.reports.recording import may_report
 from saanphaen.workflows.budget.monitoring.reports.status import accepts_reports
 from saanphaen.workflows.budget.monitoring.schedule import suggested_predecessor
-from saanphaen.workflows.budget.monitoring.signals.models import Signal
-from saanphaen.workflows.budget.monitoring.signals.queries import open_signals, project_warnings
+from saanphaen.workflows.budget.monitoring.signals.queries import project_warning
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
@@ -80,7 +79,7 @@ def correct(year_id: int, project_id: int) -> Response | tuple[str, int]:
 
 
 def _render_project(read: Reading, frame: YearFrame, year_project: YearProject, form: ProjectForm | None) -> str:
-    spans = load_spans(read.session, [frame.year.id], all_links=True)
+    spans = load_project_spans(read.session, frame.year.id, [year_project.id])
     span = spans.work.get(year_project.id)
     ledgers = frame.load_project_years(read, year_project, spans)
     years = {year: project_breakdown(position, year.id) for year, position in ledgers.items()}
@@ -117,13 +116,15 @@ def _render_project(read: Reading, frame: YearFrame, year_project: YearProject, 
         ],
         lines=_budget_lines(ledger, activity_ids),
         origin=origin,
-        warning=_warning(read, frame, year_project),
+        warning=project_warning(read.session, frame.year.id, year_project.id, day_of(read.now))
+        if frame.reads_all
+        else None,
         may_report=accepts_reports(year_project, row.position) and may_report(frame.access, frame.year, year_project),
         promises=promises,
         span=span,
         years=years,
         all_years=sum_breakdowns(years.values()),
-        predecessor=suggested_predecessor(spans, year_project.id) if frame.may_write else None,
+        predecessor=suggested_predecessor(read.session, spans, year_project.id) if frame.may_write else None,
         sections=sections,
         history=page.slice(history),
         withdrawn=[entry for entry in newest_first if entry.is_withdrawn],
@@ -131,14 +132,6 @@ def _render_project(read: Reading, frame: YearFrame, year_project: YearProject, 
         form=form,
         query=ProjectQuery(),
     )
-
-
-def _warning(read: Reading, frame: YearFrame, year_project: YearProject) -> Signal | None:
-    """Return the early warning about a project, if the user may follow it up."""
-    if not frame.reads_all:
-        return None
-    signals = open_signals(read.session, [frame.year.id], with_decisions=True)[frame.year.id]
-    return project_warnings(signals, day_of(read.now)).get(year_project.id)
 
 
 def _readable_origin(read: Reading, frame: YearFrame, year_project: YearProject) -> ProjectOrigin:

@@ -10,7 +10,7 @@ from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.budget.layout import load_writable_year
-from saanphaen.web.core.composition import reading
+from saanphaen.web.core.composition import Reading, reading
 from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -46,8 +46,8 @@ class ScheduleForm(EditForm[Schedule]):
     extension_letter = Text(_l("Number and date of the extension letter"), limit=300, required=False)
     reason = Text(_l("Reason, if you correct a date"), limit=MAX_REASON_LENGTH, required=False, stored=False)
 
-    def __init__(self, spans: Spans, project: YearProject) -> None:
-        suggested = suggested_predecessor(spans, project.id)
+    def __init__(self, read: Reading, spans: Spans, project: YearProject) -> None:
+        suggested = suggested_predecessor(read.session, spans, project.id)
         super().__init__(schedule_of(spans, project.id), {"continues_id": suggested.id} if suggested else None)
         self._project = project
         if rows := possible_predecessors(spans, project.id):
@@ -75,7 +75,7 @@ def schedule(year_id: int, project_id: int) -> ResponseReturnValue:
         frame = load_writable_year(read, year_id)
         project = readable_project(read.session, frame.year, project_id, frame.access)
         spans = load_spans(read.session, [year_id], all_links=True)
-        form = ScheduleForm(spans, project)
+        form = ScheduleForm(read, spans, project)
     back = url_for(".project", year_id=year_id, project_id=project_id)
     if saved := form.submit(form.save):
         confirm_edit(saved.result, _("The project's details were saved."))

@@ -31,7 +31,9 @@ from saanphaen.web.imports.flow import ReadingRefused
 from saanphaen.web.imports.importer import ImportPage, TableImporter
 from saanphaen.web.imports.pages import reasons_workbook
 from saanphaen.workflows.budget.ledger import imports
+from saanphaen.workflows.budget.ledger.balances.revision import ledger_revision
 from saanphaen.workflows.budget.ledger.command_support import writable_year
+from saanphaen.workflows.budget.ledger.statements import NewStatement
 from saanphaen.workflows.budget.ledger.states import StatementKind
 from saanphaen.workflows.imports.drafts import update_draft
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
@@ -54,6 +56,7 @@ class BudgetImporter(TableImporter):
     kind = ImportKind.BUDGET
     title = _l("Import a budget file")
     has_account = True
+    _prepared: tuple[NewStatement, NewStatement | None]  # The file and its letter, which `prepare` sets.
 
     def __init__(self, read: Reading, year_id: int) -> None:
         frame = load_writable_year(read, year_id)
@@ -149,10 +152,19 @@ class BudgetImporter(TableImporter):
         writable_year(uow, self.year_id)
 
     @override
-    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+    def prepare(self, read: Reading, stored: StoredImport, /) -> None:
         form = self._details
         assert form is not None
-        imports.apply_statement(uow, stored, form.as_of, form.reference, letter=form.letter)
+        self._prepared = imports.prepare_statement(read.session, stored, form.as_of, form.reference), form.letter
+
+    @override
+    def target_version(self, read: Reading, _stored: StoredImport, /) -> object:
+        return ledger_revision(read.session, self.year_id)
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        statement, letter = self._prepared
+        imports.apply_statement(uow, stored, statement, letter=letter)
 
     @override
     def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:

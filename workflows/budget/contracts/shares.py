@@ -10,19 +10,20 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.contracts.errors import ContinuationUnknown
-from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_positions
+from saanphaen.workflows.budget.ledger.balances import YearPosition
+from saanphaen.workflows.budget.ledger.balances.excerpts import load_project_positions
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending, StatedAmount
 from saanphaen.workflows.budget.ledger.contracts.values import Contract, ShareKey
 from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
 from saanphaen.workflows.budget.ledger.reconciliation import SpendingFigure
-from saanphaen.workflows.budget.ledger.spans import load_spans, start_of_work
+from saanphaen.workflows.budget.ledger.spans import load_project_spans, start_of_work
 
 MAX_YEARS: Final = 5
 
 
 class Payer(NamedTuple):
-    """An activity that can take a share, with its year's ledger."""
+    """An activity that can take a share, with its project's excerpt of the year's ledger."""
 
     id: int
     name: str
@@ -60,7 +61,7 @@ class ProjectContracts:
         self.unit = year.unit
         self.project = project
         self.fiscal_years = range(year.fiscal_year, year.fiscal_year + MAX_YEARS)
-        spans = load_spans(session, [year.id], all_links=True)
+        spans = load_project_spans(session, year.id, [project.id])
         self.start_of_work = start_of_work(spans, project.id, year.fiscal_year)
         linked = spans.linked.get(project.id, ())
         self.year_ids = {other.id: other.year_id for other in linked}  # By the id of each linked project.
@@ -68,7 +69,7 @@ class ProjectContracts:
         years[project.id] = year.fiscal_year
         query = select(YearActivity).where(YearActivity.project_id.in_(years)).order_by(YearActivity.position)
         activities = session.scalars(query).all()
-        ledgers = load_year_positions(session, {year.id, *(activity.year_id for activity in activities)})
+        ledgers = load_project_positions(session, project, spans)
         self.ledger = ledgers[year.id]
         self.contracts = self.ledger.contracts.in_force(project.id)
         self.payers = {

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from typing import Final
 
+from sqlalchemy import insert
+from sqlalchemy.orm import Session
+
+from saanphaen.engine import Base
 from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
 from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, FundsInUse, InvalidEntry
-from saanphaen.workflows.budget.ledger.models import BudgetYear, CheckSchedule, YearActivity, YearEvent
+from saanphaen.workflows.budget.ledger.models import BudgetYear, CheckSchedule, LedgerRecord, YearActivity, YearEvent
 from saanphaen.workflows.budget.ledger.notifications import announce_statements
 from saanphaen.workflows.budget.ledger.permissions import budget_access_of
 from saanphaen.workflows.budget.ledger.states import LedgerAction
@@ -45,8 +49,26 @@ def log_year_event(
     uow: Context, year_id: int, action: LedgerAction, detail: str = "", amount: int | None = None
 ) -> None:
     """Append to a year's audit trail."""
-    uow.session.add(YearEvent(**audit_columns(uow, year_id), action=action, detail=detail, amount=amount))
-    uow.session.flush()
+    log_year_events(uow, year_id, [(action, detail, amount)])
+
+
+def log_year_events(uow: Context, year_id: int, events: Iterable[tuple[LedgerAction, str, int | None]]) -> None:
+    """Append the action, the detail and the amount of several events to a year's audit trail, with one statement."""
+    rows = [{"action": action, "detail": detail, "amount": amount} for action, detail, amount in events]
+    append_entries(uow, YearEvent, year_id, rows)
+
+
+def append_entries(uow: Context, table: type[LedgerRecord], year_id: int, rows: Sequence[Mapping[str, object]]) -> None:
+    """Insert entries of a year with one statement, and add who recorded them and when."""
+    columns = audit_columns(uow, year_id)
+    insert_rows(uow.session, table, [{**columns, **row} for row in rows])
+
+
+def insert_rows(session: Session, table: type[Base], rows: Sequence[Mapping[str, object]]) -> None:
+    """Insert rows that name the same columns with one statement, after everything that the session holds."""
+    session.flush()
+    if rows:
+        session.execute(insert(table).execution_options(dml_strategy="raw"), rows)
 
 
 def reschedule_checks(uow: Context, year_id: int) -> None:

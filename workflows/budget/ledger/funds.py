@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from sqlalchemy import func, select, update
@@ -18,14 +18,23 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.budget.ledger.balances import TRANSFERS, YearPosition, load_year_position
 from saanphaen.workflows.budget.ledger.command_support import (
     activity_name,
+    append_entries,
     audit_columns,
     check_amount,
     checked_text,
     lock_year,
     log_year_event,
+    log_year_events,
 )
 from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, FallUnexplained, InsufficientFunds, InvalidEntry
-from saanphaen.workflows.budget.ledger.models import BudgetYear, CheckSchedule, Movement, Reservation, YearEnd
+from saanphaen.workflows.budget.ledger.models import (
+    BudgetYear,
+    CheckSchedule,
+    Movement,
+    Reservation,
+    YearActivity,
+    YearEnd,
+)
 from saanphaen.workflows.budget.ledger.states import LedgerAction, MovementKind
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.command_context import Context
@@ -41,6 +50,7 @@ class Move(NamedTuple):
     kind: MovementKind = MovementKind.TRANSFER
     # The last day of an extended carry-over.
     until: dt.date | None = None
+    basis: str = ""  # The reason for this movement, if a command has one for each.
 
 
 def reserved_for(session: Session, year_id: int, reference: str) -> dict[int | None, int]:
@@ -116,27 +126,31 @@ def move_funds(
 
 
 def append_moves(
-    uow: Context, year_id: int, moves: Iterable[Move], *, basis: str, reference: str = "", on: dt.date | None = None
+    uow: Context,
+    year_id: int,
+    moves: Sequence[Move],
+    *,
+    basis: str = "",
+    reference: str = "",
+    on: dt.date | None = None,
 ) -> None:
-    """Write movements that the caller has checked under the year's lock."""
-    common = audit_columns(uow, year_id) | {
-        "reference": reference,
-        "basis": basis,
-        "effective_on": on or day_of(uow.now),
-    }
-    for movement in moves:
-        uow.session.add(Movement(**common, **movement._asdict()))
-        source, target = (activity_name(uow, activity_id) for activity_id in (movement.source_id, movement.target_id))
-        if movement.kind == MovementKind.TRANSFER:
-            log_year_event(uow, year_id, LedgerAction.MOVED, f"{source} → {target}".strip(), movement.amount)
-        else:
-            log_year_event(
-                uow,
-                year_id,
-                LedgerAction(movement.kind),
-                " · ".join(filter(None, (source, basis))),
-                movement.amount or None,
-            )
+    """Write movements that the caller has checked under the year's lock. `basis` is for those without their own."""
+    if not moves:
+        return
+    moves = [move._replace(basis=move.basis or basis) for move in moves]
+    activity_ids = {key for move in moves for key in (move.source_id, move.target_id) if key}
+    query = select(YearActivity.id, YearActivity.name).where(YearActivity.id.in_(activity_ids))
+    names = {None: "", **{activity.id: activity.name for activity in uow.session.execute(query)}}
+    common = {"reference": reference, "effective_on": on or day_of(uow.now)}
+    append_entries(uow, Movement, year_id, [common | move._asdict() for move in moves])
+    log_year_events(uow, year_id, [_event_of(move, names) for move in moves])
+
+
+def _event_of(move: Move, names: Mapping[int | None, str]) -> tuple[LedgerAction, str, int | None]:
+    source = names[move.source_id]
+    if move.kind == MovementKind.TRANSFER:
+        return LedgerAction.MOVED, f"{source} → {names[move.target_id]}".strip(), move.amount
+    return LedgerAction(move.kind), " · ".join(filter(None, (source, move.basis))), move.amount or None
 
 
 def why_not_give(

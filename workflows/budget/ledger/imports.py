@@ -11,6 +11,7 @@ import datetime as dt
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
+from functools import lru_cache
 from typing import Final
 
 from sqlalchemy import select
@@ -115,7 +116,12 @@ def mask_except_codes(opened: OpenedFile, kind: TableKind) -> OpenedFile:
 
 def load_budget_file(stored: StoredImport) -> BudgetFile:
     """Return the lines and findings of an import."""
-    return build(parse(stored.content), BudgetFile)
+    return _parsed_file(stored.content)
+
+
+@lru_cache(maxsize=1)  # One request asks for the same file several times.
+def _parsed_file(content: str) -> BudgetFile:
+    return build(parse(content), BudgetFile)
 
 
 def stage_of(stored: StoredImport) -> StatementKind:
@@ -210,33 +216,39 @@ def _replaced_statement(related: Sequence[LedgerStatement], new: NewStatement) -
     return current if current.as_of <= new.as_of or current.sha256 == new.sha256 else None
 
 
+def prepare_statement(session: Session, stored: StoredImport, as_of: dt.date, reference: str = "") -> NewStatement:
+    """Pair a file's lines with the ledger's, without writing. The result holds while the year's revision does."""
+    year_id = int(stored.scope)
+    stage = stage_of(stored)
+    lines = paired_lines(session, stored, related_statements(session, year_id, stage))
+    if stage is StatementKind.ALLOTMENT:
+        lines = _divided_like_letters(session, year_id, lines)
+    return NewStatement(stage, as_of, lines, reference, stored.name, stored.sha256 or "")
+
+
 def apply_statement(
-    uow: UnitOfWork, stored: StoredImport, as_of: dt.date, reference: str = "", *, letter: NewStatement | None = None
+    uow: UnitOfWork, stored: StoredImport, new_statement: NewStatement, *, letter: NewStatement | None = None
 ) -> None:
-    """Record the file, unless the ledger has the same lines under this date. A bill or act can replace another.
+    """Record a prepared file, unless the ledger has the same lines under this date. A bill or act can replace another.
 
     A file of allotments returns no money. `letter` says why its totals have fallen, and is recorded with it.
     """
     session = uow.session
     year_id = int(stored.scope)
-    stage = stage_of(stored)
     year = writable_year(uow, year_id)
     require_ready(stored)
     today = day_of(uow.now)
-    ensure_recorded_date(as_of, today, earliest_statement_day(stage, year.fiscal_year, today), field="as_of")
-    related = related_statements(session, year_id, stage)
-    lines = paired_lines(session, stored, related)
-    if stage is StatementKind.ALLOTMENT:
-        lines = _divided_like_letters(session, year_id, lines)
-    new_statement = NewStatement(stage, as_of, lines, reference, stored.name, stored.sha256 or "")
+    earliest = earliest_statement_day(new_statement.kind, year.fiscal_year, today)
+    ensure_recorded_date(new_statement.as_of, today, earliest, field="as_of")
+    related = related_statements(session, year_id, new_statement.kind)
     letter_id = record_typed_statement(uow, year_id, letter).statement.id if letter else None
     replaced = _replaced_statement(related, new_statement)
     if replaced and not find_duplicate_statement(session, year_id, new_statement):
         new_statement = replace(new_statement, supersedes_id=replaced.id)
         if replaced.sha256 == new_statement.sha256:  # A corrected date keeps the document's number.
-            new_statement = replace(new_statement, reference=reference or replaced.reference)
+            new_statement = replace(new_statement, reference=new_statement.reference or replaced.reference)
     statement, created = record_statement(uow, year_id, new_statement)
-    outcome = {"created": created or letter is not None, "lines": len(lines), "total": statement.total}
+    outcome = {"created": created or letter is not None, "lines": len(new_statement.lines), "total": statement.total}
     mark_applied(stored, outcome=outcome, rejected=dump(replace(load_budget_file(stored), lines=())), now=uow.now)
     stored.undo = dump(StatementRecord(statement.id if created else None, letter_id))
 

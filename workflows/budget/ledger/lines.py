@@ -6,11 +6,10 @@ assigned to one activity. Lines of different statements are paired if they have 
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import defaultdict, namedtuple
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
 from functools import cache
-from typing import Any, NamedTuple, cast
+from typing import Any, Final, NamedTuple, cast
 
 from sqlalchemy import ColumnElement, CompoundSelect, Executable, Integer, Select, bindparam, exists, select
 from sqlalchemy.orm import Session, aliased
@@ -26,6 +25,9 @@ from saanphaen.workflows.budget.ledger.models import (
 from saanphaen.workflows.budget.ledger.states import LineMeaning, ProjectState, StatementKind
 from saanphaen.workflows.core.fiscal_years import fiscal_year_end
 
+PlainLine: Final = cast("Any", namedtuple("PlainLine", StatementLine.__table__.columns.keys()))  # noqa: PYI024 (the table names the fields)
+"""A line that belongs to no session, with the attributes of `StatementLine`."""
+
 
 class Portion(NamedTuple):
     """An activity's part of a line. Only a line that an earlier release divided has `committed` and `paid`."""
@@ -35,8 +37,7 @@ class Portion(NamedTuple):
     paid: int | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class AssignedLine:
+class AssignedLine(NamedTuple):
     """A line with its shares by activity id."""
 
     line: StatementLine
@@ -53,7 +54,10 @@ class AssignedLine:
     @property
     def remainder(self) -> int:
         """The satang that belong to no activity yet."""
-        return self.line.amount - sum(portion.amount for portion in self.portions.values())
+        remainder = self.line.amount
+        for portion in self.portions.values():
+            remainder -= portion.amount
+        return remainder
 
 
 class Allotment(NamedTuple):
@@ -164,45 +168,42 @@ def load_statement_lines(session: Session, statement: LedgerStatement) -> list[A
 
 
 def assigned_lines(
-    session: Session,
-    statements: Sequence[LedgerStatement],
-    *,
-    activity_ids: Collection[int] | None = None,
-    as_rows: bool = False,
+    session: Session, statements: Sequence[LedgerStatement], *, keys: Collection[str] | None = None
 ) -> dict[int, list[AssignedLine]]:
-    """Return the lines of several statements by statement id, in two queries.
+    """Return the lines of several statements by statement id, in two queries. `keys` selects only some lines.
 
-    With `activity_ids`, the result omits the lines in which these activities never had a share. With `as_rows`, the
-    lines are plain rows with the same attributes, which load much faster but do not belong to the session.
+    The lines are plain tuples with the attributes of `StatementLine`, which load much faster than the model.
     """
+    session.flush()
     years = {statement.id: statement.year_id for statement in statements}
-    values = {"statements": list(years), "years": list(set(years.values())), "activities": list(activity_ids or ())}
-    by_activity = activity_ids is not None
-    confirmed = _confirmations(session.execute(_shares_query(by_activity=by_activity), values).all())
+    values = {"statements": list(years), "years": list(set(years.values())), "keys": list(keys or ())}
+    by_key = keys is not None
+    connection = session.connection()
+    confirmed = _confirmations(connection.execute(_shares_query(by_key=by_key), values).all())
     lines_by_statement: dict[int, list[AssignedLine]] = {statement_id: [] for statement_id in years}
-    query = _lines_query(by_activity=by_activity)
-    rows = session.connection().execute(query, values) if as_rows else session.scalars(query, values)
-    for line in cast("Sequence[StatementLine]", rows.all()):
+    for row in connection.execute(_lines_query(by_key=by_key), values).all():
+        line = PlainLine(*row)
         lines_by_statement[line.statement_id].append(
             _resolve_shares(line, confirmed.get((years[line.statement_id], line.key), {}))
         )
     return lines_by_statement
 
 
-def _concerns_activities() -> ColumnElement[bool]:
-    keys = select(StatementLine.key).join(Share).where(Share.activity_id.in_(bindparam("activities", expanding=True)))
-    return StatementLine.key.in_(keys.where(Share.year_id.in_(bindparam("years", expanding=True))).correlate(None))
+def keys_of_activities(session: Session, year_id: int, activity_ids: Collection[int]) -> Sequence[str]:
+    """Return the keys of the lines in which some activities have ever had a share."""
+    shared = select(StatementLine.key).join(Share).where(Share.year_id == year_id, Share.activity_id.in_(activity_ids))
+    return session.scalars(shared.distinct()).all()
 
 
 @cache
-def _lines_query(*, by_activity: bool) -> Select[StatementLine]:
+def _lines_query(*, by_key: bool) -> Executable:
     is_own = StatementLine.statement_id.in_(bindparam("statements", expanding=True))
-    query = select(StatementLine).where(is_own).order_by(StatementLine.position)
-    return query.where(_concerns_activities()) if by_activity else query
+    query = select(StatementLine.__table__).where(is_own).order_by(StatementLine.statement_id, StatementLine.position)
+    return query.where(StatementLine.key.in_(bindparam("keys", expanding=True))) if by_key else query
 
 
 @cache
-def _shares_query(*, by_activity: bool) -> Executable:
+def _shares_query(*, by_key: bool) -> Executable:
     """Select the statements' own shares, and those that their other lines may inherit."""
     is_own = StatementLine.statement_id.in_(bindparam("statements", expanding=True))
     is_confirmed = exists().where(Share.line_id == StatementLine.id).correlate(StatementLine)
@@ -215,10 +216,10 @@ def _shares_query(*, by_activity: bool) -> Executable:
         # This join only keeps PostgreSQL from reading the lines of all years.
         .join(LedgerStatement, LedgerStatement.id == StatementLine.statement_id)
         .where(LedgerStatement.year_id.in_(bindparam("years", expanding=True)))
-        .where(Share.year_id.in_(bindparam("years", expanding=True)), is_own | is_inherited)
+        .where(Share.year_id.in_(bindparam("years", expanding=True)))
         .order_by(Share.id)
     )
-    return query.where(_concerns_activities()) if by_activity else query
+    return query.where(StatementLine.key.in_(bindparam("keys", expanding=True)) if by_key else is_own | is_inherited)
 
 
 def _confirmations(shares: Sequence[Sequence[Any]]) -> dict[tuple[int, str], dict[int, _Confirmation]]:

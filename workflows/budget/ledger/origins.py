@@ -160,9 +160,12 @@ def ledger_entries(
 
 
 def _find_uid_by_name(session: Session, project: YearProject, sha256: str) -> str | None:
+    query = select(SealedProject.uid, SealedProject.name).filter_by(sha256=sha256)
+    planned = {row.uid: row.name for row in session.execute(query)}
+    if matching_key(project.name) not in map(matching_key, planned.values()):
+        return None
     recorded = select(YearProject.uid, YearProject.name).filter_by(year_id=project.year_id)
     ledger_names = {
         row.uid: row.name for row in session.execute(recorded.where(YearProject.state != ProjectState.DROPPED))
     }
-    planned = session.execute(select(SealedProject.uid, SealedProject.name).filter_by(sha256=sha256))
-    return match_projects(ledger_names, {row.uid: row.name for row in planned}).get(project.uid)
+    return match_projects(ledger_names, planned).get(project.uid)

@@ -23,4 +23,9 @@ def fields_from_plan(project: YearProject) -> tuple[str, ...]:
 def set_fields_from_plan(project: YearProject, names: Iterable[str]) -> None:
     """Replace the record of which of a project's fields came from the plan."""
     corrections = {entry for entry in project.corrected if not entry.startswith(_PREFIX)}
-    project.corrected = sorted(corrections | {_PREFIX + name for name in names})
+    project.corrected = sorted(corrections.union(marks_from_plan(names)))
+
+
+def marks_from_plan(names: Iterable[str]) -> list[str]:
+    """Return the entries of `YearProject.corrected` which record that some fields came from the plan."""
+    return sorted({_PREFIX + name for name in names})

@@ -9,17 +9,15 @@ from __future__ import annotations
 import datetime as dt
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from operator import attrgetter
-from types import SimpleNamespace
-from typing import Final, NamedTuple, cast
+from typing import Final, NamedTuple
 
-from saanphaen.workflows.budget.ledger.lines import AssignedLine, Portion
+from saanphaen.workflows.budget.ledger.lines import AssignedLine, PlainLine, Portion
 from saanphaen.workflows.budget.ledger.models import LedgerStatement, StatementLine
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 
-_LINE_COLUMNS: Final = tuple(StatementLine.__table__.columns.keys())
-_read_line_columns: Final = attrgetter(*_LINE_COLUMNS)
+_read_line_columns: Final = attrgetter(*PlainLine._fields)
 
 
 class SpendingSheet(NamedTuple):
@@ -93,7 +91,11 @@ def replay_sheets(sheets: Sequence[SpendingSheet]) -> Iterator[SheetVersion]:
     updates = defaultdict(list)
     for statement, lines in sheets:
         for assigned in lines:
-            dated = assigned if assigned.line.as_of else _copy_line(assigned, assigned.portions, as_of=statement.as_of)
+            dated = (
+                assigned
+                if assigned.line.as_of
+                else copy_assigned_line(assigned, assigned.portions, as_of=statement.as_of)
+            )
             updates[assigned.line.as_of or statement.as_of, statement].append(dated)
     counted: dict[str, AssignedLine] = {}
     for day, statement in sorted(updates, key=lambda source: (source[0], source[1].id)):
@@ -168,7 +170,7 @@ def line_without_activities(assigned: AssignedLine, activity_ids: Collection[int
         return assigned
     if not remaining and not assigned.remainder:
         return None
-    return _copy_line(
+    return copy_assigned_line(
         assigned,
         remaining,
         amount=assigned.remainder + sum(part.amount for part in remaining.values()),
@@ -191,13 +193,14 @@ def _with_known_payments(assigned: AssignedLine, earlier: AssignedLine | None) -
         key: Portion(part.amount, unpaid(part.committed, payments.get(key)), payments.get(key))
         for key, part in assigned.portions.items()
     }
-    return _copy_line(assigned, portions, committed=unpaid(line.committed, earlier.line.paid), paid=earlier.line.paid)
+    return copy_assigned_line(
+        assigned, portions, committed=unpaid(line.committed, earlier.line.paid), paid=earlier.line.paid
+    )
 
 
-def _copy_line(assigned: AssignedLine, portions: Mapping[int, Portion], **changes: object) -> AssignedLine:
-    """Return a changed copy of a line. It is never stored, so it is a plain object, which is much faster to make."""
-    values = dict(zip(_LINE_COLUMNS, _read_line_columns(assigned.line), strict=True))
-    return replace(assigned, line=cast("StatementLine", SimpleNamespace(**values | changes)), portions=portions)
+def copy_assigned_line(assigned: AssignedLine, portions: Mapping[int, Portion], **changes: object) -> AssignedLine:
+    """Return a changed copy of a line, which is never stored."""
+    return assigned._replace(line=PlainLine(*_read_line_columns(assigned.line))._replace(**changes), portions=portions)
 
 
 def imported_figures(

@@ -7,9 +7,9 @@ from collections.abc import Mapping
 from sqlalchemy import func, select
 
 from saanphaen.workflows.budget.ledger.command_support import (
-    audit_columns,
+    append_entries,
     check_amount,
-    log_year_event,
+    log_year_events,
     protect_funds_in_use,
     writable_year,
 )
@@ -50,14 +50,8 @@ def confirm_shares(
         raise BudgetChanged
     with protect_funds_in_use(uow, year_id):
         append_shares(uow, year_id, changed)
-    for line, new_shares in changed.items():
-        log_year_event(
-            uow,
-            year_id,
-            LedgerAction.SHARES_CONFIRMED,
-            line.text,
-            sum(portion.amount for portion in _portions(new_shares).values()),
-        )
+    totals = {line: sum(portion.amount for portion in _portions(new).values()) for line, new in changed.items()}
+    log_year_events(uow, year_id, [(LedgerAction.SHARES_CONFIRMED, line.text, total) for line, total in totals.items()])
     return len(changed)
 
 
@@ -67,20 +61,20 @@ def append_shares(uow: Context, year_id: int, shares: Mapping[StatementLine, Sha
     activities = select(YearActivity.id, YearActivity.project_id).where(YearActivity.year_id == year_id)
     activity_projects = {activity.id: activity.project_id for activity in session.execute(activities)}
     version = (session.scalar(select(func.max(Share.version)).where(Share.year_id == year_id)) or 0) + 1
+    rows: list[dict[str, object]] = []
     for line, new_shares in shares.items():
         portions = _portions(new_shares)
         if not portions.keys() <= activity_projects.keys():
             raise BudgetNotFound(line_id=line.id)
         _validate_portions(line, portions)
-        common = audit_columns(uow, year_id) | {"line_id": line.id, "version": version}
-        if is_project_row(line, portions, activity_projects):
-            common["is_project_row"] = True
+        is_row = is_project_row(line, portions, activity_projects)
+        if is_row:
             portions = {activity_id: Portion(portion.amount) for activity_id, portion in portions.items()}
-        rows = [
-            Share(**common, activity_id=activity_id, **portion._asdict()) for activity_id, portion in portions.items()
-        ]
+        common = {"line_id": line.id, "version": version, "is_project_row": is_row}
         # A row without an activity records that the line was cleared.
-        session.add_all(rows or [Share(**common, amount=0)])
+        for activity_id, portion in portions.items() or [(None, Portion(0))]:
+            rows.append({**common, "activity_id": activity_id, **portion._asdict()})
+    append_entries(uow, Share, year_id, rows)
 
 
 def is_project_row(line: StatementLine, portions: Mapping[int, Portion], activity_projects: Mapping[int, int]) -> bool:

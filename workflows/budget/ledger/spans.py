@@ -12,9 +12,9 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
-from sqlalchemy import Executable, bindparam, case, literal, select
+from sqlalchemy import Select, bindparam, case, literal, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.ledger.models import BudgetYear, ContractVersion, YearProject, contract_end
@@ -80,7 +80,23 @@ def load_spans(session: Session, year_ids: Collection[int], *, all_links: bool =
 
     With `all_links`, the result covers every project of the units. Dropped projects are always left out.
     """
-    rows = session.execute(_query(all_links=all_links), {"year_ids": list(year_ids)})
+    return _spans_of(session.execute(_query(all_links=all_links), {"year_ids": list(year_ids)}).all())
+
+
+def load_project_spans(session: Session, year_id: int, project_ids: Collection[int]) -> Spans:
+    """Return all links and spans of some projects in the unit of a year."""
+    ids = set(project_ids)
+    while True:
+        uids = select(YearProject.uid).where(YearProject.id.in_(ids)).correlate(None)
+        query = _query(all_links=True).where(YearProject.uid.in_(uids) | YearProject.continues_id.in_(ids))
+        rows = session.execute(query, {"year_ids": [year_id]}).all()
+        linked_ids = {key for row in rows for key in (row.id, row.continues_id) if key}
+        if linked_ids <= ids:
+            return _spans_of(rows)
+        ids |= linked_ids
+
+
+def _spans_of(rows: Sequence[Sequence[Any]]) -> Spans:
     spans = Spans()
     for years in _link_years([LinkedYear(*row) for row in rows]):
         spans.linked |= {year.id: years for year in years}
@@ -89,7 +105,7 @@ def load_spans(session: Session, year_ids: Collection[int], *, all_links: bool =
 
 
 @cache
-def _query(*, all_links: bool) -> Executable:
+def _query(*, all_links: bool) -> Select[Any]:
     units = select(BudgetYear.unit).where(BudgetYear.id.in_(bindparam("year_ids", expanding=True))).correlate(None)
     columns = (getattr(YearProject, name) for name in LinkedYear._fields[4:])
     has_contract = select(ContractVersion.id).where(ContractVersion.project_id == YearProject.id).exists()

@@ -12,6 +12,7 @@ import json
 from collections import Counter
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Final, NamedTuple
 
 from sqlalchemy import select
@@ -26,6 +27,7 @@ from saanphaen.workflows.budget.ledger.command_support import (
     check_amount,
     checked_text,
     funds_in_use,
+    insert_rows,
     log_year_event,
     protect_funds_in_use,
     reschedule_checks,
@@ -34,12 +36,13 @@ from saanphaen.workflows.budget.ledger.command_support import (
 from saanphaen.workflows.budget.ledger.errors import (
     BudgetChanged,
     BudgetNotFound,
+    FundsInUse,
     InvalidEntry,
     MeaningMissing,
     StatementReplaced,
     TotalMismatch,
 )
-from saanphaen.workflows.budget.ledger.lines import statement_is_valid
+from saanphaen.workflows.budget.ledger.lines import PlainLine, statement_is_valid
 from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement, StatementLine, Withdrawal
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from saanphaen.workflows.budget.ledger.shares import Shares, append_shares
@@ -78,7 +81,7 @@ class NewLine:
     meaning: LineMeaning | None = None  # Only for a letter. Its plus lines are new money unless this says otherwise.
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class NewStatement:
     """A statement to record. Its amounts are cumulative, unless it is a letter: an allotment that is partial."""
 
@@ -97,7 +100,7 @@ class NewStatement:
         """Whether this is an allotment letter, whose signed lines add to the allotments before it."""
         return self.is_partial and self.kind == StatementKind.ALLOTMENT
 
-    @property
+    @cached_property
     def sha256(self) -> str:
         """The hash of the lines' content, regardless of their order."""
         lines = sorted(json.dumps(_columns(line), sort_keys=True, default=str) for line in self.lines)
@@ -173,20 +176,25 @@ def append_lines(uow: UnitOfWork, statement: LedgerStatement, new_lines: Sequenc
     """Store a new statement with its lines and their shares. The caller has checked them under the year's lock."""
     uow.session.add(statement)
     uow.session.flush()
-    lines = {
-        StatementLine(
-            statement_id=statement.id,
-            position=position,
-            key=key,
-            includes_paid=line.includes_paid,
-            meaning=(line.meaning or LineMeaning.NEW) if statement.is_letter else None,
+    rows = [
+        {
+            "statement_id": statement.id,
+            "position": position,
+            "key": key,
+            "includes_paid": line.includes_paid,
+            "meaning": (line.meaning or LineMeaning.NEW) if statement.is_letter else None,
             **_columns(line),
-        ): line.shares
+        }
         for position, (line, key) in enumerate(zip(new_lines, pairing_keys(new_lines), strict=True), 1)
+    ]
+    insert_rows(uow.session, StatementLine, rows)
+    ids = select(StatementLine.id).filter_by(statement_id=statement.id).order_by(StatementLine.position)
+    shares = {
+        PlainLine(id=line_id, **row): line.shares
+        for line_id, row, line in zip(uow.session.scalars(ids), rows, new_lines, strict=True)
+        if line.shares is not None
     }
-    uow.session.add_all(lines)
-    uow.session.flush()
-    append_shares(uow, statement.year_id, {line: shares for line, shares in lines.items() if shares is not None})
+    append_shares(uow, statement.year_id, shares)
 
 
 def get_ledger_statement(session: Session, year_id: int, statement_id: int) -> LedgerStatement:
@@ -213,7 +221,15 @@ def why_not_withdraw_statement(
         return NothingToWithdraw()
     if replacing_letter(session, statement_id):
         return StatementReplaced()
-    return funds_in_use(position, load_budgets(session, [year.id], without_statement=statement_id)[year.id])
+    return funds_in_use_without(session, position, get_ledger_statement(session, year.id, statement_id))
+
+
+def funds_in_use_without(session: Session, position: YearPosition, statement: LedgerStatement) -> FundsInUse | None:
+    """Return the refusal if a year would have less money than is reserved or moved without one of its statements."""
+    if statement.kind == StatementKind.SPENDING:  # It changes no budget.
+        return funds_in_use(position, position)
+    after = load_budgets(session, [statement.year_id], without_statement=statement.id)
+    return funds_in_use(position, after[statement.year_id])
 
 
 def withdraw_statement(

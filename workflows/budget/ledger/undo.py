@@ -15,16 +15,17 @@ from typing import TYPE_CHECKING, ClassVar
 from sqlalchemy import select
 from typing_extensions import override
 
-from saanphaen.workflows.budget.ledger.command_support import audit_columns, protect_funds_in_use, writable_year
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.command_support import writable_year
 from saanphaen.workflows.budget.ledger.follow_up import lock_year_process
 from saanphaen.workflows.budget.ledger.imports import StatementRecord
 from saanphaen.workflows.budget.ledger.lines import statement_is_valid
 from saanphaen.workflows.budget.ledger.models import LedgerStatement, Withdrawal
-from saanphaen.workflows.budget.ledger.statements import replacing_letter, withdraw_statement
+from saanphaen.workflows.budget.ledger.statements import funds_in_use_without, replacing_letter, withdraw_statement
 from saanphaen.workflows.budget.ledger.withdrawing import withdrawing
+from saanphaen.workflows.core.errors import ensure_possible
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
-from saanphaen.workflows.organization.approvals.differences import dry_run
 from saanphaen.workflows.organization.approvals.undo import UndoByWithdrawal, load_undo_record
 
 if TYPE_CHECKING:
@@ -48,10 +49,9 @@ class UndoBudgetImport(UndoByWithdrawal):
         valid = select(LedgerStatement.id).where(LedgerStatement.id == _statement_id(uow, stored), statement_is_valid())
         if not uow.session.scalar(valid):
             return [Dependency(Use.EDITED, stored.name)]
-        year_id = int(stored.scope)
-        statement_id = _statement_id(uow, stored)
-        with dry_run(uow), protect_funds_in_use(uow, year_id):  # Raises `FundsInUse` before the user confirms.
-            uow.session.add(Withdrawal(**audit_columns(uow, year_id), statement_id=statement_id, reason=UNDO_REASON))
+        statement = uow.session.get_one(LedgerStatement, _statement_id(uow, stored))
+        position = load_year_position(uow.session, statement.year_id)
+        ensure_possible(funds_in_use_without(uow.session, position, statement))  # Before the user confirms.
         return []
 
     @override

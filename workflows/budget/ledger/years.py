@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from typing import Final
 
@@ -12,11 +12,11 @@ from sqlalchemy.orm import Session, undefer
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.budget.ledger import follow_up
-from saanphaen.workflows.budget.ledger.command_support import check_amount, lock_year, log_year_event
+from saanphaen.workflows.budget.ledger.command_support import check_amount, insert_rows, lock_year, log_year_event
 from saanphaen.workflows.budget.ledger.errors import InvalidEntry
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
 from saanphaen.workflows.budget.ledger.permissions import budget_access_of
-from saanphaen.workflows.budget.ledger.plan_values import fields_from_plan, set_fields_from_plan
+from saanphaen.workflows.budget.ledger.plan_values import fields_from_plan, marks_from_plan, set_fields_from_plan
 from saanphaen.workflows.budget.ledger.states import LedgerAction, ProjectState, ScreeningOutcome
 from saanphaen.workflows.core.database.command_context import Context
 from saanphaen.workflows.organization.geography import clusters, provinces
@@ -73,8 +73,13 @@ def activities_of(session: Session, year_id: int) -> dict[str, YearActivity]:
     }
 
 
-def open_year(uow: Context, unit: str, fiscal_year: int, rows: Sequence[ProjectRow]) -> BudgetYear:
-    """Open a year with these projects, or refresh it. Absent projects are marked as dropped and keep their money."""
+def open_year(
+    uow: Context, unit: str, fiscal_year: int, rows: Sequence[ProjectRow], *, replaces: Collection[str] | None = None
+) -> BudgetYear:
+    """Open a year with these projects, or refresh it. Absent projects are marked as dropped and keep their money.
+
+    `replaces` holds the uids of the only projects that may be dropped. By default, the rows replace the whole list.
+    """
     if unit not in provinces() and unit not in clusters():
         raise InvalidEntry(field="unit")
     budget_access_of(uow).require_write(unit)
@@ -90,7 +95,7 @@ def open_year(uow: Context, unit: str, fiscal_year: int, rows: Sequence[ProjectR
     # because `opened_at` dates the requested amounts and decides whether the year is too old to need progress reports.
     if year.process_instance_id is None:
         year.opened_at = uow.now
-    _store_projects(session, year.id, rows, amending=False)
+    _store_projects(session, year.id, rows, replaces, amending=False)
     log_year_event(uow, year.id, LedgerAction.PROJECTS_SET)
     # A service task cannot start a process, so in that case the scheduled job `StartFollowUp` starts it.
     if isinstance(uow, UnitOfWork) and year.process_instance_id is None:
@@ -103,9 +108,9 @@ def amend_project(
 ) -> YearProject:
     """Add, replace or cancel a project after an approved change. The caller checks the permission."""
     lock_year(uow, year_id)
-    project = _store_projects(uow.session, year_id, [row], amending=True, state=state)[row.uid]
+    _store_projects(uow.session, year_id, [row], (), amending=True, state=state)
     log_year_event(uow, year_id, LedgerAction.PROJECTS_SET, row.name)
-    return project
+    return uow.session.scalars(select(YearProject).filter_by(year_id=year_id, uid=row.uid)).one()
 
 
 def load_project_row(session: Session, project: YearProject) -> ProjectRow:
@@ -144,21 +149,22 @@ def _store_projects(
     session: Session,
     year_id: int,
     rows: Sequence[ProjectRow],
+    replaces: Collection[str] | None,
     *,
     amending: bool,
     state: ProjectState = ProjectState.ACTIVE,
-) -> dict[str, YearProject]:
-    """Insert or update projects, and return them by uid.
+) -> None:
+    """Insert or update projects.
 
-    Unless `amending` is set, the rows replace the whole list: absent projects are dropped, while amended projects and
-    corrected fields are kept.
+    Absent projects that the rows replace are dropped. Unless `amending` is set, amended projects and corrected fields
+    are kept.
     """
     for uids in ([row.uid for row in rows], [activity.uid for row in rows for activity in _activity_rows(row)]):
         if len(set(uids)) != len(uids):
             raise InvalidEntry(field="uid")
     query = select(YearProject).where(YearProject.year_id == year_id).options(undefer(YearProject.brief))
-    if amending:
-        query = query.where(YearProject.uid.in_([row.uid for row in rows]))
+    if replaces is not None:
+        query = query.where(YearProject.uid.in_([*replaces, *(row.uid for row in rows)]))
     stored = session.scalars(query.execution_options(populate_existing=True)).all()
     amended_uids = {project.uid for project in stored if project.amended and not amending}
     projects = {project.uid: project for project in stored if project.uid not in amended_uids}
@@ -166,8 +172,8 @@ def _store_projects(
     # Every project is dropped first, and the next loop restores those that the rows list.
     for project in projects.values():
         project.state = ProjectState.DROPPED
-    for row in rows:
-        project = projects.setdefault(row.uid, YearProject(year_id=year_id, corrected=[], revision=0))
+    for row in (row for row in rows if row.uid in projects):
+        project = projects[row.uid]
         unchanged = [name for name in row.from_plan if getattr(project, _COLUMNS[name]) in {None, getattr(row, name)}]
         set_fields_from_plan(project, unchanged if amending else row.from_plan)
         for name, attribute in _COLUMNS.items():
@@ -177,9 +183,15 @@ def _store_projects(
         project.amended = amending
         if session.is_modified(project):
             project.revision += 1
-        session.add(project)
-    _store_activities(session, year_id, rows, projects, ProjectState.CANCELLED if amending else ProjectState.DROPPED)
-    return projects
+    common = {"year_id": year_id, "state": state, "amended": amending}
+    added = [
+        {**common, **{name: getattr(row, name) for name in _COLUMNS}, "corrected": marks_from_plan(row.from_plan)}
+        for row in rows
+        if row.uid not in projects
+    ]
+    insert_rows(session, YearProject, added)
+    absent_state = ProjectState.CANCELLED if amending else ProjectState.DROPPED
+    _store_activities(session, year_id, rows, state, {project.id: absent_state for project in projects.values()})
 
 
 def _activity_rows(row: ProjectRow) -> Sequence[ActivityRow]:
@@ -191,24 +203,31 @@ def _store_activities(
     session: Session,
     year_id: int,
     rows: Sequence[ProjectRow],
-    projects: Mapping[str, YearProject],
-    absent_state: ProjectState,
+    state: ProjectState,
+    absent_states: Mapping[int, ProjectState],
 ) -> None:
+    """Store the rows' activities. `absent_states` gives the state of a replaced project's others, by its id."""
     activities = activities_of(session, year_id)
-    replaced = {project.id for project in projects.values()}
     for activity in activities.values():
-        if activity.project_id in replaced and activity.state == ProjectState.ACTIVE:
-            activity.state = absent_state
+        if activity.state == ProjectState.ACTIVE:
+            activity.state = absent_states.get(activity.project_id, activity.state)
+    projects = session.connection().execute(select(YearProject.uid, YearProject.id).filter_by(year_id=year_id))
+    project_ids = {project.uid: project.id for project in projects}
+    added = []
     for row in rows:
-        project = projects[row.uid]
         for position, activity_row in enumerate(_activity_rows(row)):
             check_amount(activity_row.requested or 0, "requested")
-            activity = activities.get(activity_row.uid) or YearActivity(year_id=year_id, uid=activity_row.uid)
-            activity.project_id = project.id
-            activity.state = project.state
-            activity.position = position
-            activity.name = activity_row.name or row.name
-            activity.requested = activity_row.requested
-            activity.district = activity_row.district
-            session.add(activity)
-    session.flush()
+            values = {
+                "project_id": project_ids[row.uid],
+                "state": state,
+                "position": position,
+                "name": activity_row.name or row.name,
+                "requested": activity_row.requested,
+                "district": activity_row.district,
+            }
+            if activity_row.uid in activities:
+                for name, value in values.items():
+                    setattr(activities[activity_row.uid], name, value)
+            else:
+                added.append({"year_id": year_id, "uid": activity_row.uid, **values})
+    insert_rows(session, YearActivity, added)

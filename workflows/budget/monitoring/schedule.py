@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from sqlalchemy import select
+from sqlalchemy.orm import Session
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.budget.ledger.command_support import (
@@ -18,7 +19,7 @@ from saanphaen.workflows.budget.ledger.command_support import (
 from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
 from saanphaen.workflows.budget.ledger.permissions import budget_access_of, readable_project
-from saanphaen.workflows.budget.ledger.spans import LinkedYear, Spans, load_spans
+from saanphaen.workflows.budget.ledger.spans import LinkedYear, Spans, load_project_spans, load_spans
 from saanphaen.workflows.budget.ledger.states import LedgerAction
 from saanphaen.workflows.core.errors import N_, DomainError, NothingToChange
 from saanphaen.workflows.core.fiscal_years import buddhist_year, fiscal_year
@@ -77,13 +78,20 @@ def possible_predecessors(spans: Spans, project_id: int) -> list[LinkedYear]:
     return sorted(rows, key=lambda row: (-row.fiscal_year, row.name, row.id))
 
 
-def suggested_predecessor(spans: Spans, project_id: int) -> LinkedYear | None:
-    """Return the previous year's only project of the same name, unless the project has an earlier year already."""
+def suggested_predecessor(session: Session, spans: Spans, project_id: int) -> LinkedYear | None:
+    """Return the previous year's only project of the same name, unless the project has an earlier year already.
+
+    `spans` needs only the project's own links.
+    """
     if project_id not in spans.linked or (own := spans.linked[project_id][0]).id != project_id:
         return None
     key = matching_key(own.name)
-    rows = (row for row in possible_predecessors(spans, project_id) if row.fiscal_year == own.fiscal_year - 1)
-    matches = [row for row in rows if matching_key(row.name) == key]
+    previous_year = select(BudgetYear.id).filter_by(unit=own.unit, fiscal_year=own.fiscal_year - 1)
+    names = session.execute(select(YearProject.id, YearProject.name).where(YearProject.year_id.in_(previous_year)))
+    if not (namesake_ids := {other_id for other_id, name in names if matching_key(name) == key}):
+        return None
+    spans = load_project_spans(session, own.year_id, {project_id, *namesake_ids})
+    matches = [row for row in possible_predecessors(spans, project_id) if row.id in namesake_ids]
     return matches[0] if len(matches) == 1 else None
 
 

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.budget.ledger.balances import YearPosition
 from saanphaen.workflows.budget.ledger.balances.positions import WholeProject
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
-from saanphaen.workflows.budget.ledger.lines import AssignedLine, assigned_lines, statement_is_valid
+from saanphaen.workflows.budget.ledger.lines import AssignedLine, assigned_lines, keys_of_activities, statement_is_valid
 from saanphaen.workflows.budget.ledger.models import LedgerStatement, YearProject
 from saanphaen.workflows.budget.ledger.reconciliation import (
     SpendingFigure,
@@ -36,7 +36,7 @@ class SpendingEvent(NamedTuple):
 
 
 def spending_history(session: Session, position: YearPosition, project: YearProject) -> list[SpendingEvent]:
-    """Return a project's amounts for each day and source, oldest first, with at most three queries.
+    """Return a project's amounts for each day and source, oldest first, with at most four queries.
 
     A sheet or a report shows the totals that it states, even if others count. A change of a contract shows what counts.
     """
@@ -115,7 +115,7 @@ def _imported_versions(
         query = select(LedgerStatement).filter_by(year_id=complete.year_id, kind=complete.kind, is_partial=False)
         query = query.where(statement_is_valid(), LedgerStatement.id != complete.id)
         if replaced := session.scalars(query.order_by(LedgerStatement.as_of, LedgerStatement.id)).all():
-            by_id = assigned_lines(session, replaced, activity_ids=activity_ids)
+            by_id = assigned_lines(session, replaced, keys=keys_of_activities(session, complete.year_id, activity_ids))
             yield from ((statement, by_id[statement.id]) for statement in replaced)
     sheets = [
         SpendingSheet(statement, [assigned for assigned in lines if assigned.portions.keys() & activity_ids])

@@ -72,6 +72,9 @@ class StatedResults:
 
     def _answered_checks(self) -> dict[Visit, str]:
         """Return the visits that answer a check after completion, each with its project's name."""
+        answers = select(Visit.id).filter_by(year_id=self._year.id).where(Visit.check_years.is_not(None))
+        if not self._uow.session.scalar(answers.limit(1)):
+            return {}
         checks = load_completion_checks(self._uow.session, [self._year.id], day_of(self._uow.now))
         return {check.visit: check.project.name for check in checks if check.visit}
 

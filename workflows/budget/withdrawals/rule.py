@@ -14,7 +14,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import UnitOfWork
-from saanphaen.workflows.budget.ledger.lines import assigned_lines
+from saanphaen.workflows.budget.ledger.balances.known_lines import current_lines
 from saanphaen.workflows.budget.ledger.models import (
     BudgetYear,
     ContractVersion,
@@ -59,7 +59,8 @@ def settle_dependents(
     session.info[_IS_WITHDRAWING] = True
     try:
         yield
-        _withdraw_rest_of_sheet(uow, [record for record in entry if record not in records], reason)
+        withdrawn = set(records)
+        _withdraw_rest_of_sheet(uow, [record for record in entry if record not in withdrawn], reason)
     finally:
         del session.info[_IS_WITHDRAWING]
     for repeat in wrong:
@@ -79,7 +80,7 @@ def projects_of(session: Session, records: Sequence[LedgerRecord]) -> set[int]:
     """Return the ids of the projects for which these rows state figures that a release shows."""
     project_ids = {row.project_id for row in records if isinstance(row, ProgressReport | ContractVersion)}
     if statements := [row for row in records if isinstance(row, LedgerStatement) and row.kind not in _NOT_RELEASED]:
-        lines = assigned_lines(session, statements).values()
+        lines = current_lines(session, statements).values()
         activity_ids = {key for assigned in lines for line in assigned for key in line.portions}
         project_ids.update(session.scalars(select(YearActivity.project_id).where(YearActivity.id.in_(activity_ids))))
     return project_ids

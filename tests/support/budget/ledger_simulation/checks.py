@@ -162,3 +162,10 @@ def check_shortcuts(figures, total, projects):
     plain = {name: (project["shown"], project["status"]) for name, project in figures.projects.items()}
     assert projects == plain, "The national totals equal the plain calculation"
     assert total in (None, figures.total["shown"]), "The national totals equal the plain calculation"
+
+
+def check_excerpts(excerpts, whole):
+    for project, facts in whole.items():
+        for name, expected in facts.items():
+            found = excerpts[project][name]
+            assert found == expected, f"An excerpt equals the whole year: {project} has {name} {found}, not {expected}"

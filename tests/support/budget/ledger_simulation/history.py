@@ -97,6 +97,7 @@ class History:
             checks.check_year(self.books(year), of_year, self.office.today)
         if changed_year in self.figures:
             checks.check_shortcuts(self.figures[changed_year], *self.office.shortcuts(changed_year))
+            checks.check_excerpts(*self.office.project_pages(changed_year))
 
     def books(self, year):
         if not any(isinstance(entry, Projects) and entry.year == year for entry in self.entries):

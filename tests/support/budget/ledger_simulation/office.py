@@ -44,6 +44,7 @@ from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.store import ParsedFile, add_import
 from saanphaen.workflows.organization.approvals import changes
 from tests.support.budget.action_plans import ActionOffice
+from tests.support.budget.excerpts import excerpts_and_whole
 from tests.support.budget.ledger_simulation import entries
 from tests.support.budget.ledger_simulation.books import last_day
 from tests.support.budget.ledger_simulation.entries import LEFTOVER, LINKABLE, SAME_UID
@@ -355,6 +356,11 @@ class LedgerOffice(ActionOffice):
                 projects[names[lapsing.project_id]]["lapsing"][lapsing.risk] = lapsing.amount
         year = {"is_balanced": position.balanced, "unassigned": position.unassigned.budget or 0}
         return Figures(holders, projects, _amounts(position, position.total) | year, undecided)
+
+    def project_pages(self, year):
+        """Return what each project's page reads from its own excerpt of the ledger, and from the whole year."""
+        with self.engine.reading() as read:
+            return excerpts_and_whole(read.session, self.years[year], self.today)
 
     def shortcuts(self, year):
         """Return the breakdown of a year, and those of its projects with their statuses, from the national totals."""

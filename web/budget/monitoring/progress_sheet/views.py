@@ -12,7 +12,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any, ClassVar, Final, Self
 
-from flask import Blueprint, abort, request, url_for
+from flask import Blueprint, abort, redirect, request, url_for
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
@@ -27,7 +27,7 @@ from saanphaen.web.budget.withdrawal_dependents import repeat_questions, year_de
 from saanphaen.web.core.composition import Reading, current_access, reading, trying
 from saanphaen.web.core.http.downloads import download_sheet
 from saanphaen.web.core.http.request_limits import takes_files
-from saanphaen.web.core.inputs import Action, ByKey, Parameter, Query
+from saanphaen.web.core.inputs import Action, Button, ByKey, Parameter, Query
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -54,6 +54,7 @@ from saanphaen.workflows.budget.monitoring.progress_sheet.preview import (
     received_budget,
 )
 from saanphaen.workflows.budget.monitoring.progress_sheet.projects import SHEET_UID_PREFIX
+from saanphaen.workflows.budget.monitoring.progress_sheet.target_choices import MAX_FOUND, TargetChoices
 from saanphaen.workflows.budget.monitoring.undo_progress import imported_records
 from saanphaen.workflows.budget.readers.progress.records import sum_known_amounts
 from saanphaen.workflows.core.calendar import day_of
@@ -70,6 +71,7 @@ from saanphaen.workflows.organization.approvals.undo import load_undo_record
 _REJECTED_CODES: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
 # Begins the name of the input that holds the planner's choice for an unmatched row.
 _ROW_PREFIX: Final = "row:"
+_MAX_SEARCH: Final = 100
 
 blueprint: Final = Blueprint("progress_sheet", __name__, url_prefix="/budget")
 set_access_heading(blueprint, "budget")
@@ -86,6 +88,23 @@ class YearChoice(Action):
     """The fiscal year that the upload form sends."""
 
     year = Parameter(int)
+
+
+class PreviewPlace(Query):
+    """The pages and the search that a preview shows."""
+
+    page = Parameter(int)
+    unmatched = Parameter(int)
+    find = Parameter(str, default="")
+
+
+class PreviewButton(Action):
+    """The buttons that turn a page or search. They send the form, so that no answer is lost."""
+
+    page = Parameter(int)
+    unmatched = Parameter(int)
+    find = Parameter(str, default="")
+    searches = Button(name="search")
 
 
 class SheetForm(Form):
@@ -119,6 +138,7 @@ class SheetImporter(TableImporter):
         "progress": _l("Read it as a progress sheet"),
         "projects": _l("Read it as a project list without spending"),
     }
+    _prepared: imports.PreparedSheet  # Set by `prepare`.
 
     def __init__(self, read: Reading, unit: str, year: int) -> None:
         if not current_access(BudgetAccess).may_write(unit):
@@ -154,9 +174,16 @@ class SheetImporter(TableImporter):
             _form, review, _is_unconfirmed = self._review(read, stored)
             answers = replace(review.answers, confirmed=review.fingerprint, shown="")
         try:
+            with reading() as read:
+                before = year_figures(self.year_id, read.session)
+                version = self.target_version(read, stored)
+                sheet = imports.prepare_sheet(read.session, stored, answers, day_of(read.now))
             with trying() as uow:
-                before = year_figures(self.year_id, uow.session)
-                imports.apply_sheet(uow, self.find(uow, import_id), answers)
+                stored = self.find(uow, import_id, lock=True)
+                if self.target_version(uow, stored) != version:
+                    before = year_figures(self.year_id, uow.session)
+                    sheet = imports.prepare_sheet(uow.session, stored, answers, day_of(uow.now))
+                imports.store_sheet(uow, stored, sheet)
                 after = year_figures(self.year_id, uow.session)
         except DomainError:  # The preview or the import itself explains the refusal.
             return []
@@ -244,6 +271,9 @@ class SheetImporter(TableImporter):
             "describe_row_location": describe_row_location,
             "page": offset_page("page", len(lines)),
             "unmatched_page": offset_page("unmatched", len(review.unmatched), size=20),
+            "search": (search := PreviewPlace().find[:_MAX_SEARCH]),
+            "choices": TargetChoices(review.targets, search),
+            "max_found": MAX_FOUND,
             "totals": [sum_known_amounts(*column) for column in zip(*lines, strict=True)],
             # The new projects that were found in the development plan.
             "linked_to_plan_count": sum(not project.uid.startswith(SHEET_UID_PREFIX) for project in review.projects),
@@ -257,8 +287,17 @@ class SheetImporter(TableImporter):
         imports.lock_scope(uow, self.scope)
 
     @override
+    def prepare(self, read: Reading, stored: StoredImport, /) -> None:
+        answers = self._read_answers(read, stored)[1]
+        self._prepared = imports.prepare_sheet(read.session, stored, answers, day_of(read.now))
+
+    @override
+    def target_version(self, read: Reading, _stored: StoredImport, /) -> object:
+        return imports.sheet_target_version(read.session, self.scope)
+
+    @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        imports.apply_sheet(uow, stored, self._read_answers(uow, stored)[1])
+        imports.store_sheet(uow, stored, self._prepared)
 
     @override
     def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
@@ -323,6 +362,10 @@ def apply(import_id: int) -> Response | tuple[str, int]:
         if not isinstance(importer, SheetImporter):
             abort(404)
     answer_account(importer, import_id)
+    if (url := _url_to_browse(import_id)) and not importer.answered.errors:
+        with suppress(PreviewOutdated):
+            flow.save_draft(importer, import_id, flow.seen_revision(importer))
+        return redirect(url, 303)
     with reading() as read:
         stored = importer.find(read, import_id)
         is_valid = not (stored.is_preview and stored.content) or importer.accepts(read, stored)
@@ -342,6 +385,22 @@ def download(year_id: int) -> Response:
         return download_sheet(
             prefilled_sheet(read.session, load_readable_year(read, year_id).year, day_of(read.now)), "xlsx"
         )
+
+
+def _url_to_browse(import_id: int) -> str:
+    """Return the part of the preview for which a button asks, or an empty text if the user wants to import."""
+    button = PreviewButton()
+    if not (button.page or button.unmatched or button.searches):
+        return ""
+    place = PreviewPlace()
+    return url_for(
+        "imports.show",
+        import_id=import_id,
+        page=button.page or place.page,
+        unmatched=button.unmatched or place.unmatched,
+        find=button.find[:_MAX_SEARCH] or None,
+        _anchor="rows" if button.page else "unmatched",
+    )
 
 
 def _own_importer() -> SheetImporter:

@@ -22,7 +22,11 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.workflows.budget.ledger.errors import BudgetChanged, ImpossibleFigures
-from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress, why_not_publish
+from saanphaen.workflows.budget.monitoring.releases.commands import (
+    prepare_release,
+    publish_year_progress,
+    why_not_publish,
+)
 from saanphaen.workflows.budget.monitoring.releases.preview import build_snapshot
 from saanphaen.workflows.budget.monitoring.releases.queries import current_release, load_release_snapshot
 from saanphaen.workflows.budget.monitoring.visits.queries import approved_photos
@@ -59,9 +63,9 @@ def show(year_id: int) -> str:
 def release(year_id: int) -> Response | tuple[str, int]:
     """Release the previewed figures. If they have changed since, show the new preview instead."""
     with reading() as read:
-        load_writable_year(read, year_id)
+        prepared = prepare_release(read.session, load_writable_year(read, year_id).year, day_of(read.now))
     try:
-        is_released = transact(lambda uow: publish_year_progress(uow, year_id, ReleaseAction().previewed))
+        is_released = transact(lambda uow: publish_year_progress(uow, year_id, ReleaseAction().previewed, prepared))
     except BudgetChanged:
         return _render_preview(year_id, outdated=True), 409
     except ImpossibleFigures:
@@ -91,7 +95,7 @@ def _render_preview(year_id: int, *, outdated: bool = False) -> str:
             disputed=[project for project in snapshot.projects if project.id in disputed_ids],
             current=current,
             is_public=released == snapshot,
-            may_release=not why_not_publish(frame.access, frame.year, snapshot, frame.ledger(read)),
+            may_release=not why_not_publish(frame.access, frame.year, snapshot, frame.ledger(read).outdated_lapses),
             baseline=baseline,
             projects=page.slice(listed),
             removed=snapshot.removed_projects(released),

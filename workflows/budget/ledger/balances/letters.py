@@ -9,11 +9,11 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
 
 from saanphaen.workflows.budget.ledger.balances.positions import YearPosition
 from saanphaen.workflows.budget.ledger.lines import Allotment, AllotmentChange, AssignedLine, Portion
 from saanphaen.workflows.budget.ledger.models import LedgerStatement, StatementLine
+from saanphaen.workflows.budget.ledger.reconciliation import copy_assigned_line
 from saanphaen.workflows.budget.ledger.states import LineMeaning
 
 
@@ -159,6 +159,5 @@ def _amounts_meaning(lines: Iterable[AssignedLine], meaning: LineMeaning) -> Cou
 
 
 def _with_amounts(assigned: AssignedLine, amount: int, shares: dict[int, int]) -> AssignedLine:
-    values = {column.key: getattr(assigned.line, column.key) for column in StatementLine.__table__.columns}
     portions = {activity_id: Portion(satang) for activity_id, satang in shares.items()}
-    return replace(assigned, line=StatementLine(**values | {"amount": amount}), portions=portions)
+    return copy_assigned_line(assigned, portions, amount=amount)

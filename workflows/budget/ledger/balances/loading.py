@@ -5,19 +5,23 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection, Mapping, Sequence
 from functools import cache
+from itertools import chain
+from typing import Any, Final, NamedTuple
 
-from sqlalchemy import Executable, Select, bindparam, case, func, select
-from sqlalchemy.orm import Session
+from sqlalchemy import Executable, Select, bindparam, case, exists, func, select
+from sqlalchemy.orm import Session, SessionTransaction
 
 from saanphaen.workflows.budget.ledger.balances.budgets import TRANSFERS, apply_movement, derive_budgets
+from saanphaen.workflows.budget.ledger.balances.known_lines import current_lines, still_stands
 from saanphaen.workflows.budget.ledger.balances.lapses import CarryException, YearEndDecision
 from saanphaen.workflows.budget.ledger.balances.letters import allotted_lines, apply_letters, in_counting_order
 from saanphaen.workflows.budget.ledger.balances.positions import BudgetPosition, YearPosition
 from saanphaen.workflows.budget.ledger.balances.reported_amounts import standing_amounts
+from saanphaen.workflows.budget.ledger.balances.revision import LedgerRevision, ledger_revision
 from saanphaen.workflows.budget.ledger.balances.spending import derive_spending
 from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
 from saanphaen.workflows.budget.ledger.contracts.loading import HAS_CONTRACTS, load_contracts
-from saanphaen.workflows.budget.ledger.lines import Allotment, assigned_lines, statements_in_force
+from saanphaen.workflows.budget.ledger.lines import Allotment, AssignedLine, assigned_lines, statements_in_force
 from saanphaen.workflows.budget.ledger.models import (
     BudgetYear,
     LedgerStatement,
@@ -36,45 +40,95 @@ from saanphaen.workflows.budget.ledger.reconciliation import (
 )
 from saanphaen.workflows.budget.ledger.states import ProjectState, ScreeningOutcome, StatementKind
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.read_cache import is_reading
 from saanphaen.workflows.core.fiscal_years import fiscal_year_end
+
+_LOADED: Final = "loaded_year_positions"
+
+
+class Excerpt(NamedTuple):
+    """The facts to load: the lines with some keys, and the reports and contracts of some projects."""
+
+    statements: Sequence[LedgerStatement]  # All that are in force.
+    project_ids: Collection[int]
+    keys: Collection[str]
+
+
+class _Loaded(NamedTuple):
+    position: YearPosition
+    revision: LedgerRevision | None  # None in a read-only transaction, where nothing changes.
+    savepoint: SessionTransaction | None
 
 
 def load_year_position(session: Session, year_id: int) -> YearPosition:
-    """Return the position of one year."""
+    """Return the position of one year. Callers share it, so they must not change it."""
     return load_year_positions(session, [year_id])[year_id]
 
 
 def load_year_positions(
     session: Session, year_ids: Collection[int], *, all_sheets: bool = True
 ) -> dict[int, YearPosition]:
-    """Return the positions of any number of years, with a fixed number of queries.
+    """Return the positions of any number of years, which a reading loads with a fixed number of queries.
+
+    A transaction derives a position again only if the year's revision has changed.
 
     Without `all_sheets`, the figures are the same and load faster, but `sheets` may lack the earlier ones, and
     `unexplained_falls` is not reliable.
     """
-    years = load_budgets(session, year_ids, all_sheets=all_sheets)
-    for year in years.values():
-        apply_letters(year)
-        derive_spending(year)
-    return years
+    if not all_sheets:
+        return {key: derive_position(year) for key, year in load_budgets(session, year_ids, all_sheets=False).items()}
+    loaded: dict[int, _Loaded] = session.info.setdefault(_LOADED, {})
+    revisions = {key: None if is_reading(session) else ledger_revision(session, key) for key in year_ids}
+    outdated_ids = [key for key, revision in revisions.items() if not _is_current(loaded.get(key), revision)]
+    for key, year in load_budgets(session, outdated_ids).items():
+        loaded[key] = _Loaded(derive_position(year), revisions[key], session.get_nested_transaction())
+    return {key: loaded[key].position for key in revisions}
+
+
+def _is_current(loaded: _Loaded | None, revision: LedgerRevision | None) -> bool:
+    return loaded is not None and loaded.revision == revision and still_stands(loaded.savepoint)
+
+
+def derive_position(year: YearPosition) -> YearPosition:
+    """Complete a position from `load_budgets` with its recalls and its spending."""
+    apply_letters(year)
+    derive_spending(year)
+    return year
 
 
 def load_budgets(
-    session: Session, year_ids: Collection[int], *, all_sheets: bool = True, without_statement: int | None = None
+    session: Session,
+    year_ids: Collection[int],
+    *,
+    all_sheets: bool = True,
+    without_statement: int | None = None,
+    excerpt: Excerpt | None = None,
 ) -> dict[int, YearPosition]:
     """Return positions that have their budgets and all dated facts, but neither recalls nor spending yet."""
     if not year_ids:
         return {}
     session.flush()
-    statements = statements_in_force(session, year_ids, without_statement=without_statement)
+    if excerpt:
+        statements = excerpt.statements
+    else:
+        statements = statements_in_force(session, year_ids, without_statement=without_statement)
     if not all_sheets:
         statements = _without_earlier_files(_without_restated_sheets(session, statements))
-    years = _read_statements(session, year_ids, statements, as_rows=not all_sheets)
-    _read_activities(session, years)
+    lines = assigned_lines(session, statements, keys=excerpt.keys) if excerpt else current_lines(session, statements)
+    years = _read_statements(year_ids, statements, lines)
     values = {"year_ids": list(year_ids)}
-    for year_id, activity_id, amount in session.execute(_reservations_query(), values):
+    reservations = session.execute(_reservations_query(), values).all()
+    movements = session.scalars(_movements_query(), values).all()
+    activities = _activities_query()
+    if excerpt:
+        named_ids = {key for assigned in chain.from_iterable(lines.values()) for key in assigned.portions}
+        named_ids.update(key for _year_id, key, _amount in reservations)
+        named_ids.update(key for move in movements for key in (move.source_id, move.target_id) if key)
+        activities = activities.where(YearActivity.id.in_(named_ids) | YearActivity.project_id.in_(excerpt.project_ids))
+    _read_activities(session, years, activities)
+    for year_id, activity_id, amount in reservations:
         years[year_id].activity_or_pool(activity_id).reserved = int(amount)
-    for move in session.scalars(_movements_query(), values):
+    for move in movements:
         apply_movement(years[move.year_id], move)
         if move.kind in TRANSFERS:
             years[move.year_id].transfers.append(move)
@@ -82,8 +136,9 @@ def load_budgets(
         derive_budgets(year)
         if statement := year.statements.get(StatementKind.SPENDING):
             year.imported, year.unattributed = imported_figures(year.lines[statement.kind], statement.as_of)
-    _add_contracts(session, {year_id: year for year_id, year in years.items() if year.has_contracts})
-    _add_reports(session, years)
+    project_ids = excerpt.project_ids if excerpt else None
+    _add_contracts(session, {year_id: year for year_id, year in years.items() if year.has_contracts}, project_ids)
+    _add_reports(session, years, project_ids)
     return years
 
 
@@ -101,27 +156,27 @@ def _movements_query() -> Select[Movement]:
 
 @cache
 def _years_query() -> Executable:
-    query = select(BudgetYear.id, BudgetYear.fiscal_year, BudgetYear.opened_at, HAS_CONTRACTS, YearEnd)
+    has_reports = exists().where(ReportedSpending.year_id == BudgetYear.id).correlate(BudgetYear)
+    query = select(BudgetYear.id, BudgetYear.fiscal_year, BudgetYear.opened_at, HAS_CONTRACTS, has_reports, YearEnd)
     query = query.outerjoin_from(BudgetYear, YearEnd)
     return query.where(BudgetYear.id.in_(bindparam("year_ids", expanding=True))).order_by(YearEnd.id)
 
 
 @cache
-def _activities_query() -> Executable:
+def _activities_query() -> Select[Any]:
     query = select(YearActivity.__table__).where(YearActivity.year_id.in_(bindparam("year_ids", expanding=True)))
     return query.order_by(YearActivity.position, YearActivity.id)
 
 
 @cache
-def _reports_query() -> Executable:
+def _reports_query() -> Select[Any]:
     query = select(ReportedSpending.__table__).order_by(ReportedSpending.as_of, ReportedSpending.report_id)
     return query.where(ReportedSpending.year_id.in_(bindparam("year_ids", expanding=True)))
 
 
 def _read_statements(
-    session: Session, year_ids: Collection[int], statements: Sequence[LedgerStatement], *, as_rows: bool
+    year_ids: Collection[int], statements: Sequence[LedgerStatement], lines: Mapping[int, Sequence[AssignedLine]]
 ) -> dict[int, YearPosition]:
-    lines = assigned_lines(session, statements, as_rows=as_rows)
     years = {year_id: YearPosition({}, {}) for year_id in year_ids}
     for statement in statements:
         year = years[statement.year_id]
@@ -152,14 +207,17 @@ def _read_decision(row: YearEnd | None) -> YearEndDecision | None:
     return YearEndDecision(recorded_on, exceptions, row.first_recorded_on or recorded_on, disputes)
 
 
-def _read_activities(session: Session, years: Mapping[int, YearPosition]) -> None:
+def _read_activities(session: Session, years: Mapping[int, YearPosition], activities: Executable) -> None:
     values = {"year_ids": list(years)}
-    for year_id, fiscal_year, opened_at, has_contracts, year_end in session.execute(_years_query(), values):
+    for year_id, fiscal_year, opened_at, has_contracts, has_reports, year_end in session.execute(
+        _years_query(), values
+    ):
         years[year_id].dates["requested"] = day_of(opened_at)
         years[year_id].has_contracts = has_contracts
+        years[year_id].has_reports = has_reports
         years[year_id].last_day = fiscal_year_end(fiscal_year)
         years[year_id].year_end = _read_decision(year_end)
-    for row in session.execute(_activities_query(), values).all():
+    for row in session.execute(activities, values).all():
         year = years[row.year_id]
         position = year.activities[row.id] = BudgetPosition()
         year.project_activities.setdefault(row.project_id, []).append(row.id)
@@ -175,7 +233,7 @@ def _read_activities(session: Session, years: Mapping[int, YearPosition]) -> Non
             year.dates["supported"] = max(row.screened_on, year.dates.get("supported", dt.date.min))
 
 
-def _add_contracts(session: Session, years: Mapping[int, YearPosition]) -> None:
+def _add_contracts(session: Session, years: Mapping[int, YearPosition], project_ids: Collection[int] | None) -> None:
     """Load the contracts of years whose budgets are set."""
     if not years:
         return
@@ -184,13 +242,21 @@ def _add_contracts(session: Session, years: Mapping[int, YearPosition]) -> None:
         for year in years.values()
         for project_id, activity_ids in year.project_activities.items()
     }
-    for year_id, contracts in load_contracts(session, list(years), funded).items():
+    for year_id, contracts in load_contracts(session, list(years), funded, project_ids).items():
+        for activity_id in contracts.by_activity.keys() - years[year_id].activities.keys():  # Outside an excerpt.
+            del contracts.by_activity[activity_id]
         years[year_id].contracts = contracts
 
 
-def _add_reports(session: Session, years: Mapping[int, YearPosition]) -> None:
+def _add_reports(session: Session, years: Mapping[int, YearPosition], project_ids: Collection[int] | None) -> None:
     """Load the figures of the reports in force. A total from version 1.0.0 gets the contracts that it left out."""
-    rows = session.execute(_reports_query(), {"year_ids": list(years)}).all()
+    if not any(year.has_reports for year in years.values()):
+        return
+    query = _reports_query()
+    if project_ids is not None:
+        activity_ids = select(YearActivity.id).where(YearActivity.project_id.in_(project_ids))
+        query = query.where(ReportedSpending.activity_id.in_(activity_ids))
+    rows = session.execute(query, {"year_ids": list(years)}).all()
     for row, paid, stated_total in standing_amounts(rows):
         year = years[row.year_id]
         total = stated_total

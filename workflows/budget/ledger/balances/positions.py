@@ -172,6 +172,7 @@ class YearPosition:
     _sheet_histories: Mapping[int, Mapping[dt.date, SpendingFigure]] | None = None
     # The spending of each imported line that `figures` does not explain.
     unattributed: Sequence[UnattributedSpending] = ()
+    has_reports: bool = False  # Whether any report has stated amounts, even if they are withdrawn.
     has_contracts: bool = False
     contracts: YearContracts = field(default_factory=YearContracts)
     allotments: list[Allotment] = field(default_factory=list)  # The letters and files that count, in their order.

@@ -20,7 +20,7 @@ from __future__ import annotations
 import datetime as dt
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from itertools import pairwise
 from typing import NamedTuple
@@ -109,10 +109,12 @@ class ActivitySpending:
     figures: Sequence[SpendingFigure] = ()  # From sheets and reports, in the order that `in_order` gives.
     shares: Sequence[PlacedShare] = ()
     project_shares: Sequence[PlacedShare] = ()  # Those of all the project's activities, which may repeat a number.
+    # A year end asks for the same days several times.
+    _results: dict[object, Spent] = field(default_factory=dict, init=False, repr=False, compare=False)
 
     def on(self, day: dt.date = dt.date.max, *, compare_totals: bool = True) -> Spent:
         """Return the money of a day. Without `compare_totals`, a total that is too low is no disagreement."""
-        return self._apply_rule(day, day, compare_totals=compare_totals)
+        return self._result(day, day, compare_totals=compare_totals)
 
     def closing(self, last_day: dt.date, recorded_on: dt.date) -> Spent:
         """Return the money of a fiscal year's last day, for a year end that was first recorded on `recorded_on`.
@@ -120,7 +122,7 @@ class ActivitySpending:
         Offices often report the last quarter in October, and a total does not say when its contracts were signed.
         Without a total of the last day, the next one therefore counts, less the contracts recorded as signed since.
         """
-        return self._apply_rule(last_day, self.first_total_day(last_day, recorded_on) or last_day, compare_totals=True)
+        return self._result(last_day, self.first_total_day(last_day, recorded_on) or last_day, compare_totals=True)
 
     def first_total_day(self, start: dt.date, end: dt.date) -> dt.date | None:
         """Return the first day of a period that has a total."""
@@ -165,6 +167,12 @@ class ActivitySpending:
         contract = Contract(0, 0, key.fiscal_year, 0, "", {0: Version(0, terms, None, is_cancelled=False, reason="")})
         with_share = replace(self, shares=[*self.shares, PlacedShare(contract, key)])
         return satang - (with_share.on().figure.used - self.on().figure.used)
+
+    def _result(self, day: dt.date, figures_until: dt.date, *, compare_totals: bool) -> Spent:
+        key = day, figures_until, compare_totals
+        if key not in self._results:
+            self._results[key] = self._apply_rule(day, figures_until, compare_totals=compare_totals)
+        return self._results[key]
 
     def _apply_rule(self, day: dt.date, figures_until: dt.date, *, compare_totals: bool) -> Spent:
         stated = self._stated(figures_until)

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache
-from typing import Final
+from typing import Any, Final
 
-from sqlalchemy import Executable, bindparam, func, select
+from sqlalchemy import Select, bindparam, func, select
 from sqlalchemy.orm import Session, aliased
 
 from saanphaen.workflows.budget.ledger.contracts.values import (
@@ -50,16 +50,21 @@ class _YearRows:
 
 
 def load_contracts(
-    session: Session, year_ids: Collection[int], funded: Mapping[int, Sequence[int]]
+    session: Session,
+    year_ids: Collection[int],
+    funded: Mapping[int, Sequence[int]],
+    project_ids: Collection[int] | None,
 ) -> dict[int, YearContracts]:
     """Return the contracts by year id. `funded` holds the ids of the activities with a budget, by project id.
 
     A later year's share goes to the funded activity with its uid, or else to the only funded activity of the project
     that continues the work. Finding that project takes a second query.
+
+    `project_ids` selects the contracts of these projects, and those that name their activities.
     """
     years = {year_id: YearContracts() for year_id in year_ids}
     unplaced = []
-    for year_id, rows in _read_contracts(session, year_ids).items():
+    for year_id, rows in _read_contracts(session, year_ids, project_ids).items():
         for contract in rows.contracts.values():
             if contract.year_id == year_id:
                 years[year_id].by_project.setdefault(contract.project_id, []).append(contract)
@@ -88,7 +93,7 @@ def _place(year: YearContracts, share: PlacedShare, project_id: int, activity_id
 
 
 @cache
-def _contracts_query() -> Executable:
+def _contracts_query() -> Select[Any]:
     home = aliased(BudgetYear)
     is_named = (YearActivity.year_id == BudgetYear.id) & (YearActivity.uid == ContractShare.activity_uid)
     return (
@@ -107,10 +112,20 @@ def _contracts_query() -> Executable:
     )
 
 
-def _read_contracts(session: Session, year_ids: Collection[int]) -> dict[int, _YearRows]:
+def _read_contracts(
+    session: Session, year_ids: Collection[int], project_ids: Collection[int] | None
+) -> dict[int, _YearRows]:
     years: dict[int, _YearRows] = {}
     shares: defaultdict[int, dict[ShareKey, int]] = defaultdict(dict)
-    found = session.execute(_contracts_query(), {"year_ids": list(year_ids)})
+    query = _contracts_query()
+    if project_ids is not None:
+        contract_id = func.coalesce(ContractVersion.first_id, ContractVersion.id)
+        uids = select(YearActivity.uid).where(YearActivity.project_id.in_(project_ids)).correlate(None)
+        naming = (
+            select(contract_id).join_from(ContractVersion, ContractShare).where(ContractShare.activity_uid.in_(uids))
+        )
+        query = query.where(ContractVersion.project_id.in_(project_ids) | contract_id.in_(naming.correlate(None)))
+    found: Iterable[Sequence[Any]] = session.execute(query, {"year_ids": list(year_ids)})
     for year_id, fiscal_year, home_year, owner, row, share, project_id, activity_id in found:
         rows = years.setdefault(year_id, _YearRows(fiscal_year))
         first = Contract(row.id, row.year_id, home_year, row.project_id, owner)

@@ -10,9 +10,11 @@ from __future__ import annotations
 import datetime as dt
 import json
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import lru_cache
 from itertools import accumulate, groupby, pairwise
+from typing import NamedTuple
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -20,6 +22,7 @@ from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.budget.ledger.balances.budgets import basis_lines
+from saanphaen.workflows.budget.ledger.balances.revision import ledger_revision
 from saanphaen.workflows.budget.ledger.command_support import lock_year
 from saanphaen.workflows.budget.ledger.follow_up import lock_year_process
 from saanphaen.workflows.budget.ledger.imports import mask_except_codes
@@ -34,7 +37,7 @@ from saanphaen.workflows.budget.ledger.statements import (
     record_statement,
 )
 from saanphaen.workflows.budget.ledger.states import Expense, ScreeningOutcome, StatementKind
-from saanphaen.workflows.budget.ledger.years import find_year, load_project_row, open_year, set_screening
+from saanphaen.workflows.budget.ledger.years import ProjectRow, find_year, open_year, set_screening
 from saanphaen.workflows.budget.monitoring.progress_sheet.matching import RowTarget, RowTargets
 from saanphaen.workflows.budget.monitoring.progress_sheet.preview import (
     PreviewAnswers,
@@ -67,6 +70,8 @@ from saanphaen.workflows.imports.reading import TableReader
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied, require_ready
 from saanphaen.workflows.organization.geography import provinces_overlapping
 from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.structure.offices import office_codes_by_name
+from saanphaen.workflows.plans.content.linking.source_editions import source_for_year
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,7 +125,12 @@ class ProgressSheetReader(TableReader):
 
 def load_sheet_file(stored: StoredImport) -> SheetFile:
     """Return the rows and findings of an import."""
-    return build(parse(stored.content), SheetFile)
+    return _parsed_file(stored.content)
+
+
+@lru_cache(maxsize=1)  # One request asks for the same file several times.
+def _parsed_file(content: str) -> SheetFile:
+    return build(parse(content), SheetFile)
 
 
 def split_scope(scope: str) -> tuple[str, int]:
@@ -151,43 +161,96 @@ def why_not_import_sheet(preview: SheetPreview, today: dt.date) -> DomainError |
     return why_not_record_date(day, today, *after, field="as_of") if day else None
 
 
-def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: PreviewAnswers) -> SheetRecord:
-    """Import a previewed sheet. It must have a date, and its doubtful figures must have been confirmed."""
-    lock_scope(uow, stored.scope)
+class SheetEntries(NamedTuple):
+    """The statements and reports that a sheet adds to the ledger."""
+
+    statements: Sequence[NewStatement]
+    reports: Sequence[NewReport]
+
+
+@dataclass(frozen=True, slots=True)
+class PreparedSheet:
+    """A matched and checked sheet. It needs no further query, and holds while `sheet_target_version` stays the same."""
+
+    preview: SheetPreview
+    projects: Sequence[ProjectRow]  # The new ones.
+    budgets: Mapping[RowTarget, int]  # The corrections that the planner has accepted.
+    entries: SheetEntries | None  # None if there are new projects, whose ids the entries need.
+    row_counts: Mapping[str, int]
+    rejected: str
+
+
+def sheet_target_version(session: Session, scope: str) -> object:
+    """Return a value that changes with everything against which `prepare_sheet` matches a sheet."""
+    unit, fiscal_year = split_scope(scope)
+    year = find_year(session, unit, fiscal_year)
+    offices = [office_codes_by_name(session, province) for province in provinces_overlapping(unit)]
+    return year and ledger_revision(session, year.id), offices, source_for_year(session, unit, fiscal_year)
+
+
+def prepare_sheet(session: Session, stored: StoredImport, answers: PreviewAnswers, today: dt.date) -> PreparedSheet:
+    """Match and check a sheet without writing. It must have a date, and its doubtful figures must be confirmed."""
     require_ready(stored)
-    preview = build_sheet_preview(uow.session, stored, answers)
-    if refusal := why_not_import_sheet(preview, day_of(uow.now)):
+    preview = build_sheet_preview(session, stored, answers)
+    if refusal := why_not_import_sheet(preview, today):
         raise refusal
     if not (preview.lines and answers.as_of) or preview.is_unseen or preview.is_unconfirmed:
         raise PreviewOutdated(target=True)
-    year = _add_projects(uow, preview)
-    targets = RowTargets(uow.session, year.id)
-    by_activity_uid = {
-        target.activities[0].uid: target for target in targets.by_key.values() if len(target.activities) == 1
-    }
-    matched = preview.matched | {key: by_activity_uid[key] for key in preview.new}
-    statements, reports = _record_rows(uow, year.id, stored, preview, targets=targets, matched=matched)
-    sheet_record = SheetRecord(year.id, sorted({matched[key].project.id for key in preview.new}), statements, reports)
+    budgets = preview.differing_budgets if answers.updates_budget and preview.may_update_budget else {}
+    has_new_projects = preview.year is None or preview.new
+    return PreparedSheet(
+        preview,
+        preview.projects,
+        budgets,
+        None if has_new_projects else _sheet_entries(stored, preview, budgets, preview.targets, preview.matched),
+        {
+            "history": len(preview.history_rows),
+            "unassigned": len(preview.unassigned_rows - preview.history_rows),
+            "replaced": len(preview.replaced_rows),
+        },
+        dump(replace(load_sheet_file(stored), lines=())),
+    )
+
+
+def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: PreviewAnswers) -> SheetRecord:
+    """Prepare and store a sheet in one transaction."""
+    lock_scope(uow, stored.scope)
+    return store_sheet(uow, stored, prepare_sheet(uow.session, stored, answers, day_of(uow.now)))
+
+
+def store_sheet(uow: UnitOfWork, stored: StoredImport, sheet: PreparedSheet) -> SheetRecord:
+    """Store a prepared sheet. The caller has called `lock_scope`, and has made sure that the sheet still holds."""
+    preview = sheet.preview
+    if preview.year and sheet.entries:
+        year_id, project_ids, entries = preview.year.id, [], sheet.entries
+    else:
+        year_id = _add_projects(uow, sheet).id
+        targets = RowTargets(uow.session, year_id)
+        by_activity_uid = {
+            target.activities[0].uid: target for target in targets.by_key.values() if len(target.activities) == 1
+        }
+        matched = preview.matched | {key: by_activity_uid[key] for key in preview.new}
+        project_ids = sorted({matched[key].project.id for key in preview.new})
+        entries = _sheet_entries(stored, preview, sheet.budgets, targets, matched)
+    statements, reports = _record_entries(uow, year_id, entries)
     outcome = {
-        "as_of": answers.as_of.isoformat(),
-        "projects": len(sheet_record.projects),
+        **sheet.row_counts,
+        "as_of": preview.as_of.isoformat(),
+        "projects": len(project_ids),
         "statements": len(statements),
         "reports": len(reports),
-        "history": len(preview.history_rows) if statements else 0,
-        "unassigned": len(preview.unassigned_rows - preview.history_rows),
-        "replaced": len(preview.replaced_rows),
+        "history": sheet.row_counts["history"] if statements else 0,
         "statement_id": statements[-1] if statements else None,
     }
-    mark_applied(stored, outcome=outcome, rejected=dump(replace(load_sheet_file(stored), lines=())), now=uow.now)
-    stored.undo = dump(sheet_record)
-    return sheet_record
+    mark_applied(stored, outcome=outcome, rejected=sheet.rejected, now=uow.now)
+    record = SheetRecord(year_id, project_ids, statements, reports)
+    stored.undo = dump(record)
+    return record
 
 
-def _add_projects(uow: UnitOfWork, preview: SheetPreview) -> BudgetYear:
-    if preview.year and not preview.new:
-        return preview.year
-    existing_rows = [load_project_row(uow.session, project) for project in preview.targets.projects]
-    year = open_year(uow, preview.unit, preview.fiscal_year, [*existing_rows, *preview.projects])
+def _add_projects(uow: UnitOfWork, sheet: PreparedSheet) -> BudgetYear:
+    preview = sheet.preview
+    year = open_year(uow, preview.unit, preview.fiscal_year, sheet.projects, replaces=())
     results: dict[str, tuple[ScreeningOutcome, int] | None] = {}
     for key, line in preview.new.items():
         if line.result:
@@ -195,24 +258,19 @@ def _add_projects(uow: UnitOfWork, preview: SheetPreview) -> BudgetYear:
             results[key] = (ScreeningOutcome(line.result), supported)
         else:
             results[key] = None
-    set_screening(uow, year.id, results, on=preview.as_of)
+    if preview.year or any(results.values()):  # A year that is registered again may have earlier results.
+        set_screening(uow, year.id, results, on=preview.as_of)
     return year
 
 
-def _record_rows(
-    uow: UnitOfWork,
-    year_id: int,
+def _sheet_entries(
     stored: StoredImport,
     preview: SheetPreview,
-    *,
+    budgets: Mapping[RowTarget, int],
     targets: RowTargets,
     matched: Mapping[str, RowTarget],
-) -> tuple[list[int], list[int]]:
-    """Record a sheet, and return the ids of its statements and reports. Each earlier month gets its own statement.
-
-    Nothing is stored if the whole sheet is a repetition. Otherwise its repeated rows are stored too, so that they
-    survive the undo of another import.
-    """
+) -> SheetEntries:
+    """Convert the rows. Each earlier month gets its own statement. `targets` includes the sheet's new projects."""
     as_of = preview.as_of
     blank = NewStatement(StatementKind.SPENDING, as_of, (), file_name=stored.name, file_sha256=stored.sha256 or "")
     earlier = list(preview.earlier_rows(targets, matched))
@@ -223,12 +281,21 @@ def _record_rows(
         for rows in (*months, latest)
         if any(row.line.has_spending for row in rows)
     ]
-    if lines := budget_lines(preview, targets, matched):
+    if lines := _budget_lines(preview, budgets, targets, matched):
         budget = replace(blank, kind=StatementKind.REGISTERED, lines=lines)
         if current := targets.balances.statements.get(budget.kind):
             budget = replace(budget, as_of=max(as_of, current.as_of))
         statements.insert(0, budget)
-    reports = list(_progress_reports([*earlier, *latest], targets))
+    return SheetEntries(statements, list(_progress_reports([*earlier, *latest], targets)))
+
+
+def _record_entries(uow: UnitOfWork, year_id: int, entries: SheetEntries) -> tuple[list[int], list[int]]:
+    """Record a sheet, and return the ids of its statements and reports.
+
+    Nothing is stored if the whole sheet is a repetition. Otherwise its repeated rows are stored too, so that they
+    survive the undo of another import.
+    """
+    statements, reports = entries
     repeats_money = all(find_duplicate_statement(uow.session, year_id, statement) for statement in statements)
     if repeats_money and _repeats_reports(uow.session, year_id, reports):
         return [], []
@@ -275,13 +342,14 @@ def _weighted_progress(line: ProgressLine) -> tuple[Progress, int]:
     return make_progress(line.progress, end, note, line.obstacles), line.allotted or 1
 
 
-def budget_lines(preview: SheetPreview, targets: RowTargets, matched: Mapping[str, RowTarget]) -> list[NewLine]:
+def _budget_lines(
+    preview: SheetPreview, updated: Collection[RowTarget], targets: RowTargets, matched: Mapping[str, RowTarget]
+) -> list[NewLine]:
     """Return the registered budget's lines with the sheet's additions and accepted corrections.
 
     The list is empty if the sheet neither adds nor corrects anything. Accepting a budget is the planner's decision, so
     it takes effect even if the sheet is older than the registered budget.
     """
-    updated = preview.differing_budgets if preview.answers.updates_budget and preview.may_update_budget else {}
     lines = [
         _build_ledger_line(key, line, Portion(amount), matched[key], targets)
         for key, line in preview.lines.items()

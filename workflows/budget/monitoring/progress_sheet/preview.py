@@ -241,11 +241,12 @@ class SheetPreview:
         """
         for day, lines in earlier_periods(self._year_lines).items():
             rows = _keyed_rows(lines)
-            taken = {activity for key in rows if key in matched for activity in matched[key].activities}
+            taken = {activity.id for key in rows if key in matched for activity in matched[key].activities}
             for key, line in rows.items():
                 is_decided = key in self.lines or key in self.unmatched
                 target = matched.get(key) if is_decided else targets.find(key, line)
-                if line.has_figures and (key in self.lines or (target and taken.isdisjoint(target.activities))):
+                is_free = target is not None and taken.isdisjoint(activity.id for activity in target.activities)
+                if line.has_figures and (key in self.lines or is_free):
                     yield SheetRow(key, min(day, self.as_of), line, target)
 
     def day(self, key: str) -> dt.date:

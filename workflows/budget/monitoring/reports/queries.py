@@ -11,9 +11,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session, undefer
 
 from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_positions
+from saanphaen.workflows.budget.ledger.balances.excerpts import load_project_positions
 from saanphaen.workflows.budget.ledger.models import YearActivity, YearProject
 from saanphaen.workflows.budget.ledger.reconciliation import SpendingFigure
-from saanphaen.workflows.budget.ledger.spans import Spans, load_spans
+from saanphaen.workflows.budget.ledger.spans import Spans, load_project_spans, load_spans
 from saanphaen.workflows.budget.ledger.states import ProjectState
 from saanphaen.workflows.budget.monitoring.reports.models import ReportRequest, ReportSchedule
 from saanphaen.workflows.budget.monitoring.reports.status import (
@@ -118,6 +119,17 @@ def all_progress(session: Session, year_id: int, today: dt.date, *, load_briefs:
         )
         for project in projects
     ]
+
+
+def project_progress(session: Session, project: YearProject, today: dt.date) -> ProjectProgress:
+    """Return one row of `all_progress`, without loading the other projects."""
+    spans = load_project_spans(session, project.year_id, [project.id])
+    positions = load_project_positions(session, project, spans)
+    status = reported_statuses(session, [project.year_id], today, spans, project_ids=[project.id]).get(project.id)
+    period_end = current_report_period_end(session, project.year_id)
+    is_asked_later = period_end is not None and project.id in _asked_in_later_years(spans, positions, period_end)
+    position = positions[project.year_id]
+    return _build_project_progress(project, position, status, period_end, is_asked_later=is_asked_later)
 
 
 def _asked_in_later_years(spans: Spans, positions: Mapping[int, YearPosition], period_end: dt.date) -> set[int]:

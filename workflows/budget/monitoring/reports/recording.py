@@ -8,7 +8,7 @@ from __future__ import annotations
 import datetime as dt
 import json
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from sqlalchemy import select, update
@@ -18,9 +18,10 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
 from saanphaen.workflows.budget.ledger.balances.reported_amounts import ReportedAmount, withdrawal_of
 from saanphaen.workflows.budget.ledger.command_support import (
-    audit_columns,
+    append_entries,
     check_amount,
     checked_text,
+    insert_rows,
     lock_year,
     reschedule_checks,
     writable_year,
@@ -37,7 +38,8 @@ from saanphaen.workflows.budget.monitoring.reports.states import Milestone, Repo
 from saanphaen.workflows.budget.monitoring.reports.status import COMPLETE, FIELDS, progress_in_force, reports_in_force
 from saanphaen.workflows.core.calendar.local_time import day_of
 from saanphaen.workflows.core.database.command_context import Context
-from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal, note_withdrawals
+from saanphaen.workflows.core.database.ids import is_valid_id
 
 
 class Spending(NamedTuple):
@@ -75,14 +77,16 @@ def may_report(access: BudgetAccess, year: BudgetYear, project: YearProject) -> 
 def ensure_may_report(uow: UnitOfWork, year: BudgetYear, project_ids: Collection[int]) -> None:
     """Raise `BudgetNotFound` or `NotAuthorized` unless the actor may report on all these projects."""
     access = budget_access_of(uow)
-    projects = {
-        project.id: project
-        for project in uow.session.scalars(select(YearProject).where(YearProject.year_id == year.id))
-    }
+    query = (
+        select(YearProject.id, YearProject.owner)
+        .filter_by(year_id=year.id)
+        .where(YearProject.id.in_([*filter(is_valid_id, project_ids)]))
+    )
+    owners = {project.id: project.owner for project in uow.session.execute(query)}
     for project_id in project_ids:
-        if project_id not in projects:
+        if project_id not in owners:
             raise BudgetNotFound(project_id=project_id)
-        if refusal := access.why_not_report(year.unit, projects[project_id].owner):
+        if refusal := access.why_not_report(year.unit, owners[project_id]):
             raise refusal
 
 
@@ -122,6 +126,7 @@ def append_reports(
     same_days = select(ProgressReport).where(
         reports_in_force([year_id]), ProgressReport.as_of.in_({report.as_of for report in reports})
     )
+    same_days = same_days.where(ProgressReport.project_id.in_({report.project_id for report in reports}))
     same_days = same_days.options(selectinload(ProgressReport.spending)).order_by(ProgressReport.id)
     last_content = {
         (row.project_id, row.as_of): _content(row) if has_progress else ()
@@ -129,23 +134,41 @@ def append_reports(
     }
     added = []
     for report in reports:
-        row = _build_valid_report(uow, year_id, report)
-        row.parts = json.dumps(dict(report.parts), ensure_ascii=False, sort_keys=True) if report.parts else None
+        row = _valid_columns(report)
         deadline = due.get(report.project_id)
-        row.after_due = deadline is not None and report.as_of > day_of(deadline)
-        empty = (
-            report.source == ReportSource.SHEET
-            and not report.spending
-            and all(value in (None, "") for value in _values(row))
-        )
+        row["after_due"] = deadline is not None and report.as_of > day_of(deadline)
+        values = [row[name] for name in FIELDS]
+        is_empty = report.source == ReportSource.SHEET and not report.spending and set(values) <= {None, ""}
+        amounts = {key: (report.paid_on or report.as_of, *spending) for key, spending in report.spending.items()}
+        content = uow.actor.id, report.source, values, row["parts"], amounts
         # Only an import gives `parts`, and it looks for repetition in the sheet as a whole.
-        if report.parts or (not empty and last_content.get((row.project_id, row.as_of)) != _content(row)):
-            last_content[row.project_id, row.as_of] = _content(row)
-            added.append(row)
+        if report.parts or (not is_empty and last_content.get((report.project_id, report.as_of)) != content):
+            last_content[report.project_id, report.as_of] = content
+            added.append((report, row))
     with announcing_late_figures(uow, year_id):
-        uow.session.add_all(added)
+        report_ids = _insert_reports(uow, year_id, added)
     schedule_task_update(uow, year_id)
-    return [row.id for row in added]
+    return report_ids
+
+
+def _insert_reports(uow: Context, year_id: int, reports: Sequence[tuple[NewReport, Mapping[str, object]]]) -> list[int]:
+    """Store reports with their columns and amounts. The year is locked, so its newest reports are then these."""
+    append_entries(uow, ProgressReport, year_id, [columns for _report, columns in reports])
+    newest = select(ProgressReport.id).filter_by(year_id=year_id).order_by(ProgressReport.id.desc())
+    report_ids = sorted(uow.session.scalars(newest.limit(len(reports))))
+    amounts = [
+        {
+            "report_id": report_id,
+            "year_id": year_id,
+            "activity_id": key,
+            "as_of": report.paid_on or report.as_of,
+            **spending._asdict(),
+        }
+        for report_id, (report, _columns) in zip(report_ids, reports, strict=True)
+        for key, spending in report.spending.items()
+    ]
+    insert_rows(uow.session, ReportedSpending, amounts)
+    return report_ids
 
 
 def withdraw_reports(uow: UnitOfWork, year_id: int, report_ids: Collection[int], reason: str = "") -> None:
@@ -158,10 +181,13 @@ def withdraw_reports(uow: UnitOfWork, year_id: int, report_ids: Collection[int],
 def append_withdrawals(uow: Context, year_id: int, report_ids: Collection[int], reason: str) -> None:
     """Withdraw reports of a locked year with their amounts. This checks no permission."""
     with announcing_late_figures(uow, year_id):
-        for report in _reports_in_force(uow, year_id, report_ids):
-            report.spending += [withdrawal_of(amounts) for amounts in report.spending_in_force]
-            uow.session.add(_withdrawal_row(uow, report, ReportSource.WITHDRAWAL))
-            note_withdrawal(uow, "report", report.id, reason)
+        reports = _reports_in_force(uow, year_id, report_ids)
+        for report in reports:
+            if in_force := report.spending_in_force:
+                report.spending += [withdrawal_of(amounts) for amounts in in_force]
+        rows = [_withdrawal(uow, report, ReportSource.WITHDRAWAL) for report in reports]
+        append_entries(uow, ProgressReport, year_id, rows)
+        note_withdrawals(uow, "report", [report.id for report in reports], reason)
     schedule_task_update(uow, year_id)
 
 
@@ -172,7 +198,9 @@ def withdraw_figure(
     lock_year(uow, report.year_id)
     with announcing_late_figures(uow, report.year_id):
         if activity_id is None:
-            uow.session.add(_withdrawal_row(uow, report, ReportSource.PROGRESS_WITHDRAWAL))
+            append_entries(
+                uow, ProgressReport, report.year_id, [_withdrawal(uow, report, ReportSource.PROGRESS_WITHDRAWAL)]
+            )
         report.spending += [
             withdrawal_of(amounts, amount)
             for amounts in report.spending_in_force
@@ -187,9 +215,8 @@ def _reports_in_force(uow: Context, year_id: int, report_ids: Collection[int]) -
     return uow.session.scalars(query.options(selectinload(ProgressReport.spending))).all()
 
 
-def _withdrawal_row(uow: Context, report: ProgressReport, source: ReportSource) -> ProgressReport:
-    columns = audit_columns(uow, report.year_id) | {"as_of": day_of(uow.now), "source": source}
-    return ProgressReport(**columns, project_id=report.project_id, withdraws_id=report.id)
+def _withdrawal(uow: Context, report: ProgressReport, source: ReportSource) -> dict[str, object]:
+    return {"as_of": day_of(uow.now), "source": source, "project_id": report.project_id, "withdraws_id": report.id}
 
 
 def schedule_task_update(uow: Context, year_id: int) -> None:
@@ -200,17 +227,13 @@ def schedule_task_update(uow: Context, year_id: int) -> None:
         reschedule_checks(uow, affected_id)
 
 
-def _values(row: ProgressReport) -> list[object]:
-    return [getattr(row, name) for name in FIELDS]
-
-
 def _content(row: ProgressReport) -> tuple[object, ...]:
     """Return what must be equal for a report to repeat the last one of its project and day.
 
     Only the amounts that still count are compared, so a report whose amounts were withdrawn can be entered again.
     """
     amounts = {figure.activity_id: (figure.as_of, total, paid) for figure, paid, total in row.spending_in_force}
-    return row.recorded_by, row.source, _values(row), row.parts, amounts
+    return row.recorded_by, row.source, [getattr(row, name) for name in FIELDS], row.parts, amounts
 
 
 def _check_spending(uow: Context, year_id: int, reports: Sequence[NewReport]) -> None:
@@ -226,20 +249,14 @@ def _check_spending(uow: Context, year_id: int, reports: Sequence[NewReport]) ->
             check_amount(spending.paid, "paid")
 
 
-def _build_valid_report(uow: Context, year_id: int, report: NewReport) -> ProgressReport:
+def _valid_columns(report: NewReport) -> dict[str, object]:
     if not 0 <= (report.percent or 0) <= COMPLETE:
         raise InvalidEntry(field="percent")
     if report.milestone not in (None, *Milestone):
         raise InvalidEntry(field="milestone")
-    values = {
-        name: checked_text(field_value, name) if isinstance(field_value, str) else field_value
-        for name, field_value in asdict(report).items()
-    }
-    paid_on = values.pop("paid_on") or report.as_of
     if report.paid_on and report.paid_on > report.as_of:
         raise InvalidEntry(field="paid_on")
-    values["spending"] = [
-        ReportedSpending(year_id=year_id, activity_id=activity_id, as_of=paid_on, **spending._asdict())
-        for activity_id, spending in report.spending.items()
-    ]
-    return ProgressReport(**audit_columns(uow, year_id), **values)
+    columns = {name: getattr(report, name) for name in ("project_id", "as_of", "source", *FIELDS)}
+    columns |= {name: checked_text(text, name) for name, text in columns.items() if isinstance(text, str)}
+    parts = json.dumps(dict(report.parts), ensure_ascii=False, sort_keys=True) if report.parts else None
+    return columns | {"parts": parts}

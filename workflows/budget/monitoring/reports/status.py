@@ -122,7 +122,11 @@ def _withdrawn_ids(year_ids: Collection[int], source: ReportSource) -> Select[in
 
 
 def stated_progress(
-    session: Session, year_ids: Collection[int], today: dt.date, spans: Spans
+    session: Session,
+    year_ids: Collection[int],
+    today: dt.date,
+    spans: Spans,
+    project_ids: Collection[int] | None = None,
 ) -> Iterator[Sequence[Any]]:
     """Yield the fiscal year, project id, id, date and `FIELDS` of the reports that count, in their order."""
     sharing = spans.sharing_progress(year_ids)
@@ -142,18 +146,28 @@ def stated_progress(
         ProgressReport.year_id.in_(year_ids) | ProgressReport.project_id.in_([linked.id for linked in sharing]),
         ProgressReport.as_of <= today,
     )
+    if project_ids is not None:
+        query = query.where(ProgressReport.project_id.in_([*project_ids, *(linked.id for linked in sharing)]))
     return with_omitted_activities(session.execute(query.order_by(*REPORT_ORDER)).all())
 
 
 def reported_statuses(
-    session: Session, year_ids: Collection[int], today: dt.date, spans: Spans | None = None
+    session: Session,
+    year_ids: Collection[int],
+    today: dt.date,
+    spans: Spans | None = None,
+    *,
+    project_ids: Collection[int] | None = None,
 ) -> dict[int, ReportedStatus]:
-    """Return the status on a day by project id. A project without a report is absent. Pass `spans` if loaded."""
+    """Return the status on a day by project id. A project without a report is absent. Pass `spans` if loaded.
+
+    With `project_ids`, the result is right only for these projects, and `spans` needs only their links.
+    """
     spans = spans or load_spans(session, year_ids)
     reported_on = {}
     statuses: dict[int, ReportedStatus] = {}
     years = {}
-    reports = stated_progress(session, year_ids, today, spans)
+    reports = stated_progress(session, year_ids, today, spans, project_ids)
     # `texts` holds the last four of `FIELDS`: outputs, obstacles, risks and note.
     for year, project_id, report_id, as_of, milestone, percent, end, *texts in reports:
         span = spans.work.get(project_id)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from typing import NamedTuple
 
 from sqlalchemy import func, select
@@ -40,9 +40,7 @@ def open_signals(
     query = select(Signal).where(Signal.year_id.in_(year_ids), Signal.state.in_(states))
     if with_decisions:
         query = query.options(selectinload(Signal.items), selectinload(Signal.decisions))
-    rows = session.scalars(query)
-    order: list[str] = [*SignalState, *WarningRule]
-    for signal in sorted(rows, key=lambda signal: (order.index(signal.state), order.index(signal.rule))):
+    for signal in _most_urgent_first(session.scalars(query)):
         signals[signal.year_id].append(signal)
     return signals
 
@@ -58,6 +56,19 @@ def project_warnings(signals: Sequence[Signal], today: dt.date) -> dict[int, Sig
             if item.project_id and state in ACTIVE and not signal.is_opportunity:
                 warnings.setdefault(item.project_id, signal)
     return warnings
+
+
+def project_warning(session: Session, year_id: int, project_id: int, today: dt.date) -> Signal | None:
+    """Return the first signal that warns about one project. In a reading, signals then hold only its items."""
+    items = Signal.items.and_(SignalItem.project_id == project_id)
+    query = select(Signal).where(Signal.year_id == year_id, Signal.state.in_(ACTIVE))
+    signals = session.scalars(query.options(selectinload(items), selectinload(Signal.decisions)))
+    return project_warnings(_most_urgent_first(signals), today).get(project_id)
+
+
+def _most_urgent_first(signals: Iterable[Signal]) -> list[Signal]:
+    order: list[str] = [*SignalState, *WarningRule]
+    return sorted(signals, key=lambda signal: (order.index(signal.state), order.index(signal.rule)))
 
 
 def last_signal_checks(session: Session, year_ids: Collection[int]) -> dict[int, SignalCheck]:

@@ -18,12 +18,12 @@ from saanphaen.engine import NotAuthorized, UnitOfWork
 from saanphaen.workflows.budget.ledger import follow_up
 from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_position
 from saanphaen.workflows.budget.ledger.command_support import (
-    activity_name,
     audit_columns,
     check_amount,
     checked_text,
     lock_year,
     log_year_event,
+    log_year_events,
     writable_year,
 )
 from saanphaen.workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, FundsInUse, InvalidEntry
@@ -150,38 +150,37 @@ def settle_year(
         raise BudgetChanged
     decisions = {row.key: decisions.get(row.key, row.suggestion) for row in settlement.rows}
     reasons = {key: checked_text(decision.reason, "reason") for key, decision in decisions.items()}
-    is_recorded = False
+    position = settlement.position
+    returns = []
     explained: set[int | None] = set()  # The rows whose reason is stored.
-    with _changing_year_end(uow, year, settlement.position):
-        for row in settlement.rows:
-            settlement.check(row, decisions[row.key])
-            is_returned = decisions[row.key].returned != row.money.returned
-            if (is_returned or settlement.has_year_ended) and row.is_unknown and not unknown_is_zero:
-                raise SpendingUnknown
-            if is_returned:
-                is_recorded = True
-                explained.add(row.key)
-                returned = decisions[row.key].returned - row.money.returned
-                source_id = decisions[row.key].returned_by if row.whole else row.key
-                move = Move(source_id, None, returned, MovementKind.RETURN)
-                append_moves(uow, year_id, [move], basis=reasons[row.key])
-        position = settlement.position
-        decided = [row for row in settlement.rows if settlement.needs_decision(row)]
-        is_changed = decided or any(row.is_changed_by(decisions[row.key]) for row in settlement.rows)
-        if (
-            settlement.has_year_ended
-            and settlement.rows
-            and (is_changed or position.outdated_lapses or not position.has_year_end)
-        ):
-            is_recorded = True
+    for row in settlement.rows:
+        decision = decisions[row.key]
+        settlement.check(row, decision)
+        returned = decision.returned - row.money.returned
+        if (returned or settlement.has_year_ended) and row.is_unknown and not unknown_is_zero:
+            raise SpendingUnknown
+        if returned:
+            explained.add(row.key)
+            source_id = decision.returned_by if row.whole else row.key
+            returns.append(Move(source_id, None, returned, MovementKind.RETURN, basis=reasons[row.key]))
+    decided = [row for row in settlement.rows if settlement.needs_decision(row)]
+    is_changed = decided or any(row.is_changed_by(decisions[row.key]) for row in settlement.rows)
+    is_due = is_changed or position.outdated_lapses or not position.has_year_end
+    stores_decision = bool(settlement.has_year_ended and settlement.rows and is_due)
+    with _changing_year_end(uow, year, position):
+        append_moves(uow, year_id, returns)
+        if stores_decision:
             explained |= _append_decision(uow, position, _year_end_row(uow, year_id, settlement, decisions), reasons)
             explained -= {row.key for row in decided if not row.is_changed_by(decisions[row.key])}
-        for key in (key for key, reason in reasons.items() if reason and key not in explained):
-            if not settlement.has_year_ended:
-                raise NothingToChange(activity_id=key)
-            is_recorded = True  # The history keeps the reason for an amount that stays as it is.
-            log_year_event(uow, year_id, LedgerAction.CARRY_OVER, f"{_line_name(uow, position, key)} · {reasons[key]}")
-    return is_recorded
+        # The history keeps the reason for an amount that stays as it is.
+        remarks = [key for key, reason in reasons.items() if reason and key not in explained]
+        if remarks and not settlement.has_year_ended:
+            raise NothingToChange(activity_id=remarks[0])
+        if remarks:
+            names = _line_names(uow, year_id, position)
+            events = [(LedgerAction.CARRY_OVER, f"{names[key]} · {reasons[key]}", None) for key in remarks]
+            log_year_events(uow, year_id, events)
+    return bool(returns or stores_decision or remarks)
 
 
 def extend_carry_over(uow: UnitOfWork, year_id: int, until: dt.date, reason: str) -> bool:
@@ -206,8 +205,9 @@ def extend_carry_over(uow: UnitOfWork, year_id: int, until: dt.date, reason: str
 
 def reverse_year_end(uow: UnitOfWork, year_id: int, reason: str) -> None:
     """Withdraw the year-end decision with its exceptions, so that nothing is carried over or lapses."""
-    year, settlement = _lock_settlement(uow, year_id)
-    position = settlement.position
+    follow_up.lock_year_process(uow, year_id)
+    year = writable_year(uow, year_id)
+    position = load_year_position(uow.session, year_id)
     reasons = dict.fromkeys(position.year_end_positions, checked_text(reason, "reason", required=True))
     refusal = why_not_withdraw_year_end(uow.session, budget_access_of(uow), year, position)
     if isinstance(refusal, NothingToWithdraw):  # Repeating a withdrawal changes nothing.
@@ -273,23 +273,30 @@ def _append_decision(
     previous = _carried_and_lapsed(before.year_end_positions)
     if before.year_end is None:
         stored = _carried_and_lapsed(before.year_end_positions | dict(before.activities.items()))
-        for (key, kind), amount in (+stored).items():
-            append_moves(uow, row.year_id, [Move(key, None, -amount, kind)], basis=reasons.get(key, ""))
+        reversals = [
+            Move(key, None, -amount, kind, basis=reasons.get(key, "")) for (key, kind), amount in (+stored).items()
+        ]
+        append_moves(uow, row.year_id, reversals)
         previous.clear()
     uow.session.add(row)
     differences = _carried_and_lapsed(load_year_position(uow.session, row.year_id).year_end_positions)
     differences.subtract(previous)
-    for (key, kind), amount in differences.items():
-        if amount:
-            detail = " · ".join(filter(None, (_line_name(uow, before, key), reasons.get(key))))
-            log_year_event(uow, row.year_id, LedgerAction(kind), detail, amount)
+    names = _line_names(uow, row.year_id, before)
+    events = [
+        (LedgerAction(kind), " · ".join(filter(None, (names[key], reasons.get(key)))), amount)
+        for (key, kind), amount in differences.items()
+        if amount
+    ]
+    log_year_events(uow, row.year_id, events)
     return {key for (key, _kind), amount in differences.items() if amount}
 
 
-def _line_name(uow: UnitOfWork, position: YearPosition, key: int | None) -> str:
-    """Return the name of the activity or the whole project that a line of the list stands for."""
-    whole = position.whole_projects.get(key or 0)
-    return uow.session.get_one(YearProject, whole.project_id).name if whole else activity_name(uow, key)
+def _line_names(uow: UnitOfWork, year_id: int, position: YearPosition) -> dict[int | None, str]:
+    """Return the name of the activity or the whole project that each line of the list stands for."""
+    query = select(YearProject.id, YearProject.name).filter_by(year_id=year_id)
+    projects = {project.id: project.name for project in uow.session.execute(query)}
+    of_projects = {key: projects[whole.project_id] for key, whole in position.whole_projects.items()}
+    return dict([(None, ""), *position.activity_names.items(), *of_projects.items()])
 
 
 def _carried_and_lapsed(positions: Mapping[int | None, BudgetPosition]) -> Counter[tuple[int | None, MovementKind]]:

@@ -11,6 +11,7 @@ import hashlib
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import NamedTuple
 
 from sqlalchemy import select
@@ -119,7 +120,11 @@ class Settlement:
         self._exceptions = recorded.exceptions
         self.first_recorded_on = recorded.first_day
         suggested = year_end_amounts(position, recorded._replace(day=today))
-        regular = year_end_amounts(position, recorded._replace(day=today, exceptions={}))
+        regular = (
+            year_end_amounts(position, recorded._replace(day=today, exceptions={}))
+            if recorded.exceptions
+            else suggested
+        )
         rows = [
             SettlementRow(key, money, suggested[key], regular[key].still_carried, position.whole_projects.get(key or 0))
             for key, money in position.year_end_positions.items()
@@ -138,7 +143,7 @@ class Settlement:
         """Whether recording the list now would let carried money lapse."""
         return self.expired and any(row.money.still_carried for row in self.rows)
 
-    @property
+    @cached_property
     def digest(self) -> str:
         """A hash that changes whenever the list does."""
         return hashlib.sha256(repr((self.has_year_ended, self.rows)).encode()).hexdigest()
