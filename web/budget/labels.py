@@ -85,3 +85,8 @@ def continuation_question(value: int, available: int) -> str:
             rest=format_baht(value - available),
         )
     )
+
+
+def more_errors_message(count: int) -> str:
+    """Return the last line in the error summary of a form that has several pages."""
+    return str(_("Entries on other pages that need another look: %(count)s", count=f"{count:,}"))

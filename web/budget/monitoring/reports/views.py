@@ -22,7 +22,12 @@ from saanphaen.web.budget.layout import YearFrame, load_readable_year, load_writ
 from saanphaen.web.budget.ledger.labels import AMOUNTS
 from saanphaen.web.budget.monitoring.reports import labels
 from saanphaen.web.budget.monitoring.reports.project_section import load_project_section
-from saanphaen.web.budget.monitoring.reports.widget import ReportWidget, build_report_widget, report_widget_for_task
+from saanphaen.web.budget.monitoring.reports.widget import (
+    LIST_ID,
+    ReportWidget,
+    build_report_widget,
+    report_widget_for_task,
+)
 from saanphaen.web.budget.project_sections import add_project_section
 from saanphaen.web.core.composition import Reading, composition, current_access, reading, unit_of_work
 from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
@@ -45,7 +50,7 @@ from saanphaen.web.processes.tasks.waiting_block import WaitingBlock, waiting_bl
 from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
-from saanphaen.workflows.budget.monitoring.reports.form_input import CHANGED
+from saanphaen.workflows.budget.monitoring.reports.form_input import CHANGED, ReportFormReply
 from saanphaen.workflows.budget.monitoring.reports.models import ReportRequest
 from saanphaen.workflows.budget.monitoring.reports.periods import is_monthly, set_monthly
 from saanphaen.workflows.budget.monitoring.reports.queries import (
@@ -53,6 +58,7 @@ from saanphaen.workflows.budget.monitoring.reports.queries import (
     ReportScope,
     all_progress,
     current_report_period_end,
+    project_progress,
     projects_for_request,
 )
 from saanphaen.workflows.budget.monitoring.reports.recording import (
@@ -215,19 +221,11 @@ def record(year_id: int) -> Response | tuple[str, int]:
                 return page, 422
             raise
         state = WidgetState(widget, inputs)
+        if widget.turn_page(state, inputs):
+            return _render_report_form(frame, widget, state, [FormError(LIST_ID, state.notice, filled=True)]), 200
         reply = widget.read(state)
-        if not (reply.reports or reply.problems) and widget.unrecordable_entries(state):
-            refusal = FormError("report-unrecordable", _("None of your entries can be recorded."))
-            return _render_report_form(frame, widget, state, [refusal]), 422
-        # Unlikely amounts and conflicting edits are saved only once the user has confirmed them.
-        unconfirmed = marks_to_confirm([state.doubt] if state.doubt else [], read_confirmed_marks(state.inputs))
-        if reply.problems or unconfirmed or not reply.reports:
-            entries = state.entries or [("report-form", _("Answer for at least one project."))]
-            errors = [
-                FormError(html_id, message, asked=bool(unconfirmed), confirmation_id="sure")
-                for html_id, message in entries
-            ]
-            return _render_report_form(frame, widget, state, errors, unconfirmed), 422
+        if page := _render_objections(frame, widget, state, reply):
+            return page, 422
     try:
         with unit_of_work() as uow:
             require_same_money(uow, year_id, reply.reports, widget.owned[0].ledger)
@@ -255,6 +253,24 @@ def frequency(year_id: int) -> Response:
         is_changed = set_monthly(uow, year_id, monthly=FrequencyAction().every == "month")
     confirm_edit(is_changed, _("The new frequency applies from next month."))
     return redirect(url_for(".index", year_id=year_id), 303)
+
+
+def _render_objections(
+    frame: YearFrame, widget: ReportWidget, state: WidgetState, reply: ReportFormReply
+) -> str | None:
+    """Return the form with its errors or questions, unless the reports can be recorded."""
+    if not (reply.reports or reply.problems) and widget.unrecordable_entries(state):
+        refusal = FormError("report-unrecordable", _("None of your entries can be recorded."))
+        return _render_report_form(frame, widget, state, [refusal])
+    # Unlikely amounts and conflicting edits are saved only once the user has confirmed them.
+    unconfirmed = marks_to_confirm([state.doubt] if state.doubt else [], read_confirmed_marks(state.inputs))
+    if reply.reports and not (reply.problems or unconfirmed):
+        return None
+    entries = state.entries or [("report-form", _("Answer for at least one project."))]
+    errors = [
+        FormError(html_id, message, asked=bool(unconfirmed), confirmation_id="sure") for html_id, message in entries
+    ]
+    return _render_report_form(frame, widget, state, errors, unconfirmed)
 
 
 def _render_report_form(
@@ -317,6 +333,8 @@ def _export_cells(row: ProjectProgress) -> list[Value]:
 def _load_report_form(read: Reading, year_id: int, *, is_submitted: bool = True) -> tuple[YearFrame, ReportWidget]:
     """Return the form. A submitted one is shown even if its projects have since lost their budgets."""
     frame = load_readable_year(read, year_id, require_full_access=False)
+    if not is_submitted and (row := _requested_project(read, frame)):
+        return frame, build_report_widget(read, ReportScope([row], [row]), require_all=False)
     rows = all_progress(read.session, year_id, day_of(read.now), load_briefs=True)
     owned = [row for row in rows if may_report(frame.access, frame.year, row.project)]
     rows = [row for row in owned if accepts_reports(row.project, row.money)]
@@ -327,6 +345,15 @@ def _load_report_form(read: Reading, year_id: int, *, is_submitted: bool = True)
         raise BudgetNotFound(project_id=project_id)
     rows = [row for row in rows if not project_id or row.project.id == project_id]
     return frame, build_report_widget(read, ReportScope(rows, owned), require_all=False)
+
+
+def _requested_project(read: Reading, frame: YearFrame) -> ProjectProgress | None:
+    """Return the one project that the address names, if the user can report on it."""
+    project = read.session.get(YearProject, project_id) if (project_id := int_cursor("project")) else None
+    if project is None or project.year_id != frame.year.id or not may_report(frame.access, frame.year, project):
+        return None
+    row = project_progress(read.session, project, day_of(read.now))
+    return row if accepts_reports(project, row.money) else None
 
 
 add_project_section("reports", load_project_section)

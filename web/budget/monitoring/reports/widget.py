@@ -11,12 +11,15 @@ import datetime as dt
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from typing import Final, NamedTuple
 
 from flask_babel import gettext as _
 
 from saanphaen.engine import Task
+from saanphaen.web.budget.labels import more_errors_message
 from saanphaen.web.budget.monitoring.reports import labels
 from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.pagination import PAGE_SIZE, Page, offset_page
 from saanphaen.web.core.record_forms.versions import digest
 from saanphaen.web.core.task_forms.numbers import with_commas
 from saanphaen.web.core.task_forms.values import MAX_TEXTFIELD, RawInputs
@@ -48,6 +51,17 @@ from saanphaen.workflows.core.numbers import format_plain
 from saanphaen.workflows.core.short_names import short_names
 from saanphaen.workflows.core.typed_values.numbers import BAHT, parse_baht, parse_number, parse_percent
 
+LIST_ID: Final = "report-list"
+_PAGE_BUTTON: Final = "report_page"
+
+
+class ReportPage(NamedTuple):
+    """The projects that a long form shows at once, and the inputs of the others that the user has filled in."""
+
+    number: Page
+    form: ReportWidget  # Only this page's projects.
+    kept_inputs: Mapping[str, str]
+
 
 @dataclass(frozen=True, slots=True)
 class UnrecordableEntry:
@@ -74,6 +88,7 @@ class ReportWidget:
     makes_optional: Collection[str] = ()
     photos: Mapping[int, Sequence[Photo]] = field(default_factory=dict)  # Today's uploads, by project id.
     owned: Sequence[ProjectProgress] = ()  # All of the office's projects, including those that `rows` omits.
+    requested_page: str = ""  # Set by `turn_page`.
 
     def name(self, project_id: int | str, field_name: str) -> str:
         """Return the name of an input. All inputs of task forms begin with "v:"."""
@@ -89,6 +104,65 @@ class ReportWidget:
         for row in answered.rows:
             self._update_saved_inputs(state, row)
         return answered
+
+    def page(self, state: WidgetState) -> ReportPage:
+        """Return the page that the user has asked for, or else the first one with an error or a question."""
+        answered = self.for_editing(state)
+        rows = answered.listed_rows(state)
+        noted_ids = {name.split(":")[2] for name in state.notes}
+        first_noted = next((index for index, row in enumerate(rows) if str(row.project.id) in noted_ids), 0)
+        number = self.requested_page or str(first_noted // PAGE_SIZE + 1)
+        page = offset_page(_PAGE_BUTTON, len(rows), values={_PAGE_BUTTON: number})
+        shown = page.slice(rows)
+        others = (*rows[: page.offset], *rows[page.offset + page.size :])
+        kept = {name: text for row in others for name, text in self._edited_inputs(state, row).items()}
+        return ReportPage(page, replace(answered, rows=shown) if others else answered, kept)
+
+    def listed_rows(self, state: WidgetState) -> list[ProjectProgress]:
+        """Return the projects that have inputs. A closed one has them only if it is answered."""
+        return [row for row in self.rows if not row.closed or state.text(self.name(row.project.id, "answer"))]
+
+    def turn_page(self, state: WidgetState, form_data: RawInputs) -> bool:
+        """Return whether the user has only asked for another page, and then select it."""
+        self.requested_page = "".join(form_data.get(_PAGE_BUTTON, ()))
+        if self.requested_page:
+            state.notice = _("Your answers on the other pages are kept. Nothing has been sent yet.")
+            state.entries = [(LIST_ID, state.notice)]
+            self._keep_only_sent_inputs(state)
+        return bool(self.requested_page)
+
+    def _keep_only_sent_inputs(self, state: WidgetState) -> None:
+        """Make the inputs those that the new page will send, because a shared draft takes any difference as an edit."""
+        page = self.page(state)
+        shown = {str(row.project.id) for row in page.form.rows}
+        others = {str(row.project.id) for row in self.listed_rows(state)} - shown
+        prefix = f"v:{self.key}:"
+        for name in state.inputs.keys() - page.kept_inputs.keys():
+            if name.removeprefix(prefix).partition(":")[0] in others:
+                del state.inputs[name]
+        new_rows = [row for row in page.form.rows if not self.has_inputs(state, row.project.id)]
+        state.inputs |= replace(self, rows=new_rows).defaults()
+
+    def has_inputs(self, state: WidgetState, project_id: int) -> bool:
+        """Return whether a project's fields were sent. A task's form drops those that are empty."""
+        return any(self.name(project_id, field_name) in state.inputs for field_name in ("seen", "milestone"))
+
+    def _edited_inputs(self, state: WidgetState, row: ProjectProgress) -> dict[str, str]:
+        """Return all inputs of a project, unless they are as the form had filled them in."""
+        key = row.project.id
+        if not (self.has_inputs(state, key) or state.text(self.name(key, "answer"))):
+            return {}
+        names = [name for name in (*form_input.INPUTS, *_amount_inputs(row)) if self.name(key, name) in state.inputs]
+        seen = state.text(self.name(key, "seen")).split()
+        prefilled_names = {fingerprint.partition("=")[0] for fingerprint in seen}
+        texts = {name: state.text(self.name(key, name)) for name in (*names, *prefilled_names)}
+        is_edited = any(
+            _input_fingerprint(name, text) not in seen if name in prefilled_names else text
+            for name, text in texts.items()
+        )
+        if not is_edited:
+            return {}
+        return {self.name(key, name): state.text(self.name(key, name)) for name in (*names, "seen")}
 
     def unrecordable_entries(self, state: WidgetState) -> list[UnrecordableEntry]:
         """Return what was typed for projects and activities on which the office can no longer report."""
@@ -140,12 +214,13 @@ class ReportWidget:
         }
 
     def defaults(self) -> dict[str, list[str]]:
-        """Return the inputs prefilled with the latest known values.
+        """Return the inputs of the first page, prefilled with the latest known values.
 
         The answer, the earlier outputs and an expected end that has passed are left empty.
         """
+        open_rows = [row for row in self.rows if not row.closed]
         values_by_project = {}
-        for row in self.rows:
+        for row in open_rows[:PAGE_SIZE] if len(open_rows) > PAGE_SIZE else self.rows:
             prefilled = self._prefilled_inputs(row)
             values_by_project[str(row.project.id)] = prefilled | {
                 "seen": " ".join(_input_fingerprint(field_name, value) for field_name, value in prefilled.items())
@@ -156,7 +231,7 @@ class ReportWidget:
         """Validate the inputs of a task. A client without these inputs can still answer a warning in text."""
         has_inputs = any(name.startswith(f"v:{self.key}:") for name in form_data)
         has_text = any("".join(form_data.get(f"v:{key}", ())).strip() for key in self.makes_optional)
-        if has_inputs or not has_text:
+        if not self.turn_page(state, form_data) and (has_inputs or not has_text):
             self.read(state)
 
     def read(self, state: WidgetState) -> form_input.ReportFormReply:
@@ -207,12 +282,23 @@ class ReportWidget:
                     f"{names[row.project.name]}: {message}" if len(rows) > 1 else message,
                 )
             )
-        state.entries = entries
+        state.entries = self._entries_of_page(state, entries, are_errors=bool(reply.problems))
         if reply.problems:
             state.error = entries[0][1]
         elif reply.questions:
             state.question = " ".join(message for _html_id, message in entries)
         return reply
+
+    def _entries_of_page(
+        self, state: WidgetState, entries: Sequence[tuple[str, str]], *, are_errors: bool
+    ) -> list[tuple[str, str]]:
+        """Only count the errors on other pages. Their questions stay, because one answer confirms them all."""
+        shown = tuple(f"report-{row.project.id}-" for row in self.page(state).form.rows)
+        here = [entry for entry in entries if entry[0].startswith(shown)]
+        elsewhere = [(LIST_ID, message) for html_id, message in entries if not html_id.startswith(shown)]
+        if are_errors and here and elsewhere:
+            elsewhere = [(LIST_ID, more_errors_message(len(elsewhere)))]
+        return [*here, *elsewhere]
 
     def lines(self, state: WidgetState) -> Iterator[tuple[str, str]]:
         """Return each answered project with its answers."""

@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from flask import Blueprint, redirect, render_template, request, url_for
+from flask import Blueprint, redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -20,113 +20,38 @@ from sqlalchemy import select
 from saanphaen.engine import Task, UnitOfWork
 from saanphaen.web.budget.layout import YearFrame, load_readable_year, load_writable_year
 from saanphaen.web.budget.monitoring.year_end.forms import ExtensionForm, LeftoverForm
+from saanphaen.web.budget.monitoring.year_end.list_form import YearEndForm
 from saanphaen.web.budget.project_sections import ProjectLink, ProjectSection, add_project_section
 from saanphaen.web.core.composition import Reading, current_access, reading, transact
 from saanphaen.web.core.error_pages.refusals import redirect_if_refused
-from saanphaen.web.core.error_pages.user_messages import user_message
 from saanphaen.web.core.forms.confirmations import confirm_edit, confirm_outcome
 from saanphaen.web.core.http.request_limits import takes_long_form
-from saanphaen.web.core.inputs import Action, Button, Code
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.record_forms import Form
-from saanphaen.web.core.task_forms import FormError
 from saanphaen.web.core.task_panels.registry import Panels
 from saanphaen.web.core.task_panels.slots import Contribution
-from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
 from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
 from saanphaen.workflows.budget.ledger.balances.letters import inferred_minus_lines
 from saanphaen.workflows.budget.ledger.breakdown import budget_breakdown
-from saanphaen.workflows.budget.ledger.command_support import checked_text
 from saanphaen.workflows.budget.ledger.follow_up import RECORD_YEAR_END, REVIEW_AMOUNTS, REVIEW_YEAR_END, requested_step
 from saanphaen.workflows.budget.ledger.models import YearActivity, YearProject
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, readable_project
-from saanphaen.workflows.budget.monitoring.project_rows import project_rows
+from saanphaen.workflows.budget.monitoring.project_status import determine_project_status
 from saanphaen.workflows.budget.monitoring.reports.queries import count_offices_owing_figures
+from saanphaen.workflows.budget.monitoring.reports.status import reported_statuses
 from saanphaen.workflows.budget.monitoring.year_end import commands
-from saanphaen.workflows.budget.monitoring.year_end.errors import ProjectHasNoLeftover, ReturningActivityUnknown
+from saanphaen.workflows.budget.monitoring.year_end.errors import ProjectHasNoLeftover
 from saanphaen.workflows.budget.monitoring.year_end.leftover import is_releasable, recoverable_leftover
 from saanphaen.workflows.budget.monitoring.year_end.review import excess_compensations
-from saanphaen.workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision, SettlementRow
+from saanphaen.workflows.budget.monitoring.year_end.settlement import Settlement
 from saanphaen.workflows.budget.project_changes.compensation import compensation_options
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import DomainError
-from saanphaen.workflows.core.money import format_baht
-from saanphaen.workflows.core.typed_values.numbers import parse_baht
-from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 blueprint = Blueprint("year_end", __name__, url_prefix="/budget/<int:year_id>")
 set_access_heading(blueprint, "budget")
-
-
-class YearEndForm(Action):
-    """The year-end list, with the amounts to carry over and to return for each activity.
-
-    Inputs are named after the activity's id, as in `carry-7`, `returned-7` and `reason-7`. The id 0 is used for the
-    money outside activities. A project's line has its first activity's id, and the further input `returner-7`.
-    """
-
-    seen = Code()
-    unknown_is_zero = Button()
-
-    def __init__(self, settlement: Settlement) -> None:
-        self.settlement = settlement
-        self.values: dict[str, str] = {}
-        self.problems: dict[str, str] = {}
-        self.decisions: dict[int | None, SettlementDecision] = {}
-        is_current = self.seen == settlement.digest
-        for row in settlement.rows:
-            key = row.key or 0
-            suggestion = row.suggestion
-            defaults = {
-                f"carry-{key}": format_baht(suggestion.carry),
-                f"returned-{key}": format_baht(suggestion.returned),
-                f"reason-{key}": "",
-                f"returner-{key}": "",
-            }
-            self.values |= defaults
-            # In an outdated list, only the rows with a reason keep the user's input.
-            if is_current or request.form.get(f"reason-{key}"):
-                self.values |= {name: request.form.get(name, value) for name, value in defaults.items()}
-                self._read_row(row)
-        if request.method == "POST" and not is_current:
-            self.problems["year-end"] = _("The figures have changed. Check the updated list and record it again.")
-
-    @property
-    def errors(self) -> list[FormError]:
-        """All problems, for the summary."""
-        return [FormError(name, message) for name, message in self.problems.items()]
-
-    def show(self, error: DomainError, name: str = "year-end") -> None:
-        """Attach an error to the row of the activity that it names, or else to the input `name`."""
-        if "activity_id" in error.facts:
-            field = "returner" if isinstance(error, ReturningActivityUnknown) else "reason"
-            name = f"{field}-{error.facts['activity_id'] or 0}"
-        self.problems[name] = user_message(error)
-
-    def _read_row(self, row: SettlementRow) -> None:
-        key = row.key or 0
-        carry = self._amount(f"carry-{key}")
-        returned = self._amount(f"returned-{key}")
-        if carry is None or returned is None:
-            return
-        activity_ids = {str(activity_id): activity_id for activity_id in (row.whole.activity_ids if row.whole else ())}
-        try:
-            reason = checked_text(self.values[f"reason-{key}"], "reason")
-            decision = SettlementDecision(carry, returned, reason, activity_ids.get(self.values[f"returner-{key}"]))
-            self.settlement.check(row, decision)
-            self.decisions[row.key] = decision
-        except DomainError as error:
-            self.show(error, f"reason-{key}")
-
-    def _amount(self, name: str) -> int | None:
-        amount_text = self.values[name].strip()
-        amount = 0 if is_blank_cell(amount_text) else parse_baht(amount_text)
-        if amount is None:
-            self.problems[name] = str(INVALID_AMOUNT)
-            return None
-        return amount
 
 
 @blueprint.get("/year-end")
@@ -148,6 +73,8 @@ def settle(year_id: int) -> ResponseReturnValue:
     with reading() as read:
         frame = load_writable_year(read, year_id)
         form = YearEndForm(Settlement(read.session, frame.year, day_of(read.now)))
+        if form.turns_page:
+            return _render_year_end(read, frame, form)
     if not form.problems:
         try:
             is_recorded = transact(
@@ -234,7 +161,9 @@ def _render_year_end(read: Reading, frame: YearFrame, form: YearEndForm) -> str:
     names = select(YearActivity.id, YearActivity.name, YearActivity.project_id, YearProject.name.label("project"))
     names = names.join(YearProject).where(YearActivity.year_id == year.id)
     activities = {row.id: row for row in read.session.execute(names)}
-    projects = project_rows(read.session, frame.access.projects(year), position, frame.progress(read))
+    projects = read.session.scalars(select(YearProject).where(frame.access.projects(year))).all()
+    shown_ids = {activities[row.key].project_id for row in form.rows if row.key}
+    progress = reported_statuses(read.session, [year.id], day_of(read.now), project_ids=shown_ids)
     return render_template(
         "monitoring/year_end/show.html",
         frame=frame,
@@ -245,8 +174,12 @@ def _render_year_end(read: Reading, frame: YearFrame, form: YearEndForm) -> str:
         withdrawal_refusal=commands.why_not_withdraw_year_end(read.session, frame.access, year, position),
         names=activities,
         repeated_names={name for name, count in Counter(row.name for row in activities.values()).items() if count > 1},
-        statuses={row.project.id: row.status for row in projects},
-        open_reports=count_offices_owing_figures(read.session, year.id, position, [row.project for row in projects]),
+        statuses={
+            project.id: determine_project_status(project, position, progress.get(project.id))
+            for project in projects
+            if project.id in shown_ids
+        },
+        open_reports=count_offices_owing_figures(read.session, year.id, position, projects),
         money=budget_breakdown(position),
         excess_compensations=excess_compensations(read.session, year, position),
         compensation=compensation_options(read.session, year, frame.access, day_of(read.now)),
