@@ -33,7 +33,9 @@ def _converter() -> Converter:
     converter = Converter(unstruct_collection_overrides={set: sorted, frozenset: sorted})
     for exact_type in (dt.date, dt.time, Decimal):
         converter.register_structure_hook(exact_type, lambda value, _type: value)  # the engine's codec has restored it
-    converter.register_structure_hook_func(  # cattrs does not resolve the postponed annotations of named tuples
+    # cattrs does not resolve the postponed annotations of named tuples. From Python 3.14, dumping one would fail too.
+    converter.register_unstructure_hook_func(is_namedtuple, lambda values: tuple(map(converter.unstructure, values)))
+    converter.register_structure_hook_func(
         is_namedtuple, lambda values, cls: cls(*map(converter.structure, values, get_type_hints(cls).values()))
     )
     return converter
