@@ -11,7 +11,7 @@ export OBJC_DISABLE_INITIALIZE_FORK_SAFETY := YES
 VENV := .venv
 BIN := $(VENV)/bin
 # Prefer the system's Python. Installations use it, and it is faster than an unoptimised build.
-PYTHON ?= $(shell command -v /usr/bin/python3.11 || command -v python3.11 || command -v python3.13 || command -v python3.12 || command -v python3)
+PYTHON ?= $(shell command -v /usr/bin/python3.11 || command -v python3.11 || command -v python3.13 || command -v python3.12 || command -v python3.14 || command -v python3)
 
 .PHONY: help
 help: ## list the targets
@@ -139,7 +139,7 @@ test-newest: test-setup ## run the core tests with the newest dependencies that 
 	$(subst $(BIN),build/newest/bin,$(PYTEST)) --suite core
 
 .PHONY: test-platforms
-test-platforms: test-setup ## try other browsers, a minimal Debian 13, the image and a recovery; needs root (PART=test_image.py selects)
+test-platforms: test-setup ## try other browsers and Pythons, a minimal Debian 13, the image and a recovery; needs root (PART=test_image.py selects)
 	@$(BIN)/python tests/support/system_packages.py firefox-esr webkit2gtk-driver xvfb xauth debootstrap buildah restic pgbackrest
 	$(BIN)/python -m pytest tests/platforms/$(PART)
 

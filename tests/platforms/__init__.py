@@ -2,7 +2,7 @@
 
 The browser tests leave screenshots in `build/platforms/`. The drills run the manual's commands as they are printed,
 with a PostgreSQL cluster of their own. In a minimal Debian 13, an ordinary user clones the last commit and runs `make
-run` and `make test`.
+run` and `make test`. Python 3.12 and 3.14 are taken from the `PATH`, or else from conda-forge with `micromamba`.
 
 - `PART=test_image.py` selects one file.
 - `STORAGE_DRIVER=vfs` works where the kernel allows no overlay mounts.

@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Final
 
 LOCK: Final = Path(__file__).resolve().parents[2] / "constraints.txt"
-NEWEST_TESTED: Final = (3, 13)
+NEWEST_TESTED: Final = (3, 14)
 # The distribution's pip may not run on a Python that was added later, so the remedy names this Python's own package.
 _VENV_PACKAGE: Final = f"python{sys.version_info.major}.{sys.version_info.minor}-venv"
 _REMEDY: Final = f"Check the internet connection, or ask an administrator to run: apt-get install {_VENV_PACKAGE}"
@@ -72,7 +72,7 @@ def main(folder: Path) -> str | None:
     """Create the environment, and return what went wrong, if anything."""
     if sys.version_info[:2] > NEWEST_TESTED:
         sys.stderr.write(
-            f"Saanphaen is tested with Python 3.11 to 3.13, and this is {sys.version.split()[0]}. Set-up continues. If "
+            f"Saanphaen is tested with Python 3.11 to 3.14, and this is {sys.version.split()[0]}. Set-up continues. If "
             "it fails, run `make clean` and name another Python, as in `make run PYTHON=python3.13`.\n"
         )
     if importlib.util.find_spec("ensurepip") is None and shutil.which("apt-get") is None:
