@@ -1,10 +1,12 @@
 # The image starts the shared demo by default. compose.yaml runs a real installation from it.
-ARG BASE=debian:trixie-slim
+ARG BASE=docker.io/library/debian:trixie-slim
 
 FROM ${BASE} AS system
 # The client programs verify backups, and must have the version of the database in compose.yaml.
+# Operators edit the settings file with nano.
 RUN apt-get update \
- && apt-get install --yes --no-install-recommends python3 ca-certificates postgresql-client-17 \
+ && apt-get upgrade --yes \
+ && apt-get install --yes --no-install-recommends python3 ca-certificates postgresql-client-17 nano \
  && rm -rf /var/lib/apt/lists/*
 
 FROM system AS build
@@ -20,6 +22,7 @@ RUN SAANPHAEN_DATA_DIR="$(mktemp -d)" saanphaen demo --prepare && chmod -R a+rX 
 
 FROM system
 COPY --from=build /opt/saanphaen /opt/saanphaen
+COPY --chmod=644 containers/owner.sql /opt/saanphaen/owner.sql
 RUN ln -s /opt/saanphaen/bin/saanphaen /usr/local/bin/saanphaen \
  && useradd --uid 10001 --user-group --home-dir /var/lib/saanphaen saanphaen \
  && install --directory --owner saanphaen --group saanphaen /var/lib/saanphaen /var/backups/saanphaen /run/saanphaen

@@ -26,12 +26,12 @@ class Containers:
         self.folder = folder
         self._command = [program("buildah"), "--root", str(folder / "storage"), "--runroot", str(folder / "run")]
         self._command += ["--storage-driver", os.environ.get("STORAGE_DRIVER", "overlay")]
-        self._environment = {"PATH": os.environ["PATH"], "BUILDAH_ISOLATION": "chroot", "TMPDIR": str(folder)}
+        self.environment = {"PATH": os.environ["PATH"], "BUILDAH_ISOLATION": "chroot", "TMPDIR": str(folder)}
 
     def buildah(self, *arguments: str | Path) -> str:
         """Run buildah, and return its output."""
         done = subprocess.run(
-            [*self._command, *arguments], env=self._environment, capture_output=True, text=True, check=False
+            [*self._command, *arguments], env=self.environment, capture_output=True, text=True, check=False
         )
         assert done.returncode == 0, f"{done.stdout[-6000:]}\n{done.stderr[-6000:]}"
         return done.stdout.strip()
@@ -55,26 +55,36 @@ class Containers:
         """Run a command in a container, and return its output."""
         return self.buildah("run", *options, container, "--", *command)
 
+    def command(self, container: str, command: Sequence[str], *options: str) -> list[str]:
+        """Return the command line that runs a command in a container. It needs `environment`."""
+        return [*self._command, "run", *options, container, "--", *command]
+
+    def start(self, container: str, command: Sequence[str], *options: str, **streams) -> subprocess.Popen:
+        """Start a command in a container."""
+        return subprocess.Popen(self.command(container, command, *options), env=self.environment, **streams)
+
     @contextmanager
     def running(self, container: str, command: Sequence[str], *options: str) -> Iterator[Path]:
         """Run a command in the background until the block ends, and yield the file with its output."""
         log = self.folder / f"{len(list(self.folder.glob('*.log')))}.log"
         with log.open("wb") as output:
-            process = subprocess.Popen(
-                [*self._command, "run", *options, container, "--", *command],
-                env=self._environment,
-                stdin=subprocess.DEVNULL,
-                stdout=output,
-                stderr=output,
-            )
+            process = self.start(container, command, *options, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
         try:
             yield log
         finally:
-            started = psutil.Process(process.pid).children(recursive=True)
-            for child in started:
-                with suppress(psutil.NoSuchProcess):
-                    if "buildah" not in child.name() and child.name() != "exe":
-                        child.send_signal(signal.SIGTERM)
-            for child in psutil.wait_procs(started, timeout=30)[1]:
-                child.kill()
+            stop_command(process.pid)
             process.wait()
+
+
+def stop_command(pid: int) -> None:
+    """Stop the programs that a `buildah run` started, unless they have ended."""
+    try:
+        started = psutil.Process(pid).children(recursive=True)
+    except psutil.NoSuchProcess:
+        return
+    for child in started:
+        with suppress(psutil.NoSuchProcess):
+            if "buildah" not in child.name() and child.name() != "exe":
+                child.send_signal(signal.SIGTERM)
+    for child in psutil.wait_procs(started, timeout=30)[1]:
+        child.kill()
