@@ -9,7 +9,6 @@ import datetime as dt
 import json
 import re
 import shutil
-import subprocess
 from collections.abc import Callable, Iterator
 from email.message import EmailMessage
 from pathlib import Path
@@ -183,11 +182,13 @@ def _lose_the_machine_and_begin_anew(site: Installation, backup: Path) -> Path:
     site.folder.rename(site.folder.with_name("lost"))
     site.folder.mkdir()
 
-    here = copy.replace("/etc/saanphaen", str(site.folder)).replace("/media", str(media))
-    subprocess.run(["/bin/sh", "-c", here], check=True)
+    assert copy.startswith("cp -r /srv/copy/etc/saanphaen /etc/")  # The recovery drill runs this line on real paths.
+    shutil.copytree(media / "saanphaen", site.folder, dirs_exist_ok=True)
     is_server = database.startswith("postgresql")  # which stands elsewhere, and is not lost
     restore, upgrade = restore.split(" && ")
-    site.run(restore.replace("/media/last.backup", str(there)), *(["--force"] if is_server else []))
+    site.run(
+        restore.replace("/srv/copy/var/backups/saanphaen/*.backup", str(there)), *(["--force"] if is_server else [])
+    )
     site.run(upgrade)
     told = site.run(begin, "--units", str(site.units))
     assert "นายสมมติ ใจดี" in told

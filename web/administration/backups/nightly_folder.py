@@ -20,6 +20,9 @@ from saanphaen.engine import SystemClock
 from saanphaen.web.administration.backups.errors import BackupRefused, NoBackup
 from saanphaen.web.administration.backups.manifest import Manifest
 
+NIGHT_MISSED: Final = dt.timedelta(hours=30)
+"""A nightly backup or off-site copy that is older than this has missed a night."""
+
 _BACKUP_PATTERN: Final = "saanphaen-*.backup"
 _ABANDONED_AFTER: Final = dt.timedelta(days=2)
 _MAX_CLOCK_SKEW: Final = dt.timedelta(minutes=5)
@@ -106,6 +109,22 @@ def last_sound_backup_at(folder: Path | None) -> dt.datetime | None:
         return next((backup.created_at for backup in list_backups(folder) if backup.is_sound), None)
     except OSError:
         return None
+
+
+def last_nights_backup(folder: Path, *, installation: str) -> Path:
+    """Return an installation's latest good backup, provided that no night has been missed since.
+
+    Raises:
+        BackupRefused: The folder is missing, or has no such backup.
+    """
+    ensure_backup_folder(folder)
+    latest = next((backup for backup in list_backups(folder, installation=installation) if backup.is_sound), None)
+    if latest is None or SystemClock().now() - latest.created_at > NIGHT_MISSED:
+        raise BackupRefused(
+            f"Expected a good backup of the last {NIGHT_MISSED // dt.timedelta(hours=1)} hours in {folder}, but there"
+            " is none. Check that its disk is mounted, and run `saanphaen backup`."
+        )
+    return latest.path
 
 
 def files_of_kept_backups(folder: Path) -> Iterator[str]:

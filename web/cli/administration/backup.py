@@ -26,16 +26,17 @@ if TYPE_CHECKING:
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path), required=False)
 @click.option("--json", "as_json", is_flag=True, help="Print the backup's manifest as JSON.")
 @click.option("--files-only", is_flag=True, help="Only copy new uploads to the file store, and delete nothing.")
+@click.option("--latest", is_flag=True, help="Only verify last night's backup, and print its path.")
 @click.pass_context
-def command(ctx: click.Context, *, file: Path | None, as_json: bool, files_only: bool) -> None:
+def command(ctx: click.Context, *, file: Path | None, as_json: bool, files_only: bool, latest: bool) -> None:
     """Back up the database and uploaded files to FILE while the services keep running.
 
     The command verifies the audit log in the copy and reads FILE back to check it. If the audit log is broken, an
     upload is missing or altered, or pg_dump is newer than the server, it still writes FILE, reports the problem and
     exits with status 1. A loss that `saanphaen accept-loss` has recorded is no problem.
 
-    The backup does not contain the secret key or the audit signing key; store those separately.
-    The office key is left out too. If you lose it, replace it with `saanphaen documents key`.
+    The backup contains no settings or keys. The manual's off-site copy adds them. It uses --latest, which exits with
+    status 1 unless the backup folder has a good, undamaged backup of the last 30 hours.
 
     Without FILE, it creates a nightly backup in SAANPHAEN_BACKUP_DIR and keeps the newest SAANPHAEN_BACKUPS_KEPT good
     backups there. When root starts a nightly backup, it runs as the service account. It deletes nothing and exits
@@ -51,8 +52,9 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool, files_only:
     from saanphaen.web.cli.context import read_settings, report_database, switch_to_service_account
     from saanphaen.web.core.config.databases import url_without_pooler
 
-    if files_only and (file is not None or as_json):
-        raise click.UsageError("Expected --files-only without FILE and --json, because it writes no backup.")
+    if files_only + latest + (file is not None or as_json) > 1:
+        option = "--latest" if latest else "--files-only"
+        raise click.UsageError(f"Expected {option} without FILE and other options, because it writes no backup.")
     settings = read_settings()
     folder = None
     if file is None:
@@ -60,6 +62,9 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool, files_only:
         if folder is None:
             raise click.UsageError("Expected a FILE, or the folder of the nightly backups in SAANPHAEN_BACKUP_DIR.")
         switch_to_service_account(settings)
+        if latest:
+            print_line(str(_verify_latest(folder, settings)))
+            return
         if files_only:
             ctx.exit(0 if _update_file_store(folder, settings) else 1)
         file = new_backup_path(folder, SystemClock().now())
@@ -85,6 +90,25 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool, files_only:
     if folder is not None:
         prune_backups(file, backup, settings)
     ctx.exit(1 if problems or not backup.manifest.is_sound else 0)
+
+
+def _verify_latest(folder: Path, settings: Settings) -> Path:
+    """Return last night's backup, after reading it and finding its files in the file store."""
+    from saanphaen.web.administration.backups.archive import open_archive
+    from saanphaen.web.administration.backups.data_folder import DataFolder
+    from saanphaen.web.administration.backups.errors import BackupRefused
+    from saanphaen.web.administration.backups.file_store import FileStore
+    from saanphaen.web.administration.backups.nightly_folder import last_nights_backup
+
+    path = last_nights_backup(folder, installation=DataFolder(settings.data_dir).owner())
+    store = FileStore(folder).files
+    with open_archive(path) as backup, stage_progress() as report_progress:
+        backup.check(report_progress)
+        if not all(store.path_of(name).is_file() for name in backup.stored_hashes()):
+            raise BackupRefused(
+                f"Expected the uploaded files of {path} in {store.root}, but some are missing. Run `saanphaen backup`."
+            )
+    return path
 
 
 def _update_file_store(folder: Path, settings: Settings) -> bool:

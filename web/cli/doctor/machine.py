@@ -18,7 +18,7 @@ from flask_babel import lazy_gettext as _l
 
 from saanphaen.engine import InvalidArgument, SigningKey, SystemClock
 from saanphaen.web.administration.backups.data_folder import DataFolder
-from saanphaen.web.administration.backups.nightly_folder import StoredBackup, list_backups
+from saanphaen.web.administration.backups.nightly_folder import NIGHT_MISSED, StoredBackup, list_backups
 from saanphaen.web.cli.doctor.findings import DoctorFinding, Status, failing, good, warning
 from saanphaen.web.cli.doctor.permissions import check_access
 from saanphaen.web.core.config.databases import sqlite_file
@@ -34,8 +34,7 @@ _MEGABYTE: Final = 1_000_000
 _LOW_DISK_SHARE: Final = 0.10
 _LOW_DISK_BYTES: Final = 2_000 * _MEGABYTE
 _FULL_DISK_BYTES: Final = 200 * _MEGABYTE
-OFFSITE_MARKER: Final = "copied-elsewhere"  # a file in the backup folder that each off-site copy touches
-_NIGHT_MISSED: Final = dt.timedelta(hours=30)
+OFFSITE_MARKER: Final = "copied-elsewhere"  # a file in the backup folder that each good off-site copy touches
 _WEEK_MISSED: Final = dt.timedelta(days=7)
 
 
@@ -107,7 +106,7 @@ def backups(settings: Settings) -> DoctorFinding:
     finding = check_access("backups", folder, must_own=True) or _last_backup(folder, DataFolder(settings.data_dir))
     if finding.status is not Status.GOOD:
         return finding
-    return _check_offsite_copy(settings, folder) or finding
+    return _check_offsite_copy(folder) or finding
 
 
 def _last_backup(folder: Path, data_folder: DataFolder) -> DoctorFinding:
@@ -127,7 +126,7 @@ def _last_backup(folder: Path, data_folder: DataFolder) -> DoctorFinding:
         )
         has_fallback = good_backups and SystemClock().now() - good_backups[0].created_at <= _WEEK_MISSED
         return (warning if has_fallback else failing)("backups", message, good=len(good_backups))
-    has_recent = bool(good_backups) and SystemClock().now() - good_backups[0].created_at <= _NIGHT_MISSED
+    has_recent = bool(good_backups) and SystemClock().now() - good_backups[0].created_at <= NIGHT_MISSED
     if not has_recent and (cause := _why_no_recent_backup_is_good(stored, folder)) is not None:
         return failing("backups", cause, good=len(good_backups))
     if not good_backups:
@@ -135,7 +134,7 @@ def _last_backup(folder: Path, data_folder: DataFolder) -> DoctorFinding:
         return failing("backups", message, good=0)
     age = SystemClock().now() - good_backups[0].created_at
     facts = {"good": len(good_backups), "age_seconds": round(age.total_seconds())}
-    if age > _NIGHT_MISSED:
+    if age > NIGHT_MISSED:
         message = _l(
             "The last good backup in %(folder)s is %(hours)s hours old: check why the nightly backup is not running.",
             hours=int(age.total_seconds() // 3600),
@@ -164,26 +163,24 @@ def _why_no_recent_backup_is_good(stored: Sequence[StoredBackup], folder: Path) 
     return None
 
 
-def _check_offsite_copy(settings: Settings, folder: Path) -> DoctorFinding | None:
-    """Warn if the backups are on the same disk as the data and no recent off-site copy is recorded."""
+def _check_offsite_copy(folder: Path) -> DoctorFinding | None:
+    """Warn unless a recent off-site copy is recorded. A second disk is no substitute, because it lacks the keys."""
     marker = folder / OFFSITE_MARKER
     placeholders = {"folder": str(folder)}
-    if folder.stat().st_dev != _nearest_existing(settings.data_dir).stat().st_dev:
-        return None
     if not marker.exists():
         message = _l(
-            "The backups in %(folder)s would be lost with this disk: no off-site copy is recorded. "
-            "docs/administration/backups.md has the cron entry that makes one each morning.",
+            "The backups in %(folder)s and the keys could be lost with this machine: no off-site copy is recorded. "
+            "docs/administration/backups.md says how to make one each morning.",
             **placeholders,
         )
         return warning("backups", message)
-    hours = (SystemClock().now().timestamp() - marker.stat().st_mtime) / 3600
-    if hours <= _NIGHT_MISSED.total_seconds() / 3600:
+    age = SystemClock().now() - dt.datetime.fromtimestamp(marker.stat().st_mtime, dt.UTC)
+    if age <= NIGHT_MISSED:
         return None
     message = _l(
         "The backups in %(folder)s were last copied elsewhere %(hours)s hours ago: run the line in"
         " /etc/cron.d/saanphaen-elsewhere by hand and see what it says.",
-        hours=int(hours),
+        hours=age // dt.timedelta(hours=1),
         **placeholders,
     )
     return warning("backups", message)

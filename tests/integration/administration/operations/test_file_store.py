@@ -197,6 +197,16 @@ def test_a_backup_is_refused_without_its_files_unless_that_is_meant(site, tmp_pa
     assert (restored.exit_code, damaged in restored.stderr, uploads(other)) == (0, True, [b"two"])
 
 
+def test_a_backup_whose_store_has_lost_a_file_is_not_offered_for_the_off_site_copy(site, tmp_path):
+    backup, _ = nightly(site, "saanphaen-first")
+    assert site("backup", "--latest").stdout == f"{backup}\n"
+
+    FileStore(tmp_path / "backups").files.remove(site.upload(b"one").name)
+
+    refused = site("backup", "--latest")
+    assert (refused.exit_code, "but some are missing" in refused.stderr) == (1, True)
+
+
 def test_nightly_backups_protect_their_files_even_if_they_are_renamed_or_unreadable(site, tmp_path):
     store = FileStore(tmp_path / "backups").files
     first, _ = nightly(site, "first")

@@ -180,14 +180,14 @@ def test_logrotate_copies_the_log_that_services_keep_open(tmp_path: Path) -> Non
 def test_a_new_machine_gives_the_database_the_password_of_the_settings(tmp_path: Path) -> None:
     """The lines of docs/administration/backups.md, as a shell reads them."""
     lines = (DOCS / "administration" / "backups.md").read_text("utf-8").splitlines()
-    (at,) = [at for at, line in enumerate(lines) if line == ". /etc/saanphaen/environment"]
+    (at,) = [at for at, line in enumerate(lines) if line == ". /srv/copy/etc/saanphaen/environment"]
     wishes = InstallationChoices(
         database_url="postgresql://saanphaen:se-cr_et@localhost/saanphaen",
         data_dir=tmp_path / "ข้อมูล แผน",
         site_url="https://plans.example.go.th",
     )
     (tmp_path / "environment").write_text(settings_text(wishes, audit_key=tmp_path / "key.pem"), "utf-8")
-    script = "\n".join(lines[at : at + 3]).replace("/etc/saanphaen", str(tmp_path)).partition(" | ")[0]
+    script = "\n".join(lines[at : at + 3]).replace("/srv/copy/etc/saanphaen", str(tmp_path)).partition(" | ")[0]
 
     told = subprocess.run(["/bin/sh", "-ec", script], capture_output=True, text=True, check=True).stdout
 

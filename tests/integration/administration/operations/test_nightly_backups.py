@@ -127,7 +127,34 @@ def test_the_doctor_tells_when_the_last_good_one_is_too_old(
     assert (told["status"], words in told["message"]) == (status, True), told
 
 
-def test_backups_that_are_on_the_disk_of_the_data_alone_are_told(installation: Installation, tmp_path: Path) -> None:
+def test_only_last_nights_good_and_undamaged_backup_is_offered_for_the_off_site_copy(
+    installation: Installation, tmp_path: Path
+) -> None:
+    folder = tmp_path / "backups"
+    installation.environment["SAANPHAEN_BACKUP_DIR"] = str(folder)
+
+    def refusal() -> str:
+        answer = installation("backup", "--latest")
+        assert (answer.exit_code, answer.stdout) == (1, "")
+        return answer.stderr
+
+    assert "there is no" in refusal()
+    folder.mkdir()
+    place(folder, 2)
+    place(folder, 0, is_sound=False)
+    place(folder, -365)
+    assert "a good backup of the last 30 hours" in refusal()
+
+    good = place(folder, 1, dump_header=HEADER_15)
+    (folder / "saanphaen-cut.backup").write_bytes(good.read_bytes()[:100])
+    assert installation("backup", "--latest").stdout == f"{good}\n"
+
+    good.write_bytes(good.read_bytes().replace(b"PGDMP\x01\x0e\x00\x04", b"PGDMP\x01\x0e\x01\x04"))
+    assert "Expected" in refusal()
+    assert installation("backup", "--latest", "--files-only").exit_code == 2
+
+
+def test_the_doctor_warns_of_a_missing_or_stale_off_site_copy(installation: Installation, tmp_path: Path) -> None:
     place(tmp_path, 0)
     installation.environment["SAANPHAEN_BACKUP_DIR"] = str(tmp_path)
 
@@ -181,7 +208,7 @@ def test_a_backup_is_tried_out_as_the_document_says(sqlite_url: str, tmp_path: P
 
     assert [command[0] for command in commands] == ["restore", "db", "audit"]
     for command in commands:
-        answer = trial(*(str(tmp_path / "last.backup") if "$(" in word else word for word in command))
+        answer = trial(*(str(tmp_path / "last.backup") if "*" in word else word for word in command))
         assert answer.exit_code == 0, answer.output
 
     assert trial.rows() == real.rows()
