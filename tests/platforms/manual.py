@@ -73,12 +73,12 @@ _BOOT = """
 """
 
 
-def blocks(page, heading):
-    """Return the commands between a heading of an administration page and the next heading."""
+def blocks(page, heading, language="console"):
+    """Return the code blocks between a heading of an administration page and the next heading."""
     text = (ROOT / "docs" / "administration" / page).read_text("utf-8")
     section = re.split(r"^##+ ", text.split(f"# {heading}\n")[1], flags=re.MULTILINE)[0]
-    found = re.findall(r"^```console\n(.*?)^```", section, re.MULTILINE | re.DOTALL)
-    assert found, f"no commands under {heading}"
+    found = re.findall(rf"^```{language}\n(.*?)^```", section, re.MULTILINE | re.DOTALL)
+    assert found, f"no {language} block under {heading}"
     return found
 
 

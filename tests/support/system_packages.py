@@ -37,6 +37,7 @@ def find_postgres() -> Path | None:
 
 
 _PROGRAM_OF = {  # where a package has another name
+    "iproute2": "ip",
     "poppler-utils": "pdfsig",
     "systemd": "systemd-analyze",
     "webkit2gtk-driver": "WebKitWebDriver",
