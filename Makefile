@@ -194,7 +194,7 @@ bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQ
 	$(BIN)/python -m tests.benchmarks --scenarios $(BENCH)
 
 .PHONY: bench-peers
-bench-peers: $(VENV)/.ready ## measure the engine beside Camunda 7 and Flowable; needs Java and Maven (PEERS="--rounds 2 --tasks 1000" is shorter)
+bench-peers: $(VENV)/.ready ## measure the engine beside Camunda 7, Operaton and Flowable; needs Java and Maven (PEERS="--rounds 2 --tasks 1000" is shorter)
 	@$(BIN)/python -m tests.benchmarks.peers $(PEERS)
 
 .PHONY: reference

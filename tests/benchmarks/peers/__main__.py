@@ -1,4 +1,4 @@
-"""Measure Saanphaen beside Camunda 7 and Flowable on one temporary PostgreSQL server, and print a Markdown table."""
+"""Measure Saanphaen beside Camunda 7, Operaton and Flowable on a temporary PostgreSQL server, and print a table."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _SERVER_SETTINGS = {
     "checkpoint_timeout": "30min",
     "random_page_cost": "1.1",
 }
-# Camunda looks for subtasks at every completion. Its schema has no index for that, so it reads all open tasks.
+# Camunda and Operaton look for subtasks at every completion. They have no index for that, and read all open tasks.
 _CAMUNDA_INDEX = "CREATE INDEX ON act_ru_task (parent_task_id_)"
 _BEGAN = time.monotonic()
 
@@ -48,10 +48,11 @@ def main() -> None:
         if "fsync=on, synchronous_commit=on" not in store.durability:
             raise BenchmarkFailed(f"Expected durable commits, but got {store.durability}. Unset PGOPTIONS.")
         ours = _open_saanphaen(stack, store, options.checkout)
-        camunda = _open_peer(stack, store, "Camunda")
+        peers = [_open_peer(stack, store, name) for name in ("Camunda", "Operaton")]
         if not options.no_camunda_index:
-            camunda.execute(_CAMUNDA_INDEX)
-        peers = [camunda, _open_peer(stack, store, "Flowable")]
+            for peer in peers:
+                peer.execute(_CAMUNDA_INDEX)
+        peers.append(_open_peer(stack, store, "Flowable"))
         contenders = [ours, *peers]
         for contender in contenders:
             _prepare(contender, options)
@@ -64,7 +65,7 @@ def main() -> None:
         f"\nRounds: {options.rounds}, of {options.cases} cases each, among {options.tasks:,} open tasks of {OFFICES}"
         f" groups, in pages of {PAGE_SIZE}. Saanphaen {_revision(options.checkout)}, Java {java}, {os.cpu_count()} cores"
         f" ({platform.machine()}). {store.durability}."
-        f" Camunda has {'its own indexes only' if options.no_camunda_index else 'one added index'}.\n"
+        f" Camunda and Operaton have {'their own indexes only' if options.no_camunda_index else 'one added index'}.\n"
     )
     for contender in contenders:
         state = "had levelled off" if contender.has_levelled_off() else "had NOT levelled off (raise `--warm-up`)"
@@ -85,7 +86,7 @@ def _parse_options() -> argparse.Namespace:
     parser.add_argument("--cases", type=_at_least(CLIENTS), default=200, help="the cases of a turn or warm-up pass")
     parser.add_argument("--warm-up", type=_at_least(1), default=20, help="the most warm-up passes of an engine")
     parser.add_argument("--checkout", type=Path, default=ROOT, help="the checkout of Saanphaen to measure")
-    parser.add_argument("--no-camunda-index", action="store_true", help="do not add the index that Camunda lacks")
+    parser.add_argument("--no-camunda-index", action="store_true", help="add no index to Camunda and Operaton")
     options = parser.parse_args()
     options.checkout = options.checkout.resolve()
     if not (options.checkout / "engine/__init__.py").exists():

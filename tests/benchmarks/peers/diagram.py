@@ -31,6 +31,7 @@ _ASSIGNMENT_ATTRIBUTE = 'vendor:candidateGroups="{}"/>'
 _DIALECTS = {
     "Saanphaen": ("http://camunda.org/schema/zeebe/1.0", "={}", _ASSIGNMENT_ELEMENT),
     "Camunda": ("http://camunda.org/schema/1.0/bpmn", "${{{}}}", _ASSIGNMENT_ATTRIBUTE),
+    "Operaton": ("http://operaton.org/schema/1.0/bpmn", "${{{}}}", _ASSIGNMENT_ATTRIBUTE),
     "Flowable": ("http://flowable.org/bpmn", "${{{}}}", _ASSIGNMENT_ATTRIBUTE),
 }
 

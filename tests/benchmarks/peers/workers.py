@@ -107,12 +107,21 @@ def build_peer(name: str, folder: Path) -> list[str]:
     maven = ["mvn", "--quiet", "--batch-mode", "--file", str(sources / "pom.xml"), "--activate-profiles", name]
     _run_tool(f"Maven to fetch {name}", [*maven, "dependency:build-classpath", f"-Dmdep.outputFile={libraries}"])
     class_path = os.pathsep.join([str(folder), libraries.read_text().strip()])
-    files = [str(sources / "Worker.java"), str(sources / f"{name}Worker.java")]
+    worker = folder / f"{name}Worker.java"
+    worker.write_text(_worker_source(name), encoding="utf-8")
+    files = [str(sources / "Worker.java"), str(worker)]
     _run_tool(
         f"javac to compile {name}'s worker",
         ["javac", "-encoding", "UTF-8", "-cp", class_path, "-d", str(folder), *files],
     )
     return ["java", "-Xms1g", "-Xmx1g", "-cp", class_path, f"{name}Worker"]
+
+
+def _worker_source(name: str) -> str:
+    """Return the Java source of a peer's worker. Operaton is a fork of Camunda 7 with the same classes."""
+    if name == "Operaton":
+        return _worker_source("Camunda").replace("org.camunda.", "org.operaton.").replace("Camunda", name)
+    return (_FOLDER / "java" / f"{name}Worker.java").read_text(encoding="utf-8")
 
 
 def _run_tool(expectation: str, command: Sequence[str]) -> None:

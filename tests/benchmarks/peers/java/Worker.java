@@ -31,7 +31,7 @@ abstract class Worker {
 
   abstract String version();
 
-  /** Returns HikariCP with its default settings, which is the pool of both engines' Spring Boot starters. */
+  /** Returns HikariCP with its default settings, which is the pool of all the engines' Spring Boot starters. */
   static DataSource pool(String url) {
     HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl(url);

@@ -46,12 +46,22 @@
       </dependencies>
     </profile>
     <profile>
+      <id>Operaton</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.operaton.bpm</groupId>
+          <artifactId>operaton-engine</artifactId>
+          <version>1.0.3</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>Flowable</id>
       <dependencies>
         <dependency>
           <groupId>org.flowable</groupId>
           <artifactId>flowable-engine</artifactId>
-          <version>7.2.0</version>
+          <version>8.0.0</version>
         </dependency>
       </dependencies>
     </profile>
