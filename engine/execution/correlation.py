@@ -53,6 +53,7 @@ _RELEASE_ID: Final = (
 )
 _BUFFERED_BY_NAME: Final = (
     select(MessageRow.__table__)
+    .with_hint(MessageRow.__table__, "INDEXED BY ix_bpm_message_buffered", "sqlite")  # Whatever the statistics say.
     .where(BUFFERED, _MESSAGE.name == bindparam("name"), _MESSAGE.expires_at > bindparam("now"))
     .where(or_(_MESSAGE.tenant == "", _MESSAGE.tenant == receiving_tenant(bindparam("run"))))
     .order_by(_MESSAGE.id)

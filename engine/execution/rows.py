@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from functools import lru_cache
+from operator import itemgetter
 from typing import Any, Final
 
 import orjson
@@ -11,40 +12,76 @@ from sqlalchemy import RowMapping
 
 from saanphaen.engine import codec
 from saanphaen.engine.states import IncidentState, InstanceState, JobKind, JobState, TaskState
+from saanphaen.engine.store import TaskRow
 from saanphaen.engine.views import ElementInstance, Incident, Instance, Job, ProcessDefinition, Task
 
 Columns = Mapping[str, Any] | RowMapping
 AnyRow = Any  # A result row whose columns depend on the statement.
 _NAMES_CACHE_SIZE: Final = 2_048  # Candidate lists are cached because the tasks of one unit share them.
 _TASK_STATES: Final = {str(state): state for state in TaskState}  # Calling `TaskState` is ten times slower.
+_TASK_VIEW_NAMES: Final = (
+    *("id", "instance_id", "definition_id", "business_key", "element_id", "name", "state", "assignee"),
+    *("candidate_groups", "candidate_users", "form_id", "due_at", "follow_up_at", "priority"),
+    *("created_at", "claimed_at", "ended_at", "completed_by"),
+)
+TASK_VIEW_COLUMNS: Final = tuple(TaskRow.__table__.c[name] for name in _TASK_VIEW_NAMES)
+task_view_values: Final = itemgetter(*_TASK_VIEW_NAMES)
+definition_id_of_task: Final = itemgetter(_TASK_VIEW_NAMES.index("definition_id"))
+
+
+class _TaskInProgress:
+    """A `Task` whose fields can still be set. A frozen dataclass takes five times as long to set them."""
+
+    __slots__ = Task.__slots__
 
 
 def task_view(row: Columns, definition: ProcessDefinition, variables: Mapping[str, object] | None = None) -> Task:
     """Convert a row of `bpm_task` to its public view."""
-    return Task(
-        id=str(row["id"]),
-        instance_id=str(row["instance_id"]),
-        process_id=definition.key,
-        version=definition.version,
-        definition_id=definition.id,
-        business_key=row["business_key"],
-        element_id=row["element_id"],
-        name=row["name"],
-        state=_TASK_STATES[row["state"]],
-        assignee=row["assignee"],
-        candidate_groups=read_names(row["candidate_groups"]),
-        candidate_users=read_names(row["candidate_users"]),
-        form_id=row["form_id"],
-        due_at=row["due_at"],
-        follow_up_at=row["follow_up_at"],
-        priority=row["priority"],
-        created_at=row["created_at"],
-        claimed_at=row["claimed_at"],
-        ended_at=row["ended_at"],
-        completed_by=row["completed_by"],
-        variables=variables or {},
-        is_suspended=row.get("instance_state") == InstanceState.SUSPENDED,
-    )
+    is_suspended = row.get("instance_state") == InstanceState.SUSPENDED
+    return task_from_values(task_view_values(row), definition, variables, is_suspended=is_suspended)
+
+
+def task_from_values(
+    values: Sequence[Any],
+    definition: ProcessDefinition,
+    variables: Mapping[str, object] | None = None,
+    *,
+    is_suspended: bool = False,
+) -> Task:
+    """Convert the values of `TASK_VIEW_COLUMNS` to a task's public view. Lists call this for each of their rows."""
+    task: Any = _TaskInProgress()
+    (
+        task_id,
+        instance_id,
+        task.definition_id,
+        task.business_key,
+        task.element_id,
+        task.name,
+        state,
+        task.assignee,
+        groups,
+        users,
+        task.form_id,
+        task.due_at,
+        task.follow_up_at,
+        task.priority,
+        task.created_at,
+        task.claimed_at,
+        task.ended_at,
+        task.completed_by,
+    ) = values
+    task.id = str(task_id)
+    task.instance_id = str(instance_id)
+    task.process_id = definition.key
+    task.version = definition.version
+    task.state = _TASK_STATES[state]
+    task.candidate_groups = read_names(groups)
+    task.candidate_users = read_names(users)
+    task.variables = variables or {}
+    task.is_suspended = is_suspended
+    task.__class__ = Task
+    finished: Task = task
+    return finished
 
 
 def instance_view(

@@ -38,6 +38,7 @@ from saanphaen.engine.execution.transaction import LockedInstance, Transaction
 from saanphaen.engine.execution.working_days import working_day_functions
 from saanphaen.engine.interpreter.contract import FailedVariables, ProcessState, StateChange, StepContext, StepFailed
 from saanphaen.engine.interpreter.process import LoadedProcess
+from saanphaen.engine.interpreter.state_codec import read_process_variables
 from saanphaen.engine.logs import EventLog
 from saanphaen.engine.store import InstanceRow, StatePartRow, TaskRow
 from saanphaen.engine.store.prepared import Prepared
@@ -61,6 +62,7 @@ __all__ = [
     "read_variables",
     "refresh_element_instances",
     "save_state",
+    "saved_variables",
     "tokens",
     "track_loaded_parts",
     "visible_variables",
@@ -200,6 +202,11 @@ def visible_variables(
         head: The head part of the instance's state. It is queried if omitted.
     """
     return dict(_load_for_reading(tx, instance_id, part, definition_id, head).variables(wait_id, part))
+
+
+def saved_variables(instance: LockedInstance) -> dict[str, Any]:
+    """Return the process variables that a step has just saved, without loading the instance's tokens."""
+    return read_process_variables(load_state(instance.tx, instance.id, _HEAD, instance.state_head))
 
 
 def load_for_workers(tx: Transaction, instance_id: int) -> tuple[str | None, Callable[[str], dict[str, Any] | None]]:

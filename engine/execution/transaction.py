@@ -107,6 +107,7 @@ class Transaction:
         self.immediate_job_ids: list[int] = []  # The IDs of the immediate jobs that this command created.
         self.deployed_definition_ids: list[int] = []  # The IDs of the versions that this transaction deployed.
         self.task_ids: list[int] = []  # IDs allocated in advance for new tasks.
+        self.next_instance_id: int | None = None  # Likewise for a new instance.
         self.messages_in_delivery: set[int] = set()  # The messages that this transaction is delivering.
         self.earliest_due: dt.datetime | None = None
         self.is_delegated = False  # inside `acting`: the application has authorised what follows

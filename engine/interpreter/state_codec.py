@@ -22,10 +22,12 @@ from typing import Any, Final
 import orjson
 
 from saanphaen.engine.errors import StateUnreadable
-from saanphaen.engine.interpreter.contract import WaitKind
+from saanphaen.engine.interpreter.contract import ProcessState, WaitKind
 from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.process_variables import ProcessVariables
 from saanphaen.engine.interpreter.scopes import Scope
 from saanphaen.engine.interpreter.spiffworkflow import AT_A_JOIN, ITEMS_PER_PART, Token
+from saanphaen.engine.interpreter.state_parts import StateParts
 from saanphaen.engine.interpreter.timers import Cycle
 
 FORMAT: Final = 1
@@ -127,6 +129,15 @@ def load_head(instance: Instance) -> None:
     instance.parked.update(dict.fromkeys(head.get("p", ())))
     instance.changed = set(head.get("c", ()))
     instance.to_look = "c" in head
+
+
+def read_process_variables(state: ProcessState) -> dict[str, Any]:
+    """Return the process variables of a stored state."""
+    parts = StateParts(state)
+    head = _require_known_format(parts.value(HEAD))
+    variables = ProcessVariables(parts)
+    variables.load(head["d"], head.get("a", ()))
+    return variables.everything()
 
 
 def load_body(instance: Instance, wrapper: Token, index: int) -> None:

@@ -18,10 +18,10 @@ from sqlalchemy import Select
 
 from saanphaen.engine.arguments import group_names
 from saanphaen.engine.errors import InvalidArgument, TaskNotFound
+from saanphaen.engine.execution.rows import task_view_values
 from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.services.ids import parse_id
 from saanphaen.engine.services.inbox_lists import (
-    TASK_COLUMNS,
     CameLate,
     QueryShape,
     ScanStrategy,
@@ -176,20 +176,17 @@ class Inbox:
         limit = min(limit, MAX_PAGE_SIZE)
         query = self._build_query(which, wanted)
         cursor = _parse_cursor(after)
-        rows: Sequence[Any] = []
+        tasks: list[Task] = []
         if query is not None:
             query = query.with_limit(limit + 1)
             if bounds and query.shape.walk in _SORTING_SCANS:
                 apart = apart if wanted.came_late is None else None
-                rows = self._page_and_counts((which, wanted, tuple(bounds)), query.after(cursor), apart)
+                tasks = self._page_and_counts((which, wanted, tuple(bounds)), query.after(cursor), apart)
             else:
-                rows = self._page(query, cursor)
+                tasks = self._page(query, cursor)
             if which is TaskList.WAITING:
-                rows = sorted([*rows, *self._page(query.with_scan(ScanStrategy.HANDED), cursor)], key=_urgency)
-        page_rows = rows[:limit]
-        column = TASK_COLUMNS.ended_at.key if which is TaskList.DONE else TASK_COLUMNS.due_at.key
-        next_token = _format_cursor(page_rows[-1], column) if len(rows) > limit else None
-        return TaskPage(tuple(task_views(self._tx, page_rows)), next_token)
+                tasks = sorted([*tasks, *self._page(query.with_scan(ScanStrategy.HANDED), cursor)], key=_urgency)
+        return TaskPage(tuple(tasks[:limit]), _format_cursor(tasks[limit - 1], which) if len(tasks) > limit else None)
 
     def count(self, which: TaskList, wanted: InboxFilter) -> int:
         """Count the tasks in an inbox list, stopping at `COUNT_LIMIT + 1`."""
@@ -233,10 +230,8 @@ class Inbox:
         counted = iter(self._count((part, PART_LIMIT + 1) for part in interval_queries if part is not None))
         return tuple(0 if part is None else next(counted) for part in interval_queries)
 
-    def _page_and_counts(
-        self, cache_key: _DueCountsKey, query: InboxQuery, late_filter: CameLate | None
-    ) -> Sequence[Any]:
-        """Return the rows of a page, and cache the whole list's counts by due date."""
+    def _page_and_counts(self, cache_key: _DueCountsKey, query: InboxQuery, late_filter: CameLate | None) -> list[Task]:
+        """Return the tasks of a page, and cache the whole list's counts by due date."""
         which, criteria, bounds = cache_key
         values = query.values | {f"bound_{position}": bound for position, bound in enumerate(bounds)}
         rows = page_and_counts_statement(query.shape, len(bounds), late_filter, PART_LIMIT + 1).rows(
@@ -258,7 +253,7 @@ class Inbox:
                 if rows[0]["apart"] <= PART_LIMIT:  # a capped count would leave the remainder unknown
                     others = replace(overdue, came_late=replace(late_filter, wanted=not late_filter.wanted))
                     self._section_counts[which, others] = counts[0] - rows[0]["apart"]
-        return rows
+        return task_views(self._tx, list(map(task_view_values, rows)))
 
     def _counted_by_due(self, query: InboxQuery, bounds: Sequence[dt.datetime]) -> list[int]:
         """Count the tasks of a short list by due date."""
@@ -267,15 +262,15 @@ class Inbox:
         counts = {row["within"]: row["found"] for row in rows}
         return [counts.get(index, 0) for index in range(len(bounds) + 1)]
 
-    def _page(self, query: InboxQuery, cursor: Cursor | None) -> Sequence[Any]:
+    def _page(self, query: InboxQuery, cursor: Cursor | None) -> list[Task]:
         segments = query.segments
         if query.shape.walk is ScanStrategy.WAITING_BY_URGENCY and cursor is not None and cursor.at is None:
             segments = [segment for segment in segments if segment.shape.undated]  # the dated tasks are past
         rows: list[Any] = []
         for page_query in (segment.after(cursor) for segment in segments):
             if len(rows) < query.shape.limit:
-                rows += page_statement(page_query.shape).rows(self._tx.connection, page_query.values)
-        return rows[: query.shape.limit]
+                rows += page_statement(page_query.shape).plain_rows(self._tx.connection, page_query.values)
+        return task_views(self._tx, rows[: query.shape.limit])
 
     def _count(self, queries: Iterable[tuple[InboxQuery, int]]) -> list[int]:
         """Count each query up to its limit. Later segments are skipped if the first one reaches the limit."""
@@ -363,7 +358,7 @@ class Inbox:
     def _choose_waiting_scan(self, criteria: InboxFilter, query: InboxQuery) -> InboxQuery:
         """Choose the fastest scan for the waiting list. Each scan is fast where the others are slow.
 
-        If the person has completed steps for only a few subjects, the list is scanned by subject. Otherwise it is
+        If the person's subjects have only a few open tasks in all, the list is scanned by subject. Otherwise it is
         scanned by step if the requested steps have few open tasks. In all other cases it is scanned by due date, where
         matches are then frequent enough to fill a page quickly.
         """
@@ -412,7 +407,7 @@ class Inbox:
 
 @dataclass(frozen=True, slots=True)
 class _WaitingListSize:
-    """Capped counts of the steps that a person has completed and the open tasks of the same subjects."""
+    """Capped counts of the open tasks of a person's subjects and, if those are many, of the steps they completed."""
 
     steps: int
     tasks: int
@@ -420,7 +415,7 @@ class _WaitingListSize:
     @property
     def is_small(self) -> bool:
         """Whether the list is small enough to read and sort in full."""
-        return self.steps <= _MAX_COMPLETED_STEPS and self.tasks <= _MAX_SORTED_TASKS
+        return self.tasks <= _MAX_SORTED_TASKS
 
 
 def _hidden_tasks(which: TaskList, hidden: HiddenTasks | None) -> Select[tuple[int]] | None:
@@ -429,8 +424,8 @@ def _hidden_tasks(which: TaskList, hidden: HiddenTasks | None) -> Select[tuple[i
     return hidden.unreadable if which is TaskList.WAITING else hidden.unclaimable
 
 
-def _urgency(row: Any) -> tuple[bool, dt.datetime | None, int]:
-    return row["due_at"] is None, row["due_at"] or NEVER, row["id"]
+def _urgency(task: Task) -> tuple[bool, dt.datetime, int]:
+    return task.due_at is None, task.due_at or NEVER, int(task.id)
 
 
 def _parse_cursor(after: str | None) -> Cursor | None:
@@ -444,6 +439,6 @@ def _parse_cursor(after: str | None) -> Cursor | None:
         raise InvalidArgument("Expected the continuation of an earlier page, but got something else.") from error
 
 
-def _format_cursor(row: Any, column: str) -> str:
-    moment: dt.datetime | None = row[column]
-    return f"{moment.strftime(_CURSOR_TIME_FORMAT) if moment else ''}~{row['id']}"
+def _format_cursor(task: Task, which: TaskList) -> str:
+    moment = task.ended_at if which is TaskList.DONE else task.due_at
+    return f"{moment.strftime(_CURSOR_TIME_FORMAT) if moment else ''}~{task.id}"

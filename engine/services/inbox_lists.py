@@ -37,11 +37,13 @@ from sqlalchemy import (
     union_all,
 )
 
+from saanphaen.engine.execution.rows import TASK_VIEW_COLUMNS
 from saanphaen.engine.services.index_hints import (
     exists_per_row,
     hide_selectivity,
     in_by_index_lookup,
     in_precomputed_set,
+    indexed_by,
 )
 from saanphaen.engine.services.search import SearchTerms
 from saanphaen.engine.store import DefinitionRow, TaskCandidateRow, TaskRow, UtcDateTime
@@ -53,6 +55,7 @@ _CANDIDATE: Final = TaskCandidateRow.__table__.c
 _EXCLUSION: Final = TaskCandidateRow.__table__.alias("exclusion").c
 _DEFINITION: Final = DefinitionRow.__table__.c
 _COMPLETED_TASK: Final = TaskRow.__table__.alias("mine")
+_OPEN_TASK: Final = TaskRow.__table__.alias("open_task")
 _LATE_TASK: Final = TaskRow.__table__.alias("came")
 # Repeats the condition of the partial index literally, for the alias of the task table.
 _COMPLETED_WITH_KEY: Final = text("mine.state = 'completed' AND mine.business_key IS NOT NULL")
@@ -157,20 +160,20 @@ class QueryShape(NamedTuple):
 
 @lru_cache(maxsize=2_000)
 def page_statement(shape: QueryShape) -> Prepared:
-    """Return the statement that selects one page of `bpm_task` rows."""
+    """Return the statement that selects the `TASK_VIEW_COLUMNS` of one page."""
     if shape.walk is ScanStrategy.DONE:
         return Prepared(_order_after_cursor(shape, _select_tasks(shape)).limit(_limit(shape)))
     if shape.walk is ScanStrategy.HELD:
-        page_keys = _select_held(shape).subquery()
-        rows = select(TaskRow.__table__).join(page_keys, page_keys.c.task_id == TASK_COLUMNS.id)
-        return Prepared(rows.order_by(page_keys.c.due_at, page_keys.c.task_id))
+        is_on_page = in_by_index_lookup(TASK_COLUMNS.id, select(_select_held(shape).subquery().c.task_id))
+        rows = indexed_by(select(*TASK_VIEW_COLUMNS), TaskRow, "ix_bpm_task_open").where(OPEN, is_on_page)
+        return Prepared(rows.order_by(_due_or_never(), TASK_COLUMNS.id))
     # The scan reads many entries of a covering index. Only the rows on the page are read in full.
     page_keys = (
         _order_after_cursor(shape, _select_tasks(shape).with_only_columns(TASK_COLUMNS.id, TASK_COLUMNS.due_at))
         .limit(_limit(shape))
         .subquery()
     )
-    rows = select(TaskRow.__table__).join(page_keys, page_keys.c.id == TASK_COLUMNS.id)
+    rows = select(*TASK_VIEW_COLUMNS).join(page_keys, page_keys.c.id == TASK_COLUMNS.id)
     if shape.walk is ScanStrategy.WAITING_BY_URGENCY:
         return Prepared(rows.order_by(page_keys.c.due_at, page_keys.c.id))
     return Prepared(rows.order_by(page_keys.c.due_at.is_(None), page_keys.c.due_at, page_keys.c.id))
@@ -228,7 +231,7 @@ def page_and_counts_statement(
         count_columns.append(_count_up_to(overdue.correlate(None), max_late_count).label("apart"))
     counts = select(*count_columns, func.count().label("all")).select_from(tasks).subquery("numbers")
     page_keys = _order_after_cursor(shape, select(tasks), tasks.c).limit(_limit(shape)).subquery("first")
-    rows = select(TaskRow.__table__, *counts.c).join(page_keys, page_keys.c.id == TASK_COLUMNS.id).join(counts, true())
+    rows = select(*TASK_VIEW_COLUMNS, *counts.c).join(page_keys, page_keys.c.id == TASK_COLUMNS.id).join(counts, true())
     return Prepared(rows.order_by(page_keys.c.due_at.is_(None), page_keys.c.due_at, page_keys.c.id))
 
 
@@ -236,20 +239,40 @@ def page_and_counts_statement(
 def waiting_size_statement(max_steps: int, max_tasks: int, withheld: Select[tuple[str]] | None) -> Prepared:
     """Return the statement that estimates the size of a user's waiting list, with two capped counts.
 
-    `steps` counts the tasks that the user has completed. `tasks` counts the open tasks of the same subjects, starting
-    with the newest subjects.
+    `tasks` counts the open tasks of the user's subjects, and one for each subject that a scan would visit in vain. If
+    it reaches its limit, `steps` counts the tasks that the user has completed.
     """
-    steps = select(_COMPLETED_TASK.c.business_key).where(_COMPLETED_TASK.c.completed_by == _PERSON, _COMPLETED_WITH_KEY)
-    newest = _order_newest_first(steps.distinct()).limit(literal_column(str(max_steps))).subquery()
-    visibility = [] if withheld is None else [_is_visible(withheld, newest.c.business_key)]
-    tasks = (
-        select(TASK_COLUMNS.id)
-        .join(newest, newest.c.business_key == TASK_COLUMNS.business_key)
-        .where(OPEN, _HAS_BUSINESS_KEY, *visibility)
-    )
-    return Prepared(
-        select(_count_up_to(steps, max_steps).label("steps"), _count_up_to(tasks, max_tasks).label("tasks"))
-    )
+    subjects = _select_live_subjects().subquery("subjects")
+    key: ColumnElement[Any] = subjects.c.business_key
+    if withheld is not None:
+        key = case((_is_visible(withheld, key), key))
+    is_open_task = and_(TASK_COLUMNS.business_key == key, OPEN, _HAS_BUSINESS_KEY)
+    visits = select(subjects).outerjoin(TaskRow.__table__, is_open_task).limit(literal_column(str(max_tasks)))
+    tasks = select(func.count().label("tasks")).select_from(visits.subquery()).subquery("size").c.tasks
+    steps = case((tasks == literal_column(str(max_tasks)), _count_up_to(_select_completed_subjects(), max_steps)))
+    return Prepared(select(func.coalesce(steps, literal_column("0")).label("steps"), tasks))
+
+
+def _select_completed_subjects() -> Select[Any]:
+    """Return a query for the subject of each task that the user has completed."""
+    return select(_COMPLETED_TASK.c.business_key).where(_COMPLETED_TASK.c.completed_by == _PERSON, _COMPLETED_WITH_KEY)
+
+
+def _select_live_subjects() -> Select[Any]:
+    """Return a query for some of the user's subjects, including all that have an open task.
+
+    It alternates between two sorted indexes: from one of the user's subjects to the next subject with an open task, and
+    from there to the user's next subject. Any number of ended cases in between is thus skipped in one step. The order
+    is descending, because keys contain years or numbers, so active subjects tend to come first.
+    """
+    completed_key, open_key = _COMPLETED_TASK.c.business_key, _OPEN_TASK.c.business_key
+    newest = _select_completed_subjects().order_by(completed_key.desc()).limit(literal_column("1"))
+    live = select(newest.scalar_subquery().label("business_key")).cte("live", recursive=True, nesting=True)
+    later_open = select(open_key).where(OPEN, open_key < live.c.business_key)
+    next_open = later_open.order_by(open_key.desc()).limit(literal_column("1"))
+    following = newest.where(completed_key <= next_open.correlate(live).scalar_subquery())
+    live = live.union_all(select(following.scalar_subquery()).where(live.c.business_key.is_not(None)))
+    return select(live.c.business_key).where(live.c.business_key.is_not(None))
 
 
 def _count_up_to(query: Select[Any], limit: int) -> ColumnElement[int]:
@@ -265,24 +288,20 @@ def _select_tasks(shape: QueryShape) -> Select[Any]:
             else [or_(_is_visible(shape.withheld, TASK_COLUMNS.business_key), _was_offered(shape))]
         )
         conditions = [*visibility, *_filter_conditions(shape._replace(withheld=None)), *_due_date_conditions(shape)]
-        query = select(TaskRow.__table__).where(DONE, TASK_COLUMNS.completed_by == _PERSON, *conditions)
+        query = select(*TASK_VIEW_COLUMNS).where(DONE, TASK_COLUMNS.completed_by == _PERSON, *conditions)
     elif shape.walk is ScanStrategy.WAITING_BY_SUBJECT:
         query = _select_waiting_by_subject(shape)
     elif shape.walk is ScanStrategy.HANDED:
         handed = select(_CANDIDATE.task_id).where(_CANDIDATE.candidate == literal("h:", Text()) + _PERSON)
-        steps = select(_COMPLETED_TASK.c.business_key).where(
-            _COMPLETED_TASK.c.completed_by == _PERSON, _COMPLETED_WITH_KEY
-        )
+        steps = _select_completed_subjects()
         has_not_contributed = ~exists_per_row(steps.where(_COMPLETED_TASK.c.business_key == TASK_COLUMNS.business_key))
         query = select(TaskRow.__table__).where(
-            TASK_COLUMNS.id.in_(handed), has_not_contributed, *_waiting_conditions(shape)
+            in_by_index_lookup(TASK_COLUMNS.id, handed), has_not_contributed, *_waiting_conditions(shape)
         )
     elif shape.walk is ScanStrategy.OPEN_AT_STEPS:
         return _select_at_steps(shape).where(OPEN, _HAS_BUSINESS_KEY, *_filter_conditions(shape))
     else:
-        user_subjects = select(_COMPLETED_TASK.c.business_key).where(
-            _COMPLETED_TASK.c.completed_by == _PERSON, _COMPLETED_WITH_KEY
-        )
+        user_subjects = _select_completed_subjects()
         has_contributed = exists_per_row(
             user_subjects.where(_COMPLETED_TASK.c.business_key == TASK_COLUMNS.business_key)
         )
@@ -299,19 +318,14 @@ def _select_waiting_by_subject(shape: QueryShape) -> Select[Any]:
 
     Conditions that depend only on the subject are evaluated once per subject instead of once per task.
     """
-    user_subjects = (
-        select(_COMPLETED_TASK.c.business_key)
-        .where(_COMPLETED_TASK.c.completed_by == _PERSON, _COMPLETED_WITH_KEY)
-        .distinct()
-    )
+    user_subjects = _select_live_subjects()
     search_words = shape.search_filter.words if shape.search_filter is not None else ()
     scans_whole_list = not shape.ends_soon
     if search_words and search_words[0].only_few_subjects:
-        user_subjects = user_subjects.where(_COMPLETED_TASK.c.business_key.in_(search_words[0].select_business_keys()))
+        is_found = _COMPLETED_TASK.c.business_key.in_(search_words[0].select_business_keys())
+        user_subjects = _select_completed_subjects().where(is_found).distinct()
         scans_whole_list = False
         search_words = search_words if search_words[0].matches_task_details else search_words[1:]
-    if shape.ends_soon:
-        user_subjects = _order_newest_first(user_subjects)
     # Without OFFSET, PostgreSQL would check a subject's visibility once for each of its completed tasks.
     subjects = user_subjects.offset(literal_column("0")).subquery("subjects")
     subject_conditions = [word.condition(subjects.c) for word in search_words if word.only_subjects]
@@ -531,11 +545,6 @@ def _due_or_never() -> ColumnElement[dt.datetime]:
 
 def _datetime_parameter(name: str) -> Any:
     return bindparam(name, type_=UtcDateTime())
-
-
-def _order_newest_first(subjects: Select[tuple[str | None]]) -> Select[tuple[str | None]]:
-    """Sort subjects in descending order. Keys contain years or numbers, so active subjects tend to come first."""
-    return subjects.order_by(_COMPLETED_TASK.c.business_key.desc())
 
 
 def _limit(shape: QueryShape) -> ColumnElement[int]:

@@ -19,6 +19,7 @@ from saanphaen.engine.execution.stepper import attempts_at
 from saanphaen.engine.execution.transaction import LockedInstance, Transaction
 from saanphaen.engine.services.authority import check_permission
 from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.index_hints import exists_per_row
 from saanphaen.engine.services.pagination import bounded_page_size
 from saanphaen.engine.services.unclaimed_jobs import NO_WORKER
 from saanphaen.engine.states import IncidentState, JobKind, JobState
@@ -81,9 +82,10 @@ class Incidents:
         if process_id is not None:
             definition = DefinitionRow.__table__.c
             of_process = select(_INSTANCE.id).where(
-                _INSTANCE.definition_id.in_(select(definition.id).where(definition.key == process_id))
+                _INSTANCE.id == _INCIDENT.instance_id,
+                _INSTANCE.definition_id.in_(select(definition.id).where(definition.key == process_id)),
             )
-            statement = statement.where(_INCIDENT.instance_id.in_(of_process))
+            statement = statement.where(exists_per_row(of_process))
         if after is not None:
             statement = statement.where(_INCIDENT.id < after)
         return [incident_view(row) for row in self._tx.connection.execute(statement).mappings()]

@@ -61,3 +61,16 @@ def hide_selectivity(condition: ColumnElement[bool]) -> ColumnElement[bool]:
     the index in order.
     """
     return case((condition, true()), else_=false())
+
+
+def hide_order(key: ColumnElement[int]) -> ColumnElement[int]:
+    """Return an integer key for ORDER BY that no index can supply, so that the database sorts the matching rows.
+
+    With a limit, it might otherwise walk through the whole table in that order, expecting to fill the page early.
+    """
+    return key + literal_column("0")
+
+
+def indexed_by(query: Select[Any], row_class: Any, index: str) -> Select[Any]:
+    """Make SQLite read a table through an index. By outdated statistics, a partial one is as large as its table."""
+    return query.with_hint(row_class.__table__, f"INDEXED BY {index}", "sqlite")

@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any, Final
 
-from sqlalchemy import Select, bindparam, func, select
+from sqlalchemy import ColumnElement, Select, and_, bindparam, func, select, true
 
 from saanphaen.engine import events
 from saanphaen.engine.errors import ExpressionError, InstanceNotActive, InstanceNotFound, StateConflict, StateUnreadable
@@ -29,6 +29,7 @@ from saanphaen.engine.services.authority import check_permission, check_start
 from saanphaen.engine.services.checked_variables import checked_variables
 from saanphaen.engine.services.idempotency import Commands
 from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.index_hints import hide_order, hide_selectivity, indexed_by
 from saanphaen.engine.services.pagination import bounded_page_size
 from saanphaen.engine.services.starting import checked_start_event, find_version, start_instance
 from saanphaen.engine.services.steering import expect_no_steering
@@ -36,6 +37,7 @@ from saanphaen.engine.states import INSTANCE_TRANSITIONS, InstanceState, JobKind
 from saanphaen.engine.store import DefinitionRow, IncidentRow, InstanceRow, StatePartRow
 from saanphaen.engine.store.incident import OPEN as OPEN_INCIDENT
 from saanphaen.engine.store.prepared import Prepared
+from saanphaen.engine.store.process_instance import RUNNING
 from saanphaen.engine.views import Instance, Token
 
 _INSTANCE: Final = InstanceRow.__table__.c
@@ -113,7 +115,9 @@ class Instances:
         }
 
         def execute_start() -> Instance:
-            definition_id = find_version(self._tx, process_id, version=version, version_tag=version_tag)
+            definition_id = find_version(
+                self._tx, process_id, version=version, version_tag=version_tag, will_start=True
+            )
             check_start(self._tx, definition_id, valid_variables, tenant, business_key)
             try:
                 start_element_id = start_event and checked_start_event(self._tx, definition_id, start_event)
@@ -133,9 +137,7 @@ class Instances:
                 ) from failure
             running_variables = None
             if with_variables and instance.ended_at is None:
-                running_variables = stepper.visible_variables(
-                    self._tx, instance.id, definition_id=definition_id, head=instance.state_head
-                )
+                running_variables = stepper.saved_variables(instance)
             return instance_view(instance.saved_row, instance.deployed.definition, running_variables)
 
         return self._commands.once(Instance, "start", arguments, execute_start, idempotency_key)
@@ -305,36 +307,41 @@ class Instances:
         after: str | None = None,
     ) -> list[Instance]:
         """List instances, newest first, without the variables of running ones. `after` is the last ID already read."""
-        statement = (
-            select(InstanceRow.__table__).order_by(_INSTANCE.id.desc()).limit(bounded_page_size(self._tx, limit))
-        )
+        # Each of these leads to a few instances through an index, so the other conditions only filter those.
+        leads: list[ColumnElement[bool]] = [
+            column == parse_id(related_id, InstanceNotFound)
+            for column, related_id in ((_INSTANCE.parent_id, parent_id), (_INSTANCE.root_id, root_id))
+            if related_id is not None
+        ]
+        if business_key is not None:
+            leads.append(_INSTANCE.business_key == business_key)
+        filters: list[ColumnElement[bool]] = [
+            column == value
+            for column, value in ((_INSTANCE.definition_id, definition_id), (_INSTANCE.started_by, started_by))
+            if value is not None
+        ]
         if process_id is not None:
             versions = select(_DEFINITION.id).where(_DEFINITION.key == process_id)
-            statement = statement.where(
-                _INSTANCE.definition_id.in_(
-                    versions if version is None else versions.where(_DEFINITION.version == version)
-                )
-            )
-        for column, value in (
-            (_INSTANCE.definition_id, definition_id),
-            (_INSTANCE.business_key, business_key),
-            (_INSTANCE.started_by, started_by),
-        ):
-            if value is not None:
-                statement = statement.where(column == value)
-        for column, related_id in ((_INSTANCE.parent_id, parent_id), (_INSTANCE.root_id, root_id)):
-            if related_id is not None:
-                statement = statement.where(column == parse_id(related_id, InstanceNotFound))
-        if state is not None:
-            statement = statement.where(_INSTANCE.state == str(InstanceState(state)))
-        statement = statement if tenants is None else statement.where(_INSTANCE.tenant.in_(tenants))
-        if roots_only:
-            statement = statement.where(_INSTANCE.parent_id.is_(None))
+            versions = versions if version is None else versions.where(_DEFINITION.version == version)
+            filters.append(_INSTANCE.definition_id.in_(versions))
+        if tenants is not None:
+            filters.append(_INSTANCE.tenant.in_(tenants))
         if with_incident:
-            statement = statement.where(_INSTANCE.incidents > 0)
+            filters.append(_INSTANCE.incidents > 0)
+        if roots_only:
+            filters.append(_INSTANCE.parent_id.is_(None))
+        if state is not None:
+            filters.append(_INSTANCE.state == str(InstanceState(state)))
         if after is not None:
-            statement = statement.where(_INSTANCE.id < parse_id(after, InstanceNotFound))
-        return self._load_instances(statement)
+            filters.append(_INSTANCE.id < parse_id(after, InstanceNotFound))
+        statement = select(InstanceRow.__table__).limit(bounded_page_size(self._tx, limit))
+        if leads:
+            statement = statement.where(leads[0], hide_selectivity(and_(true(), *leads[1:], *filters)))
+            return self._load_instances(statement.order_by(hide_order(_INSTANCE.id).desc()))
+        if state in (InstanceState.ACTIVE, InstanceState.SUSPENDED):
+            index = "running" if definition_id is None and process_id is None else "definition_id_state"
+            statement = indexed_by(statement, InstanceRow, f"ix_bpm_process_instance_{index}").where(RUNNING)
+        return self._load_instances(statement.where(*filters).order_by(_INSTANCE.id.desc()))
 
     def get_many(self, instance_ids: Collection[str]) -> dict[str, Instance]:
         """Return instances by ID, without the variables of running ones. Unknown IDs are omitted."""

@@ -22,6 +22,7 @@ from saanphaen.engine.execution.run_locks import lock_instance, lock_instance_or
 from saanphaen.engine.services.authority import check_permission
 from saanphaen.engine.services.due_dates import postponed_time
 from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.index_hints import hide_order, indexed_by
 from saanphaen.engine.services.job_failures import JobFailure, fail_job
 from saanphaen.engine.services.job_kinds import run_in_instance, run_start_job
 from saanphaen.engine.services.job_leases import JOB_BY_ID, JobLeases
@@ -92,12 +93,13 @@ class Jobs(JobLeases):
         after: int | None = None,
     ) -> list[Job]:
         """List waiting, leased and failed jobs, oldest first. `troubled` selects those whose last attempt failed."""
-        condition = TROUBLED if troubled else OPEN
-        statement = (
-            select(JobRow.__table__).where(condition).order_by(_JOB.id).limit(bounded_page_size(self._tx, limit))
-        )
+        statement = select(JobRow.__table__).where(TROUBLED if troubled else OPEN)
         if instance_id is not None:
             statement = statement.where(_JOB.instance_id == parse_id(instance_id, InstanceNotFound))
+        else:
+            statement = indexed_by(statement, JobRow, "ix_bpm_job_troubled" if troubled else "ix_bpm_job_open")
+        order = _JOB.id if instance_id is None else hide_order(_JOB.id)
+        statement = statement.order_by(order).limit(bounded_page_size(self._tx, limit))
         if kind is not None:
             statement = statement.where(_JOB.kind == str(kind))
         if after is not None:

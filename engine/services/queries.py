@@ -6,20 +6,20 @@ token, which links it to that visit.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from types import SimpleNamespace
 from typing import Any, Final, Generic, TypeVar
 
-from sqlalchemy import ColumnElement, FromClause, RowMapping, Select, case, func, select
+from sqlalchemy import ColumnElement, FromClause, RowMapping, Select, Text, case, func, literal_column, select
 
 from saanphaen.engine import codec
 from saanphaen.engine.execution.model_cache import definition_view
 from saanphaen.engine.execution.rows import element_instance_view, incident_view, instance_view, task_view
 from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.services.query_pages import MAX_TOTAL, Column, Condition, Fields, Query, read_page
-from saanphaen.engine.states import IncidentState, TaskState
+from saanphaen.engine.states import IncidentState, InstanceState, TaskState
 from saanphaen.engine.store import (
     DefinitionRow,
     ElementInstanceRow,
@@ -157,7 +157,8 @@ class Queries:
         fields["has_incident"] = case((_INSTANCES.c.incidents > 0, 1), else_=0)
         fields["element_instance_id"] = _select_element_instance_id(_INSTANCES.c.parent_id, _INSTANCES.c.parent_wait_id)
         columns = [column for column in _INSTANCES.c if column.name != "variables"]
-        source = select(*columns, _INSTANCES.c.parent_wait_id.label("wait_id")).select_from(_INSTANCES)
+        instances: Select[Any] = select(*columns, _INSTANCES.c.parent_wait_id.label("wait_id")).select_from(_INSTANCES)
+        source = _within_open_rows(instances, query, _INSTANCES, (InstanceState.ACTIVE, InstanceState.SUSPENDED))
         return self._search(
             source, fields, _with_implied_instances(query, "parent_id"), partial(instance_view, variables={})
         )
@@ -178,6 +179,7 @@ class Queries:
         source = select(_TASKS, _INSTANCES.c.tenant, _INSTANCES.c.root_id).join_from(
             _TASKS, _INSTANCES, _INSTANCES.c.id == _TASKS.c.instance_id
         )
+        source = _within_open_rows(source, query, _TASKS, (TaskState.CREATED, TaskState.ASSIGNED))
         return self._search(source, fields, _with_implied_instances(query, "instance_id"), task_view)
 
     def incidents(self, query: Query) -> QueryResult[Incident]:
@@ -232,6 +234,17 @@ class Queries:
 
 def _fields(table: FromClause, *names: str) -> dict[str, Column]:
     return {**_SHARED_FIELDS, **{name: table.c[name] for name in ("id", "state", *names)}}
+
+
+def _within_open_rows(source: Select[Any], query: Query, table: FromClause, open_states: Sequence[str]) -> Select[Any]:
+    """Add the literal condition of the table's partial indexes, if the query asks only for open states."""
+    asks_for_open = any(
+        (condition.field, condition.operator) == ("state", "in")
+        and all(state in open_states for state in condition.values)
+        for condition in query.conditions
+    )
+    literals = [literal_column(f"'{state}'", Text()) for state in open_states]
+    return source.where(table.c.state.in_(literals)) if asks_for_open else source
 
 
 def _has_token(wait_id: Column) -> ColumnElement[bool]:

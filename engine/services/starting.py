@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Final
 
-from sqlalchemy import Row, bindparam, select
+from sqlalchemy import bindparam, literal_column, select
 
 from saanphaen.engine.bpmn.model import Element, ElementKind
 from saanphaen.engine.errors import InvalidArgument, ProcessNotFound
@@ -15,54 +15,49 @@ from saanphaen.engine.execution.event_fields import instance_event_fields
 from saanphaen.engine.execution.run_locks import insert_instance
 from saanphaen.engine.execution.stepper import FailedVariables
 from saanphaen.engine.execution.subjects import index_subject
+from saanphaen.engine.execution.task_ids import allocate_start_ids
 from saanphaen.engine.execution.tenants import derived_tenant
 from saanphaen.engine.execution.transaction import LockedInstance, Transaction
 from saanphaen.engine.search_text import storable
 from saanphaen.engine.store import DefinitionRow
+from saanphaen.engine.store.prepared import Prepared, first_rows
 
 _DEFINITION: Final = DefinitionRow.__table__.c
-_LATEST: Final = (
-    select(_DEFINITION.id).where(_DEFINITION.key == bindparam("process")).order_by(_DEFINITION.version.desc()).limit(1)
-)
-_VERSION: Final = select(_DEFINITION.id).where(
-    _DEFINITION.key == bindparam("process"), _DEFINITION.version == bindparam("version")
-)
-_TAGGED: Final = (
-    select(_DEFINITION.id)
-    .where(_DEFINITION.key == bindparam("process"), _DEFINITION.version_tag == bindparam("tag"))
-    .order_by(_DEFINITION.version.desc())
-    .limit(1)
-)
+_VERSIONS: Final = select(_DEFINITION.id).where(_DEFINITION.key == bindparam("process"))
+_NEWEST: Final = _VERSIONS.order_by(_DEFINITION.version.desc()).limit(literal_column("1"))
+_LATEST: Final = Prepared(_NEWEST)
+_VERSION: Final = Prepared(_VERSIONS.where(_DEFINITION.version == bindparam("version")))
+_TAGGED: Final = Prepared(_NEWEST.where(_DEFINITION.version_tag == bindparam("tag")))
 # An unchanged process gets no new version, so use the version that was the latest when the caller was deployed.
-_DEPLOYED_WITH_CALLER: Final = (
-    select(_DEFINITION.id)
-    .where(_DEFINITION.key == bindparam("process"))
-    .where(
+_DEPLOYED_WITH_CALLER: Final = Prepared(
+    _NEWEST.where(
         _DEFINITION.deployment_id
         <= select(_DEFINITION.deployment_id).where(_DEFINITION.id == bindparam("caller")).scalar_subquery()
     )
-    .order_by(_DEFINITION.version.desc())
-    .limit(1)
 )
 _INITIATOR_PROPERTY: Final = "saanphaen:initiator"  # Names the variable that receives the initiator's ID.
 _MAX_BUSINESS_KEY_LENGTH: Final = 255
 
 
 def find_version(
-    tx: Transaction, process_id: str, *, version: int | None = None, version_tag: str | None = None
+    tx: Transaction,
+    process_id: str,
+    *,
+    version: int | None = None,
+    version_tag: str | None = None,
+    will_start: bool = False,
 ) -> int:
     """Return the definition ID of the requested version, or of the latest version by default.
+
+    With `will_start`, the IDs for a new instance are allocated in the same round trip.
 
     Raises:
         ProcessNotFound: The process version does not exist.
     """
-    values: dict[str, Any] = {"process": process_id}
-    if version is not None:
-        row = tx.connection.execute(_VERSION, {**values, "version": version}).first()
-    elif version_tag is not None:
-        row = tx.connection.execute(_TAGGED, {**values, "tag": version_tag}).first()
-    else:
-        row = tx.connection.execute(_LATEST, values).first()
+    statement = _LATEST if version_tag is None else _TAGGED
+    values = {"process": process_id, "version": version, "tag": version_tag}
+    query = (statement if version is None else _VERSION, values)
+    (row,) = allocate_start_ids(tx, query) if will_start else first_rows(tx.connection, query)
     return _require_definition_id(row, process_id=process_id, version=version, version_tag=version_tag)
 
 
@@ -75,7 +70,7 @@ def find_called_version(tx: Transaction, caller: int, call: Mapping[str, Any]) -
     process_id = call["process_id"]
     binding = call["binding"]
     if binding == "deployment":
-        row = tx.connection.execute(_DEPLOYED_WITH_CALLER, {"process": process_id, "caller": caller}).first()
+        row = _DEPLOYED_WITH_CALLER.row(tx.connection, {"process": process_id, "caller": caller})
         return _require_definition_id(row, process_id=process_id, binding=binding)
     if binding == "versionTag":
         return find_version(tx, process_id, version_tag=call["version_tag"] or "")
@@ -156,10 +151,10 @@ def start_instance(
     return instance
 
 
-def _require_definition_id(row: Row[tuple[int]] | None, **criteria: object) -> int:
+def _require_definition_id(row: Mapping[str, Any] | None, **criteria: object) -> int:
     if row is None:
         description = ", ".join(f"{name}={value!r}" for name, value in criteria.items() if value is not None)
         raise ProcessNotFound(
             f"Expected a deployed process with {description}, but there is none; deploy it first.", **criteria
         )
-    return int(row.id)
+    return int(row["id"])

@@ -7,31 +7,32 @@ state is split into parts, and the main part, whose name is empty, is called the
 from __future__ import annotations
 
 import datetime as dt
+import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
-from functools import cache
+from dataclasses import dataclass
 from typing import Any, Final
 
-from sqlalchemy import ColumnElement, Integer, Select, and_, bindparam, func, or_, select, union
+from sqlalchemy import Integer, and_, bindparam, func, select, union
 
 from saanphaen.engine.arguments import group_names
 from saanphaen.engine.errors import InvalidArgument, TaskNotFound
-from saanphaen.engine.execution.rows import task_view
+from saanphaen.engine.execution.rows import TASK_VIEW_COLUMNS, definition_id_of_task, task_from_values, task_view
 from saanphaen.engine.execution.stepper import visible_variables
 from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.ports import Actor
 from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.index_hints import hide_order, indexed_by
 from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.services.task_statements import LIKE_ESCAPE, TaskShape, count_statement, page_statement
 from saanphaen.engine.states import TaskState
-from saanphaen.engine.store import DefinitionRow, InstanceRow, StatePartRow, TaskCandidateRow, TaskRow
+from saanphaen.engine.store import InstanceRow, StatePartRow, TaskCandidateRow, TaskRow
 from saanphaen.engine.store.prepared import Prepared
-from saanphaen.engine.store.task import ANYBODY, NO_ASSIGNEE, OPEN, TAKEN
+from saanphaen.engine.store.task import NO_ASSIGNEE, OPEN, TAKEN
 from saanphaen.engine.views import Task
 
 _TASK: Final = TaskRow.__table__.c
 _CANDIDATE: Final = TaskCandidateRow.__table__.c
-_DEFINITION: Final = DefinitionRow.__table__.c
 _INSTANCE: Final = InstanceRow.__table__.c
 _STATE_PART: Final = StatePartRow.__table__.c
 _FIND: Final = Prepared(select(TaskRow.__table__).where(_TASK.id == bindparam("key")))
@@ -44,19 +45,19 @@ _WITH_STATE: Final = (
 TASK_WITH_STATE: Final = Prepared(_WITH_STATE)
 _INSTANCE_STATE: Final = select(_INSTANCE.state).where(_INSTANCE.id == _TASK.instance_id).scalar_subquery()
 _TASK_IN_FULL: Final = Prepared(_WITH_STATE.add_columns(_INSTANCE_STATE.label("instance_state")))
-_OPEN_BY_INSTANCE: Final = Prepared(
-    select(TaskRow.__table__)
-    .where(_TASK.instance_id == bindparam("instance"), OPEN)
-    .order_by(_TASK.id)
-    .limit(bindparam("most", type_=Integer))
-)
 _OPEN_BY_BUSINESS_KEY: Final = Prepared(
-    select(TaskRow.__table__)
+    indexed_by(select(*TASK_VIEW_COLUMNS), TaskRow, "ix_bpm_task_open_subject")
     .where(_TASK.business_key == bindparam("subject"), OPEN)
-    .order_by(_TASK.id.desc())
+    .order_by(hide_order(_TASK.id).desc())
     .limit(bindparam("most", type_=Integer))
 )
 _MAX_CANDIDATES: Final = 500  # A query with more groups than this is assumed to be a mistake.
+_PLAIN_CRITERIA: Final = (
+    *("business_key", "process_id", "definition_id", "element_id"),
+    *("assignee", "completed_by", "due_before", "due_from"),
+)
+_FLAGS: Final = ("unassigned", "without_candidates", "without_due")
+_LIKE_SYMBOL: Final = re.compile(f"[%_{LIKE_ESCAPE}]")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -138,22 +139,19 @@ class TaskLists:
         ids = sorted(parse_id(task_id, TaskNotFound) for task_id in task_ids)
         if not ids:
             return {}
-        return {task.id: task for task in self._select(select(TaskRow.__table__).where(_TASK.id.in_(ids)))}
+        rows = self._tx.connection.execute(select(*TASK_VIEW_COLUMNS).where(_TASK.id.in_(ids))).all()
+        return {task.id: task for task in task_views(self._tx, rows)}
 
     def open_in(self, instance_id: str, *, limit: int) -> list[Task]:
-        """Return an instance's open tasks, oldest first, using a precompiled query."""
-        rows = _OPEN_BY_INSTANCE.rows(self._tx.connection, self._open_in_parameters(instance_id, limit))
-        return task_views(self._tx, rows)
+        """Return an instance's open tasks, oldest first."""
+        return self.find(TaskFilter(instance_id=instance_id), limit=limit)
 
     def open_for(self, business_key: str, *, limit: int) -> list[Task]:
-        """Return the open tasks of all instances with a business key, newest first, using a precompiled query."""
-        rows = _OPEN_BY_BUSINESS_KEY.rows(
+        """Return the open tasks of all instances with a business key, newest first."""
+        rows = _OPEN_BY_BUSINESS_KEY.plain_rows(
             self._tx.connection, {"subject": business_key, "most": bounded_page_size(self._tx, limit)}
         )
         return task_views(self._tx, rows)
-
-    def _open_in_parameters(self, instance_id: str, limit: int) -> dict[str, int]:
-        return {"instance": parse_id(instance_id, TaskNotFound), "most": bounded_page_size(self._tx, limit)}
 
     def find(
         self,
@@ -172,24 +170,17 @@ class TaskLists:
             after: The last task of the previous page, or its ID.
         """
         page_size = bounded_page_size(self._tx, limit)
-        if order == "created" and after is None and _names_only_candidates(wanted):
-            parameters = {"names": _candidates(wanted), "most": page_size}
-            return self._select(_first_page_of_candidates(unassigned=wanted.unassigned), parameters)
-        statement = _ordered(select(TaskRow.__table__).where(*self._where(wanted)), order)
+        values = self._parameters(wanted)
         if after is not None:
-            statement = statement.where(self._after_task(after, order))
-        return self._select(statement.limit(page_size))
-
-    def _select(self, statement: Select[Any], parameters: Mapping[str, object] | None = None) -> list[Task]:
-        result = self._tx.connection.execute(statement, parameters)
-        columns = tuple(result.keys())
-        # A dictionary is much faster to read than SQLAlchemy's row mapping.
-        return task_views(self._tx, [dict(zip(columns, row, strict=True)) for row in result.all()])
+            values |= self._cursor_parameters(after, order)
+        statement = page_statement(TaskShape(tuple(values), _state_of(wanted), order, page_size))
+        return task_views(self._tx, statement.plain_rows(self._tx.connection, values))
 
     def count(self, wanted: TaskFilter) -> int:
         """Return the number of tasks that match a filter."""
-        statement = select(func.count()).select_from(TaskRow.__table__).where(*self._where(wanted))
-        return self._tx.connection.execute(statement).scalar_one()
+        values = self._parameters(wanted)
+        count: int = count_statement(TaskShape(tuple(values), _state_of(wanted))).scalar(self._tx.connection, values)
+        return count
 
     def waiting_groups(self, *, limit: int, after: str = "") -> list[str]:
         """Return one sorted page of the candidate groups that have unassigned open tasks."""
@@ -223,132 +214,53 @@ class TaskLists:
         provider_groups = identity.groups_of(self._tx.session, actor, self._tx.now) if identity else frozenset()
         return actor.groups.union(provider_groups)
 
-    def _where(self, criteria: TaskFilter) -> Sequence[ColumnElement[bool]]:
-        conditions = [*_by_state(criteria), *_by_instance(criteria)]
-        for column, value in (
-            (_TASK.definition_id, criteria.definition_id),
-            (_TASK.element_id, criteria.element_id),
-            (_TASK.assignee, criteria.assignee),
-            (_TASK.completed_by, criteria.completed_by),
-        ):
-            if value is not None:
-                conditions.append(column == value)
-        if criteria.business_key is not None:
-            conditions.append(
-                _TASK.instance_id.in_(select(_INSTANCE.id).where(_INSTANCE.business_key == criteria.business_key))
-            )
-        if criteria.process_id is not None:
-            conditions.append(
-                _TASK.definition_id.in_(select(_DEFINITION.id).where(_DEFINITION.key == criteria.process_id))
-            )
-        conditions += _by_assignment_and_due_date(criteria)
-        names = _candidates(criteria)
-        if names is not None:
-            conditions.append(_TASK.id.in_(select(_CANDIDATE.task_id).where(_CANDIDATE.candidate.in_(names))))
-        if criteria.actor is not None:
-            conditions.append(self._of_actor(criteria.actor))
+    def _parameters(self, criteria: TaskFilter) -> dict[str, object]:
+        """Return the parameters of the given criteria, under the names that `task_statements` uses."""
+        values = {name: value for name in _PLAIN_CRITERIA if (value := getattr(criteria, name)) is not None}
+        values |= {name: True for name in _FLAGS if getattr(criteria, name)}
+        if criteria.instance_id is not None:
+            values["instance_id"] = parse_id(criteria.instance_id, TaskNotFound)
+        if criteria.root_id is not None:
+            values["root_id"] = parse_id(criteria.root_id, TaskNotFound)
+        if criteria.instance_ids is not None:
+            values |= _list_parameters("instance_ids", [parse_id(key, TaskNotFound) for key in criteria.instance_ids])
+        if (names := _candidates(criteria)) is not None:
+            values |= _list_parameters("candidates", names)
+        if (actor := criteria.actor) is not None:
+            names = [f"u:{actor.id}", *(f"g:{group}" for group in sorted(self.groups_of(actor)))]
+            values |= {**_list_parameters("actor", names), "actor": actor.id}
         if criteria.name_contains:
-            conditions.append(_TASK.name.contains(criteria.name_contains, autoescape=True))
-        return conditions
+            values["name_contains"] = _LIKE_SYMBOL.sub(rf"{LIKE_ESCAPE}\g<0>", criteria.name_contains)
+        return values
 
-    def _of_actor(self, actor: Actor) -> ColumnElement[bool]:
-        """Return the condition that a task is assigned to the actor or that the actor can claim it."""
-        names = [f"g:{group}" for group in sorted(self.groups_of(actor))] + [f"u:{actor.id}"]
-        candidate = _TASK.id.in_(select(_CANDIDATE.task_id).where(_CANDIDATE.candidate.in_(names)))
-        for_anybody = and_(_TASK.candidate_groups.is_(None), _TASK.candidate_users.is_(None))
-        return or_(_TASK.assignee == actor.id, and_(_TASK.assignee.is_(None), or_(candidate, for_anybody)))
-
-    def _after_task(self, after: str | Task, order: str) -> ColumnElement[bool]:
-        """Return the condition that a task sorts after the last task of the previous page."""
+    def _cursor_parameters(self, after: str | Task, order: str) -> dict[str, object]:
+        """Return the ID of the previous page's last task, and the time by which it is sorted, if it has one."""
         if isinstance(after, Task):  # Its row is not read, because a purge may have deleted it.
             task_id, ended_at, due = parse_id(after.id, TaskNotFound), after.ended_at, after.due_at
         elif row := _FIND.row(self._tx.connection, {"key": parse_id(after, TaskNotFound)}):
             task_id, ended_at, due = row["id"], row["ended_at"], row["due_at"]
         else:
             raise TaskNotFound(task_id=after)
-        if order == "created":
-            return _TASK.id > task_id
-        if order == "ended":
-            return or_(_TASK.ended_at < ended_at, and_(_TASK.ended_at == ended_at, _TASK.id < task_id))
-        if due is None:
-            return and_(_TASK.due_at.is_(None), _TASK.id > task_id)
-        later = and_(_TASK.due_at == due, _TASK.id > task_id)
-        return or_(_TASK.due_at > due, later, _TASK.due_at.is_(None))
+        moment = {"due": due, "ended": ended_at}.get(order)
+        return {"after": task_id} if moment is None else {"after": task_id, "after_moment": moment}
 
 
-def task_views(tx: Transaction, rows: Sequence[Mapping[str, Any]]) -> list[Task]:
-    """Convert rows of `bpm_task` to their public views. Each process version is looked up once."""
-    definition_ids = {row["definition_id"] for row in rows}
-    definitions = {key: tx.models.get(tx.connection, key).definition for key in definition_ids}
-    return [task_view(row, definitions[row["definition_id"]]) for row in rows]
+def task_views(tx: Transaction, rows: Sequence[Sequence[Any]]) -> list[Task]:
+    """Convert the values of `TASK_VIEW_COLUMNS` to public views. Each process version is looked up once."""
+    definitions = {key: tx.models.get(tx.connection, key).definition for key in set(map(definition_id_of_task, rows))}
+    return [task_from_values(row, definitions[definition_id_of_task(row)]) for row in rows]
 
 
-def _ordered(statement: Select[Any], order: str) -> Select[Any]:
-    if order == "created":
-        return statement.order_by(_TASK.id)
-    if order == "due":
-        return statement.order_by(_TASK.due_at.is_(None), _TASK.due_at, _TASK.id)
-    if order == "ended":
-        return statement.order_by(_TASK.ended_at.desc(), _TASK.id.desc())
-    raise InvalidArgument(f"Expected the order created, due or ended, but got {order!r}.")
+def _state_of(criteria: TaskFilter) -> TaskState | None:
+    if criteria.state is not None:
+        return TaskState(criteria.state)
+    return None if criteria.completed_by is None else TaskState.COMPLETED
 
 
-def _by_instance(criteria: TaskFilter) -> list[ColumnElement[bool]]:
-    conditions: list[ColumnElement[bool]] = []
-    if criteria.instance_id is not None:
-        conditions.append(_TASK.instance_id == parse_id(criteria.instance_id, TaskNotFound))
-    if criteria.instance_ids is not None:
-        conditions.append(_TASK.instance_id.in_([parse_id(key, TaskNotFound) for key in criteria.instance_ids]))
-    if criteria.root_id is not None:
-        conditions.append(_TASK.instance_id.in_(_instances_of(parse_id(criteria.root_id, TaskNotFound))))
-    return conditions
-
-
-def _by_state(criteria: TaskFilter) -> list[Any]:
-    if criteria.state is None:
-        return [OPEN if criteria.completed_by is None else _TASK.state == str(TaskState.COMPLETED)]
-    state = TaskState(criteria.state)
-    # The database uses a partial index only if the query repeats its condition, `OPEN`, literally.
-    if state in (TaskState.CREATED, TaskState.ASSIGNED):
-        return [OPEN, _TASK.state == str(state)]
-    return [_TASK.state == str(state)]
-
-
-def _by_assignment_and_due_date(criteria: TaskFilter) -> list[ColumnElement[bool]]:
-    conditions: list[ColumnElement[bool]] = []
-    if criteria.without_candidates:
-        conditions.append(
-            _TASK.id.in_(
-                select(_CANDIDATE.task_id).where(_CANDIDATE.candidate == ANYBODY, _CANDIDATE.assignee == NO_ASSIGNEE)
-            )
-        )
-    if criteria.unassigned:
-        conditions.append(_TASK.assignee.is_(None))
-    if criteria.due_before is not None:
-        conditions.append(_TASK.due_at < criteria.due_before)
-    if criteria.due_from is not None:
-        conditions.append(_TASK.due_at >= criteria.due_from)
-    if criteria.without_due:
-        conditions.append(_TASK.due_at.is_(None))
-    return conditions
-
-
-def _names_only_candidates(criteria: TaskFilter) -> bool:
-    rest = replace(criteria, candidate_groups=None, candidate_user=None)
-    return rest != criteria and rest in (TaskFilter(), TaskFilter(unassigned=True))
-
-
-@cache
-def _first_page_of_candidates(*, unassigned: bool) -> Select[Any]:
-    """Select the `most` oldest tasks of the candidates in `names`, whose rows exist only for open tasks.
-
-    With the limit outside, PostgreSQL walks through all tasks in the order of their IDs until the page is full.
-    """
-    ids = select(_CANDIDATE.task_id).where(_CANDIDATE.candidate.in_(bindparam("names", expanding=True)))
-    if unassigned:
-        ids = ids.where(_CANDIDATE.assignee == NO_ASSIGNEE)
-    oldest = ids.distinct().order_by(_CANDIDATE.task_id).limit(bindparam("most"))
-    return select(TaskRow.__table__).where(_TASK.id.in_(oldest)).order_by(_TASK.id)
+def _list_parameters(criterion: str, items: Sequence[object]) -> dict[str, object]:
+    """Return the parameters of a list. Its last item pads it to a power of two, so that few statements are compiled."""
+    length = 1 << (len(items) - 1).bit_length() if items else 0
+    return {criterion: True} | {f"{criterion}_{index}": items[min(index, len(items) - 1)] for index in range(length)}
 
 
 def _candidates(criteria: TaskFilter) -> list[str] | None:
@@ -362,7 +274,3 @@ def _candidates(criteria: TaskFilter) -> list[str] | None:
             f"Expected at most {_MAX_CANDIDATES} candidate groups in one query, but got {len(names)}."
         )
     return names
-
-
-def _instances_of(root: int) -> Select[tuple[int]]:
-    return select(_INSTANCE.id).where(_INSTANCE.root_id == root)

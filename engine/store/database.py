@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import Connection, Dialect, Engine, RootTransaction, create_engine, event, make_url
 from sqlalchemy.dialects import registry
+from sqlalchemy.dialects.sqlite.base import SQLiteCompiler
 from sqlalchemy.dialects.sqlite.pysqlite import SQLiteDialect_pysqlite
 from sqlalchemy.engine import URL
 from sqlalchemy.exc import ArgumentError, InvalidatePoolError
@@ -90,6 +91,14 @@ class _Connection(sqlite3.Connection):
             raise otherwise()
 
 
+class _SqliteCompiler(SQLiteCompiler):
+    """Writes a table's hint, such as `INDEXED BY`, after its name. SQLAlchemy's own compiler drops it."""
+
+    @override
+    def get_from_hint_text(self, table: Any, text: str | None) -> str | None:
+        return text
+
+
 class SqliteDialect(SQLiteDialect_pysqlite):
     """An SQLite dialect that sends BEGIN as soon as a transaction starts.
 
@@ -97,6 +106,7 @@ class SqliteDialect(SQLiteDialect_pysqlite):
     """
 
     supports_statement_cache = True
+    statement_compiler = _SqliteCompiler
 
     @classmethod
     @override

@@ -28,6 +28,7 @@ class JobRow(Base):
         Index("ix_bpm_job_instance_id", "instance_id", "state", "wait_id"),
         # Open jobs that have failed.
         Index("ix_bpm_job_troubled", "id", sqlite_where=TROUBLED, postgresql_where=TROUBLED),
+        Index("ix_bpm_job_open", "id", sqlite_where=OPEN, postgresql_where=OPEN),
         Index("ix_bpm_job_open_definition", "definition_id", sqlite_where=OPEN, postgresql_where=OPEN),
     )
 

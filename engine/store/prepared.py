@@ -14,7 +14,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from itertools import chain
-from operator import itemgetter
+from operator import itemgetter, methodcaller
 from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import LargeBinary, Table, Text, bindparam
@@ -46,7 +46,7 @@ class _CompiledStatement:
     defaults: Values  # The values that are bound in the statement itself.
     tables: frozenset[str]  # The tables that a query reads, or the table that a write changes.
     columns: tuple[str, ...]
-    column_converters: tuple[tuple[str, Converter], ...]  # By column name.
+    column_converters: tuple[tuple[int, Converter], ...]  # By column index.
 
     def parameters(self, values: Values) -> Sequence[Any]:
         """Return the values, ordered and converted for the driver."""
@@ -58,20 +58,17 @@ class _CompiledStatement:
                     parameters[index] = convert(parameters[index])
         return parameters
 
-    def row(self, raw_row: Sequence[Any]) -> dict[str, Any]:
-        """Convert a row from the driver to a dictionary by column name."""
-        row = dict(zip(self.columns, raw_row, strict=True))
-        for name, convert in self.column_converters:
-            if row[name] is not None:
-                row[name] = convert(row[name])
+    def converted(self, raw_row: Sequence[Any]) -> list[Any]:
+        """Convert a row from the driver to the values of its columns."""
+        row = list(raw_row)
+        for index, convert in self.column_converters:
+            if row[index] is not None:
+                row[index] = convert(row[index])
         return row
 
-    def first_column(self, raw_row: Sequence[Any]) -> Any:
-        """Return the first column of a row."""
-        value = raw_row[0]
-        if value is not None and self.column_converters and self.column_converters[0][0] == self.columns[0]:
-            return self.column_converters[0][1](value)
-        return value
+    def row(self, raw_row: Sequence[Any]) -> dict[str, Any]:
+        """Convert a row from the driver to a dictionary by column name."""
+        return dict(zip(self.columns, self.converted(raw_row), strict=True))
 
 
 class Prepared:
@@ -165,15 +162,17 @@ class Prepared:
         compiled = self._get_compiled(connection, values)
         return [compiled.row(raw_row) for raw_row in _execute_raw(connection, raw, compiled, values).fetchall()]
 
-    def column(self, connection: Connection, values: Values) -> list[Any]:
-        """Run the query and return the first column of every row."""
+    def plain_rows(self, connection: Connection, values: Values) -> Sequence[Sequence[Any]]:
+        """Run the query and return the values of each row in the order of its columns, which is faster than `rows`."""
         raw = _driver_connection(connection)
         if raw is None:
-            return list(connection.execute(self._statement, values).scalars())
+            return connection.execute(self._statement, values).all()
         compiled = self._get_compiled(connection, values)
-        return [
-            compiled.first_column(raw_row) for raw_row in _execute_raw(connection, raw, compiled, values).fetchall()
-        ]
+        return list(map(compiled.converted, _execute_raw(connection, raw, compiled, values).fetchall()))
+
+    def column(self, connection: Connection, values: Values) -> list[Any]:
+        """Run the query and return the first column of every row."""
+        return [row[0] for row in self.plain_rows(connection, values)]
 
     def scalar(self, connection: Connection, values: Values) -> Any:
         """Run the query and return the first column of the first row, or None if there are no rows."""
@@ -182,7 +181,7 @@ class Prepared:
             return connection.execute(self._statement, values).scalar()
         compiled = self._get_compiled(connection, values)
         raw_row = _execute_raw(connection, raw, compiled, values).fetchone()
-        return None if raw_row is None else compiled.first_column(raw_row)
+        return None if raw_row is None else compiled.converted(raw_row)[0]
 
     def _get_compiled(self, connection: Connection, values: Values, rows: int = 1) -> _CompiledStatement:
         dialect = connection.dialect
@@ -303,10 +302,11 @@ def _compile(statement: Any, dialect: Dialect, names: tuple[str, ...]) -> _Compi
     # There is no public API for the converters and columns. SQLAlchemy is pinned to 2.1.
     converters: Mapping[str, Any] = compiled._bind_processors  # noqa: SLF001
     columns = compiled._result_columns  # noqa: SLF001
-    column_converters: dict[str, Callable[[Any], Any] | None]
-    column_converters = {entry.keyname: entry.type._cached_result_processor(dialect, None) for entry in columns}  # noqa: SLF001
-    if dialect.name == "sqlite":
-        column_converters |= {entry.keyname: _parse_utc for entry in columns if isinstance(entry.type, UtcDateTime)}
+    read_timestamp = _parse_utc if dialect.name == "sqlite" else methodcaller("astimezone", dt.UTC)
+    column_converters = [
+        read_timestamp if isinstance(entry.type, UtcDateTime) else entry.type._cached_result_processor(dialect, None)  # noqa: SLF001
+        for entry in columns
+    ]
     format_timestamp = _format_without_zone if dialect.name == "sqlite" else _format_with_zone
     return _CompiledStatement(
         sql=str(compiled),
@@ -322,7 +322,7 @@ def _compile(statement: Any, dialect: Dialect, names: tuple[str, ...]) -> _Compi
         defaults={bind.key: compiled.params[name] for name, bind in binds.items() if not bind.required and not names},
         tables=frozenset(_tables_of(statement)),
         columns=tuple(entry.keyname for entry in columns),
-        column_converters=tuple((name, convert) for name, convert in column_converters.items() if convert is not None),
+        column_converters=tuple((index, convert) for index, convert in enumerate(column_converters) if convert),
     )
 
 

@@ -9,6 +9,7 @@ from saanphaen.engine.store.base import BIG, Base, Json, Key, Moment, Txt
 
 # These are SQL literals, because a query uses a partial index only if it repeats the index's condition exactly.
 UNANCHORED = text("NOT anchored")
+RUNNING = text("state IN ('active', 'suspended')")
 ENDED_ROOT = text("ended_at IS NOT NULL AND parent_id IS NULL")
 
 
@@ -22,6 +23,7 @@ class InstanceRow(Base):
     __tablename__ = "bpm_process_instance"
     __table_args__ = (
         Index("ix_bpm_process_instance_definition_id_state", "definition_id", "state"),  # lists, counts per version
+        Index("ix_bpm_process_instance_running", "state", "id", sqlite_where=RUNNING, postgresql_where=RUNNING),
         Index("ix_bpm_process_instance_business_key", "business_key"),
         Index(
             "ix_bpm_process_instance_parent_id",

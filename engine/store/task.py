@@ -41,6 +41,8 @@ class TaskRow(Base):
         # For a user's own tasks, by urgency. Each index adds a page write to every commit, so the indexes cover only
         # the rows that are queried. Group tasks are found by their candidates, and other tasks by instance.
         Index("ix_bpm_task_open_assignee", "assignee", "due_at", "id", sqlite_where=TAKEN, postgresql_where=TAKEN),
+        # For lists of everybody's open tasks, oldest first.
+        Index("ix_bpm_task_open", "id", sqlite_where=OPEN, postgresql_where=OPEN),
         # A covering index by urgency, for oversight and for long "waiting for others" lists.
         Index(
             "ix_bpm_task_open_due_at",

@@ -15,7 +15,7 @@ BENCHMARKS: Final = {
     "completion": "time to complete one task among 200 waiting process instances",
     "peer": "the completion workload on plain SpiffWorkflow with an ORM, for comparison",
     "multi-instance": "time to complete one of 76 or 760 parallel tasks",
-    "growth": "time to complete a task after 1 to 5,000 earlier steps of the same instance",
+    "growth": "a completion after 1 to 5,000 earlier steps; commands and lists beside 100,000 ended instances",
     "timers": "time to fire 500 due timers among 10,000; cost of an idle poll with 10,000 and 1,000,000 timers",
     "ladders": "reminders per minute when 5,000 of 100,000 open deadlines need one",
     "recounts": "time to recalculate 10,000 due dates after a holiday is added",

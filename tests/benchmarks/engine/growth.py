@@ -1,25 +1,30 @@
-"""Measures a task completion after 1, 10, 100, 1,000 and 5,000 earlier steps of the same instance.
+"""Measures whether work gets slower with the age of an instance, or with the number of ended instances.
 
-The process returns a draft repeatedly, and an instance's age is its number of earlier steps. `growth` is the time at
-the highest age. The cost of a step must not grow with age, so `growth/1000-to-1` reports the ratio of those two
-medians, measured alternately. The baseline is the same loop in plain SQL (`ApprovalBaseline`) at the same ages.
+A task is completed after 1, 10, 100, 1,000 and 5,000 earlier steps of the same instance. The process returns a draft
+repeatedly, and an instance's age is its number of earlier steps. `growth` is the time at the highest age. The cost of a
+step must not grow with age, so `growth/1000-to-1` reports the ratio of those two medians, measured alternately. The
+baseline is the same loop in plain SQL (`ApprovalBaseline`) at the same ages.
+
+The rows `growth-ended/OPERATION` compare a database that has 100,000 ended instances with one that has a single one, as
+the baseline. Both have 50 running instances, and nobody runs ANALYZE.
 """
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable, Iterator
-from contextlib import closing
+from contextlib import AbstractContextManager, closing
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from itertools import repeat
+from typing import Final
 
+from saanphaen.engine import ProcessEngine, UnitOfWork
 from tests.benchmarks.baselines.approvals import ApprovalBaseline
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.timing import Timings, Work, alternate
 from tests.benchmarks.workloads import installation
-
-if TYPE_CHECKING:
-    from saanphaen.engine import ProcessEngine
+from tests.benchmarks.workloads.ended_instances import CLERK, Operation, Orders
 
 _AGES: Final = (1, 10, 100, 1_000, 5_000)
 _QUICK_AGES: Final = (1, 10, 100, 300)
@@ -29,6 +34,43 @@ _SLICE: Final = 8
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
+    """Measure both kinds of growth."""
+    yield from _measure_ages(run)
+    yield from _measure_ended_instances(run)
+
+
+def _measure_ended_instances(run: BenchmarkRun) -> Iterator[Measurement]:
+    with (
+        run.database(empty=True) as small_url,
+        run.database(empty=True) as large_url,
+        ProcessEngine.open(small_url) as small_engine,
+        ProcessEngine.open(large_url) as large_engine,
+    ):
+        small, large = Orders(small_engine), Orders(large_engine)
+        large.add_ended(run.full_or_quick(100_000, 1_000))
+        times: dict[tuple[str, Orders], Timings] = defaultdict(Timings)
+        for _ in range(run.full_or_quick(40, 2)):
+            for orders in (large, small):
+                for name, command in orders.life_of_an_order():
+                    times[name, orders].time_call(partial(_run_in, partial(orders.engine.unit_of_work, CLERK), command))
+        for name in small.lists():
+            sides = {
+                (name, orders): repeat(
+                    partial(_run_in, orders.engine.reading, orders.lists()[name]), run.full_or_quick(48, 2)
+                )
+                for orders in (large, small)
+            }
+            times |= alternate(sides, slice_size=_SLICE, warm_up=1)
+    for name in dict.fromkeys(name for name, _orders in times):
+        yield run.row(f"growth-ended/{name}", times[name, large].median, times[name, small].median)
+
+
+def _run_in(open_unit: Callable[[], AbstractContextManager[UnitOfWork]], operation: Operation) -> None:
+    with open_unit() as uow:
+        operation(uow)
+
+
+def _measure_ages(run: BenchmarkRun) -> Iterator[Measurement]:
     """Advance instances to each age, then measure them alternately with their baselines ("floor")."""
     ages = run.full_or_quick(_AGES, _QUICK_AGES)
     with (
