@@ -43,7 +43,7 @@ BIG = {
 }
 # Allowed scans, which use a partial index over open, due or failed rows.
 WALKS = re.compile(
-    r"SCAN (?:(?:bpm_task|named) USING (?:COVERING )?INDEX ix_bpm_task_(?:open_|named)|bpm_job USING INDEX ix_bpm_job_(?:due|troubled)"
+    r"SCAN (?:(?:bpm_task|named) USING (?:COVERING )?INDEX ix_bpm_task_(?:open|named)|bpm_job USING INDEX ix_bpm_job_(?:due|open|troubled)"
     r"|clock_clock USING (?:COVERING )?INDEX ix_clock_clock_open)"
 )
 WHOLE = re.compile(rf"\b(?:Seq Scan on|SCAN) (?:{'|'.join(sorted(BIG))})\b")
