@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from typing import Final
 
 from sqlalchemy import delete, insert, select
@@ -42,10 +42,12 @@ def set_excluded_users(session: Session, instance_id: str, exclusions: Iterable[
         connection.execute(insert(TaskCandidateRow), rows)
 
 
-def excluded_users(session: Session) -> dict[str, frozenset[str]]:
-    """Return everybody whom `set_excluded_users` has stored, by task ID."""
+def excluded_users(session: Session, task_ids: Collection[int] | None = None) -> dict[str, frozenset[str]]:
+    """Return the people whom `set_excluded_users` has stored for these tasks, or for all, by task ID."""
     people: dict[str, frozenset[str]] = {}
     query = select(_CANDIDATE.task_id, _CANDIDATE.assignee).where(_CANDIDATE.candidate == EXCLUDED)
+    if task_ids is not None:
+        query = query.where(_CANDIDATE.task_id.in_(task_ids))
     for task_id, person in session.connection().execute(query):
         people[str(task_id)] = people.get(str(task_id), frozenset()) | {person}
     return people

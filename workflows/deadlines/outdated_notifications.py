@@ -18,16 +18,23 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from sqlalchemy import Row, select
+from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import day_of, read_calendar
 from saanphaen.workflows.deadlines.conversation.models import AWAITS_ANSWER, CaseNote, NoteKind, is_unanswered
 from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from saanphaen.workflows.deadlines.due_dates.escalation_recipients import find_recipients, ownership_of
 from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
-from saanphaen.workflows.deadlines.due_dates.notifications import lateness_facts, notified_about
+from saanphaen.workflows.deadlines.due_dates.notifications import (
+    SentReminder,
+    lateness_facts,
+    notified_about,
+    sent_reminders,
+)
+from saanphaen.workflows.deadlines.due_dates.queries import deadline_rows
 from saanphaen.workflows.deadlines.due_dates.states import DeadlineState
 from saanphaen.workflows.notifications.delivery.dispatch import Parcel
-from saanphaen.workflows.notifications.delivery.log import later_messages
+from saanphaen.workflows.notifications.delivery.log import messages_on_channel
 from saanphaen.workflows.notifications.kinds import Audience, MessageKind, NewTaskCause, TaskRemoval
 from saanphaen.workflows.notifications.messages import NotificationMessage
 from saanphaen.workflows.notifications.models import Notification
@@ -59,17 +66,39 @@ class CheckedParcel(NamedTuple):
     outdated: Mapping[int, Outdated]
 
 
-def check_parcel(read: UnitOfWork, parcel: Parcel) -> CheckedParcel:
-    """Check a parcel against the present state. Of several reminders about one due date, only the last is sent."""
-    state = _PresentState(read, parcel.messages)
-    reminders = [message for message in parcel.messages if message.kind in _REMINDERS and "clock" in message.facts]
-    later = (
-        later_messages(read.session, parcel, _REMINDERS, after=min(message.id for message in reminders))
-        if reminders
-        else {}
+def check_parcels(read: UnitOfWork, parcels: Sequence[Parcel]) -> list[CheckedParcel]:
+    """Check parcels against the present state. Of several reminders about one due date, only the last is sent."""
+    messages = [message for parcel in parcels for message in parcel.messages]
+    state = _PresentState(read, messages)
+    reminders_sent = sent_reminders(
+        read.session, {_deadline_id(message) for message in messages if _is_reminder(message)}
     )
-    newest_ids = {_due_date_key(facts): message_id for message_id, facts in later.items()}
-    superseded = {message.id for message in reminders if newest_ids.get(_due_date_key(message.facts), 0) > message.id}
+    return [_check_parcel(parcel, state, _superseded_ids(read.session, parcel, reminders_sent)) for parcel in parcels]
+
+
+def _superseded_ids(session: Session, parcel: Parcel, reminders_sent: Mapping[int, Sequence[SentReminder]]) -> set[int]:
+    """Return a parcel's reminders that a later one about the same due date follows on the same channel."""
+    reminders = list(filter(_is_reminder, parcel.messages))
+    keys: set[str] = set()
+    for message in reminders:
+        since = {sent.key for sent in reminders_sent.get(_deadline_id(message), ()) if sent.at >= message.created_at}
+        if len(since) > 1:  # One of them is the message's own.
+            keys |= since
+    newest_ids = {
+        _due_date_key(facts): message_id for message_id, facts in messages_on_channel(session, parcel, keys).items()
+    }
+    return {message.id for message in reminders if newest_ids.get(_due_date_key(message.facts), 0) > message.id}
+
+
+def _is_reminder(message: NotificationMessage) -> bool:
+    return message.kind in _REMINDERS and "clock" in message.facts
+
+
+def _deadline_id(message: NotificationMessage) -> int:
+    return int(str(message.facts["clock"]))
+
+
+def _check_parcel(parcel: Parcel, state: _PresentState, superseded: Collection[int]) -> CheckedParcel:
     messages = []
     outdated = {}
     for message in parcel.messages:
@@ -141,18 +170,18 @@ class _PresentState:
 
     def __init__(self, read: UnitOfWork, messages: Sequence[NotificationMessage]) -> None:
         self._read = read
-        self._positions = CachedPositions(OrganizationPositions(), read.session, read.now)
-        self._deadlines: dict[object, Row[Any]] = {}
+        self._deadlines: dict[Any, Row[Any]] = {}
         self._notes: dict[object, CaseNote] = {}
         if deadline_ids := {message.facts["clock"] for message in messages if "clock" in message.facts}:
-            deadlines = select(TaskDeadline.__table__).where(_DEADLINE.id.in_(deadline_ids))
-            self._deadlines = {row.id: row for row in read.session.execute(deadlines)}
+            self._deadlines = dict(deadline_rows(read.session, deadline_ids))
         if note_ids := {message.facts["note_id"] for message in messages if "note_id" in message.facts}:
             notes = select(CaseNote).where(CaseNote.id.in_(note_ids))
             self._notes = {note.id: note for note in read.session.scalars(notes)}
         task_ids = {message.facts.get("task_id") for message in messages if message.kind in _ABOUT_TASKS}
         task_ids |= {note.task_id for note in self._notes.values()}
         self._tasks = read.tasks.named([str(task_id) for task_id in task_ids if task_id])
+        all_task_ids = [*self._tasks, *(deadline.task_id for deadline in self._deadlines.values())]
+        self._positions = CachedPositions(OrganizationPositions(), read.session, read.now, task_ids=all_task_ids)
 
     def check(self, person: str, message: NotificationMessage) -> Outdated | Facts:
         """Return why a person's notification is outdated, or else its facts as they stand now."""

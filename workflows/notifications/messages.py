@@ -45,7 +45,7 @@ _COUNT: Final = Prepared(
     .select_from(Notification)
     .where(_NOTIFICATION.person_id == bindparam("person"), _UNREAD, IS_NEWS)
 )
-_MARK_SUPERSEDED: Final = Prepared(
+_MARK_SUPERSEDED: Final = (
     update(Notification)
     .where(_NOTIFICATION.person_id == bindparam("person"), _NOTIFICATION.key == bindparam("name"), _UNREAD)
     .values(read_at=bindparam("at"))
@@ -272,7 +272,8 @@ def mark_all_read(session: Session, person_id: str, *, now: dt.datetime, upto: i
 
 def mark_superseded(session: Session, older: Iterable[tuple[str, str]], *, now: dt.datetime) -> None:
     """Mark notifications, given by person and key, as read because a newer reminder replaces them."""
-    _MARK_SUPERSEDED.put(session.connection(), *({"person": person, "name": key, "at": now} for person, key in older))
+    if rows := [{"person": person, "name": key, "at": now} for person, key in older]:
+        session.connection().execute(_MARK_SUPERSEDED, rows)
 
 
 def mark_new_tasks_superseded(session: Session, tasks: Collection[int], *, now: dt.datetime) -> None:

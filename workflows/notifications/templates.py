@@ -14,6 +14,7 @@ from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor
+from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind
 from saanphaen.workflows.notifications.models import MessageTemplateVersion
@@ -39,6 +40,7 @@ def lookup_order(name: str) -> list[str]:
     return [name, MESSAGE] if name in set(MessageKind) - ACCOUNT_MESSAGE_KINDS else [name]
 
 
+@once_per_reading
 def newest_wording(session: Session, name: str, language: str) -> MessageTemplateVersion | None:
     """Return the newest version of a template, or None if none has been saved."""
     return session.scalar(_versions(name, language).limit(1))

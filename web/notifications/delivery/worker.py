@@ -14,7 +14,7 @@ import threading
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from functools import partial
-from typing import Final
+from typing import Final, NamedTuple
 
 from flask import Flask
 from sqlalchemy import delete, select
@@ -25,11 +25,11 @@ from saanphaen.engine import DatabaseUnavailable, ProcessEngine
 from saanphaen.web.core.encryption import SealBroken
 from saanphaen.web.notifications.delivery.transports import Deliver, DeliveryTarget, Refused, Transport, Unreachable
 from saanphaen.web.notifications.messages.account_emails import render_account_email
-from saanphaen.web.notifications.messages.email_rendering import RenderedMessage, render_parcel
+from saanphaen.web.notifications.messages.email_rendering import RenderedMessage, preload_facts, render_parcel
 from saanphaen.web.organization.accounts.models import closed_accounts_query
 from saanphaen.workflows.core.jobs.backoff import Backoff
 from saanphaen.workflows.core.jobs.runner import Runner
-from saanphaen.workflows.deadlines.outdated_notifications import check_parcel, dismiss_outdated
+from saanphaen.workflows.deadlines.outdated_notifications import CheckedParcel, check_parcels, dismiss_outdated
 from saanphaen.workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
 from saanphaen.workflows.notifications.delivery.dispatch import (
     Parcel,
@@ -58,6 +58,14 @@ _DATABASE_RETRY_DELAY: Final = 2.0  # seconds
 _LEASE_MARGIN: Final = dt.timedelta(seconds=30)
 _CHANNEL_BACKOFF: Final = Backoff(first=dt.timedelta(seconds=30), factor=2, longest=dt.timedelta(minutes=15))
 _ReadyParcel = tuple[Parcel, RenderedMessage, Sequence[DeliveryTarget]]
+
+
+class _Rendering(NamedTuple):
+    """A checked parcel with its addresses. It has no `message` if nothing can or needs to be sent."""
+
+    checked: CheckedParcel
+    targets: Sequence[DeliveryTarget]
+    message: RenderedMessage | None
 
 
 class Courier(Runner):
@@ -195,7 +203,7 @@ class Courier(Runner):
     def _has_changed(self, parcel: Parcel) -> bool:
         """Return whether a rendered parcel became outdated while it waited for the server or for earlier parcels."""
         with self._engine.reading() as read:
-            return check_parcel(read, parcel).parcel != parcel
+            return check_parcels(read, [parcel])[0].parcel != parcel
 
     def _ensure_lease(self, parcel: Parcel, longest: dt.timedelta) -> Parcel | None:
         """Extend the lease if sending could outlast it, so that no other worker sends the parcel meanwhile."""
@@ -207,43 +215,62 @@ class Courier(Runner):
 
     def _render_parcels(self, parcels: Sequence[Parcel]) -> list[_ReadyParcel]:
         """Render the parcels. Undeliverable ones are closed, and rendering failures are recorded for a retry."""
-        ready = []
         with self._request_context():
-            for parcel in parcels:
-                with self._isolated(parcel.id, partial(self._record_not_written, parcel)):
-                    if (rendered := self._render(parcel)) is not None:
-                        ready.append(rendered)
+            renderings = self._render_or_isolate(parcels)
+        ready = []
+        for checked, targets, message in renderings:
+            parcel = checked.parcel
+            with self._isolated(parcel.id, partial(self._record_not_written, parcel)):
+                if checked.outdated:
+                    with self._engine.unit_of_work() as uow:
+                        dismiss_outdated(uow, checked.outdated)
+                if message is not None:
+                    ready.append((parcel, message, targets))
+                elif parcel.messages:
+                    self._close_undeliverable(parcel, targets)
         return ready
 
-    def _without_outdated(self, parcel: Parcel) -> Parcel:
-        """Drop the messages that no longer hold, and bring the others up to date."""
-        with self._engine.reading() as read:
-            checked = check_parcel(read, parcel)
-        if checked.outdated:
-            with self._engine.unit_of_work() as uow:
-                dismiss_outdated(uow, checked.outdated)
-        return checked.parcel
+    def _render_or_isolate(self, parcels: Sequence[Parcel]) -> list[_Rendering]:
+        """Render a batch. If that fails, render its parcels one by one."""
+        if len(parcels) > 1:
+            try:
+                return self._render(parcels)
+            except DatabaseUnavailable:
+                raise
+            except Exception:  # noqa: BLE001, S110 (the parcel at fault fails again, and is logged then)
+                pass
+        renderings = []
+        for parcel in parcels:
+            with self._isolated(parcel.id, partial(self._record_not_written, parcel)):
+                try:
+                    renderings += self._render([parcel])
+                except SealBroken:
+                    self._record_failure(parcel, "other_key")
+        return renderings
 
-    def _render(self, parcel: Parcel) -> _ReadyParcel | None:
-        parcel = self._without_outdated(parcel)
-        if not parcel.messages:
-            return None
-        try:
-            with self._engine.reading() as read:
-                targets = _targets(read.session, parcel, read.now)
-                if targets and not _link_has_expired(parcel, read.now):
-                    # Only account emails have `enclosed` content: their encrypted link.
-                    render = render_account_email if parcel.enclosed else render_parcel
-                    return parcel, render(read, parcel), targets
-        except SealBroken:
-            self._record_failure(parcel, "other_key")
-            return None
+    def _render(self, parcels: Sequence[Parcel]) -> list[_Rendering]:
+        """Check and render parcels in one transaction, so that they share what they read."""
+        with self._engine.reading() as read:
+            checked_parcels = check_parcels(read, parcels)
+            preload_facts(read, [message for checked in checked_parcels for message in checked.parcel.messages])
+            people = read.session.scalars(select(Person).where(Person.id.in_({parcel.person for parcel in parcels})))
+            people_by_id = {person.id: person for person in people}
+            renderings = []
+            for checked in checked_parcels:
+                parcel = checked.parcel
+                targets = _targets(read.session, parcel, people_by_id.get(parcel.person), read.now)
+                is_deliverable = parcel.messages and targets and not _link_has_expired(parcel, read.now)
+                # Only account emails have `enclosed` content: their encrypted link.
+                render = render_account_email if parcel.enclosed else render_parcel
+                renderings.append(_Rendering(checked, targets, render(read, parcel) if is_deliverable else None))
+            return renderings
+
+    def _close_undeliverable(self, parcel: Parcel, targets: Sequence[DeliveryTarget]) -> None:
         with self._engine.unit_of_work() as uow:
             if parcel.taken_by:  # The failing address was removed, and the others have the message.
                 mark_sent(uow.session, parcel, now=uow.now)
             else:
                 drop_parcel(uow.session, parcel, "link_over" if targets else "no_address")
-        return None
 
     def _send_parcel(
         self, send: Deliver, parcel: Parcel, rendered: RenderedMessage, targets: Sequence[DeliveryTarget]
@@ -329,13 +356,12 @@ def _link_has_expired(parcel: Parcel, now: dt.datetime) -> bool:
     return isinstance(until, str) and dt.datetime.fromisoformat(until) <= now
 
 
-def _targets(session: Session, parcel: Parcel, now: dt.datetime) -> list[DeliveryTarget]:
+def _targets(session: Session, parcel: Parcel, person: Person | None, now: dt.datetime) -> list[DeliveryTarget]:
     """Return the recipient's current addresses, or none if they have left or removed the channel.
 
     A closed account's own addresses get only security notices, because an intruder may have added them. The email
     address comes from the staff register, so it gets everything.
     """
-    person = session.get(Person, parcel.person)
     is_departure_notice = all(is_sent_after_departure(message.kind, message.facts) for message in parcel.messages)
     if person is None or (person.left_at is not None and person.left_at <= now and not is_departure_notice):
         return []

@@ -7,7 +7,7 @@ list. A notification's "facts" are the stored data from which its text is built.
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Final
 
@@ -15,14 +15,14 @@ from flask import render_template, url_for
 from flask_babel import force_locale, ngettext
 from flask_babel import gettext as _
 from flask_login import current_user, login_user
+from sqlalchemy.orm import Session
 
-from saanphaen.engine import TaskNotFound
 from saanphaen.web.core.composition import Reading, composition, directory
 from saanphaen.web.core.task_panels.registry import TaskSubject
 from saanphaen.web.core.text.formatting import bangkok_date, long_date
 from saanphaen.web.core.text.translated_names import load_translations
 from saanphaen.web.core.text.truncation import truncate, utf16_length
-from saanphaen.web.core.users.current_user import SignedIn
+from saanphaen.web.core.users.current_user import Capacity, SignedIn
 from saanphaen.web.notifications.messages.deputy_texts import DELEGATION_KINDS, with_display_names
 from saanphaen.web.notifications.messages.escalation_texts import Escalation, describe_escalation, with_late_office
 from saanphaen.web.notifications.messages.new_task_texts import reason_of, summarize_new_tasks, with_task_count
@@ -43,6 +43,7 @@ from saanphaen.web.notifications.messages.template_language import (
     parts_of,
     shipped_text,
 )
+from saanphaen.workflows.core.database.read_cache import once_per_key, once_per_reading
 from saanphaen.workflows.notifications.channels import Channel
 from saanphaen.workflows.notifications.delivery.dispatch import Parcel
 from saanphaen.workflows.notifications.kinds import PROCESS_MESSAGE_KINDS, MessageKind, NewTaskCause
@@ -51,6 +52,7 @@ from saanphaen.workflows.notifications.template_syntax import DIGEST, NEW_TASKS
 from saanphaen.workflows.notifications.templates import MESSAGE
 from saanphaen.workflows.organization.approvals.notices import NOT_INDEPENDENT
 from saanphaen.workflows.organization.custom_cases import parse_case_key
+from saanphaen.workflows.plans.queries.names import subjects as plan_and_cycle_names
 
 MAX_LIST_LINES: Final = 100
 """The maximum number of lines in an email's list. Further items are only counted."""
@@ -140,6 +142,12 @@ class RenderedMessage:
         return f"{truncate(text, limit - utf16_length(ending) - 1)}\n{ending}"
 
 
+def preload_facts(read: Reading, messages: Sequence[NotificationMessage]) -> None:
+    """Read with a few statements what each of these messages would otherwise read for itself when it is rendered."""
+    _versions_of_tasks(read.session, _task_ids(messages), read)
+    plan_and_cycle_names(read.session, _business_keys(messages))
+
+
 def render_parcel(read: Reading, parcel: Parcel) -> RenderedMessage:
     """Render a parcel in the recipient's language, showing only what they can see in the application.
 
@@ -161,8 +169,7 @@ def render_with_template(
 ) -> RenderedMessage:
     """Render a parcel with a template, as the signed-in person would read it. A preview supplies sample `subjects`."""
     load_translations(read.session, parcel.language)
-    keys = sorted({key for message in parcel.messages if isinstance(key := message.facts.get("business_key"), str)})
-    subjects = subjects or composition().panels.subjects(read, keys)
+    subjects = subjects or composition().panels.subjects(read, _business_keys(parcel.messages))
     today = bangkok_date(read.now)
     # A task can have reminders from two escalation levels, of which only the newest is shown.
     newest = {deduplication_key(message): message for message in with_display_names(read, parcel.messages)}
@@ -249,20 +256,30 @@ def _template_process_version(read: Reading, messages: Sequence[NotificationMess
     """
     if len({message.facts.get("process_id") for message in messages}) > 1:
         return None
-    tasks = {str(message.facts.get("task_id")) for message in messages}
-    return min((version for task in tasks if (version := _version_of(read, task)) is not None), default=None)
+    return min(_versions_of_tasks(read.session, _task_ids(messages), read).values(), default=None)
 
 
-def _version_of(read: Reading, task: str) -> int | None:
-    try:
-        return read.tasks.get(task).definition_id
-    except TaskNotFound:
-        return None
+def _task_ids(messages: Sequence[NotificationMessage]) -> set[str]:
+    return {task_id for message in messages if (task_id := str(message.facts.get("task_id"))).isdecimal()}
+
+
+def _business_keys(messages: Sequence[NotificationMessage]) -> list[str]:
+    return sorted({key for message in messages if isinstance(key := message.facts.get("business_key"), str)})
+
+
+@once_per_key
+def _versions_of_tasks(_session: Session, task_ids: Collection[str], read: Reading) -> dict[str, int]:
+    return {task.id: task.definition_id for task in read.tasks.named(task_ids).values()}
+
+
+@once_per_reading
+def _capacities(session: Session, person: str, now: dt.datetime) -> tuple[Capacity, ...]:
+    return tuple(directory().capacities_of(session, person, now))
 
 
 def recipient_as_user(read: Reading, parcel: Parcel) -> SignedIn:
     """Return the recipient as a signed-in user, in the capacity to which the first message is addressed."""
-    capacities = tuple(directory().capacities_of(read.session, parcel.person, read.now))
+    capacities = _capacities(read.session, parcel.person, read.now)
     group = parcel.messages[0].facts.get("group")
     active_capacity = next(
         (capacity for capacity in capacities if group in capacity.groups), capacities[0] if capacities else None

@@ -9,10 +9,12 @@ import datetime as dt
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import groupby
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from flask_babel import gettext as _
 from flask_babel import ngettext
+from sqlalchemy import Row
+from sqlalchemy.orm import Session
 
 from saanphaen.engine import Task
 from saanphaen.web.core.composition import Reading, directory, present_user
@@ -25,6 +27,7 @@ from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.notifications.messages.sentences import due_of
 from saanphaen.web.notifications.messages.template_language import TemplatePart
 from saanphaen.workflows.core.calendar import read_calendar, was_overdue_on_arrival
+from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.core.form_values import number, text
 from saanphaen.workflows.deadlines.conversation.models import CaseNote
 from saanphaen.workflows.deadlines.conversation.permissions import participant_in
@@ -32,11 +35,12 @@ from saanphaen.workflows.deadlines.conversation.queries import find_delay
 from saanphaen.workflows.deadlines.conversation.time_rules import find_safe_date
 from saanphaen.workflows.deadlines.due_dates import DeadlineState, OrganizationPositions
 from saanphaen.workflows.deadlines.due_dates.escalation_forecast import next_escalation
-from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.queries import deadline_rows
 from saanphaen.workflows.deadlines.due_dates.task_holders import TaskHolder, present_holders
 from saanphaen.workflows.deadlines.overview.models import ARRIVED_OVERDUE_CAUSE, DelayCause
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import NotificationMessage
+from saanphaen.workflows.organization.custom_cases import is_custom_case
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions
 from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.roles import unit_of
@@ -85,7 +89,7 @@ def with_late_office(read: Reading, message: NotificationMessage) -> Notificatio
     deadline = _running_deadline(read, message)
     if deadline is None:
         return message
-    task = read.tasks.get(str(deadline.task_id))
+    task = _load_task(read.session, read, deadline.task_id)
     people = [task.assignee] if task.assignee else task.candidate_users
     groups = task.candidate_groups or first_positions_of(read.session, people, read.now)
     unit = unit_of(groups)
@@ -103,8 +107,10 @@ def describe_escalation(read: Reading, message: NotificationMessage, subject: Ta
     deadline = _running_deadline(read, message)
     if deadline is None:
         return None
-    task = read.tasks.get(str(deadline.task_id))
-    positions = CachedPositions(OrganizationPositions(), read.session, read.now, task.candidate_groups)
+    task = _load_task(read.session, read, deadline.task_id)
+    positions = CachedPositions(
+        OrganizationPositions(), read.session, read.now, task.candidate_groups, task_ids=[task.id]
+    )
     notes = find_delay(read.session, task.id)
     until = notes.open_request.until if notes.open_request else None
     names = {"task": text(message.facts, "name"), "office": text(message.facts, "office") or deadline.unit}
@@ -116,7 +122,7 @@ def describe_escalation(read: Reading, message: NotificationMessage, subject: Ta
         delay = ngettext("%(num)d working day late", "%(num)d working days late", max(days, 1))
         headline = _("%(office)s is %(delay)s with “%(task)s”.", delay=delay, **names)
     due = _("due %(date)s", date=due_of(message.facts))
-    outlook = (_describe_risk(read, task, until), _describe_next(read, deadline.id, positions))
+    outlook = (_describe_risk(read, task, until), _describe_next(read, deadline, positions))
     return Escalation(
         subject=f"{delay[:1].upper()}{delay[1:]}: {names['task']} – {names['office']}",
         headline=headline,
@@ -130,11 +136,16 @@ def describe_escalation(read: Reading, message: NotificationMessage, subject: Ta
     )
 
 
-def _running_deadline(read: Reading, message: NotificationMessage) -> TaskDeadline | None:
+def _running_deadline(read: Reading, message: NotificationMessage) -> Row[Any] | None:
     if message.kind is not MessageKind.OVERDUE_BELOW or "clock" not in message.facts:
         return None
-    deadline = read.session.get(TaskDeadline, message.facts["clock"])
+    deadline = next(iter(deadline_rows(read.session, [message.facts["clock"]]).values()), None)
     return deadline if deadline is not None and deadline.state == DeadlineState.RUNNING else None
+
+
+@once_per_reading
+def _load_task(_session: Session, read: Reading, task_id: int) -> Task:
+    return read.tasks.get(str(task_id))
 
 
 def _describe_request(read: Reading, task: Task, request: CaseNote | None) -> str:
@@ -189,7 +200,7 @@ def _describe_tenure(read: Reading, task: Task, who: str, since: dt.date) -> str
     )
 
 
-def _describe_cause(read: Reading, task: Task, deadline: TaskDeadline, explanation: CaseNote | None) -> str:
+def _describe_cause(read: Reading, task: Task, deadline: Row[Any], explanation: CaseNote | None) -> str:
     recorded = read.session.get(DelayCause, deadline.id)
     if recorded is not None:
         cause = labels.label(labels.DELAY_CAUSES, recorded.cause)
@@ -212,7 +223,7 @@ def _readable_text(read: Reading, task: Task, note: CaseNote) -> str:
 
 def _describe_risk(read: Reading, task: Task, requested: dt.date | None) -> str:
     """Return the effect on a date of the cycle, if the latest safe date has come or the request goes beyond it."""
-    safe = find_safe_date(read, task)
+    safe = None if is_custom_case(task.process_id, task.business_key) else find_safe_date(read, task)
     today = bangkok_date(read.now)
     if safe is None or (safe.latest > today and safe.latest >= (requested or today)):
         return ""
@@ -228,9 +239,9 @@ def _describe_risk(read: Reading, task: Task, requested: dt.date | None) -> str:
     return f"{passed} {consequence}"
 
 
-def _describe_next(read: Reading, deadline_id: int, positions: CachedPositions) -> str:
+def _describe_next(read: Reading, deadline: Row[Any], positions: CachedPositions) -> str:
     upcoming = next_escalation(
-        read.session, deadline_id, positions=positions, areas_of=areas_of, besides=present_user().person_id
+        read.session, deadline, positions=positions, areas_of=areas_of, besides=present_user().person_id
     )
     if upcoming is None:
         return ""

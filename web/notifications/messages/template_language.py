@@ -19,9 +19,11 @@ from typing import Final
 
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
+from sqlalchemy.orm import Session
 
 from saanphaen.engine import NotFound
 from saanphaen.web.core.composition import Reading
+from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.notifications.template_syntax import BLOCK_LINE, PLACEHOLDER, InvalidTemplate, check_template
 from saanphaen.workflows.notifications.templates import newest_wording
 
@@ -71,7 +73,9 @@ def find_template(read: Reading, names: Sequence[str], language: str, definition
     process version `overdue/th/#12`. A digest uses a process's template only if every item is about that process.
     """
     for name in names:
-        process_template = None if definition is None else _text_in_version(read, definition, name, language)
+        process_template = (
+            None if definition is None else _text_in_version(read.session, read, definition, name, language)
+        )
         if process_template is not None:
             return process_template
         saved = newest_wording(read.session, name, language)
@@ -96,7 +100,10 @@ def write_text(subject: str, body: str) -> bytes:
     return f"{subject}\n\n{body}\n".encode()
 
 
-def _text_in_version(read: Reading, definition: int, name: str, language: str) -> MessageTemplate | None:
+@once_per_reading
+def _text_in_version(
+    _session: Session, read: Reading, definition: int, name: str, language: str
+) -> MessageTemplate | None:
     """Return a process version's template. An invalid one is ignored, so that the message is still sent."""
     try:
         content = read.deployments.resource(definition, template_file_name(name, language))

@@ -110,10 +110,9 @@ def forecast_reminders(
 
 
 def next_escalation(
-    session: Session, deadline_id: int, *, positions: CachedPositions, areas_of: AreasOf, besides: str
+    session: Session, deadline: Row[Any], *, positions: CachedPositions, areas_of: AreasOf, besides: str
 ) -> tuple[dt.datetime, list[str]] | None:
     """Return when a deadline next escalates, and to which positions. The owners and `besides` do not count."""
-    deadline = session.execute(select(TaskDeadline.__table__).where(_DEADLINE.id == deadline_id)).one()
     policies = read_escalation_policies(session)
     policy = policies.policy_of(deadline)
     ownership = ownership_of(deadline, stays_local=policies.stays_local(deadline))

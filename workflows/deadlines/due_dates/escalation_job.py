@@ -42,7 +42,7 @@ from saanphaen.workflows.deadlines.due_dates.escalation_recipients import (
     excluded_candidates,
     find_recipients,
     ownership_of,
-    record_escalation,
+    record_escalations,
 )
 from saanphaen.workflows.deadlines.due_dates.listener import deadline_event_row
 from saanphaen.workflows.deadlines.due_dates.models import (
@@ -86,12 +86,11 @@ _DUE: Final = (
     .limit(bindparam("count"))
     .with_for_update(skip_locked=True)  # on SQLite the transaction has the database to itself
 )
-_SAVE_PROGRESS: Final = Prepared(
+_SAVE_PROGRESS: Final = (
     update(TaskDeadline)
     .where(_DEADLINE.id == bindparam("key"))
     .values(climbed=bindparam("last"), next_rung=bindparam("rung"), next_at=bindparam("at"))
 )
-_INSERT_EVENT: Final = Prepared(insert(DeadlineEvent))
 _REPLAN: Final = (
     update(TaskDeadline)
     .where(HAS_NEXT_ESCALATION, _DEADLINE.next_at > bindparam("now"))
@@ -135,7 +134,13 @@ class EscalationJob(TimedDuty):
         """Fire a batch of due levels, earliest first, and return the number of deadlines processed."""
         deadlines = uow.session.connection().execute(_DUE, {"now": uow.now, "count": BATCH_SIZE}).all()
         if deadlines:
-            people = CachedPositions(self._positions, uow.session, uow.now, all_candidate_groups(deadlines))
+            people = CachedPositions(
+                self._positions,
+                uow.session,
+                uow.now,
+                all_candidate_groups(deadlines),
+                task_ids=[deadline.task_id for deadline in deadlines],
+            )
             late_ids = [deadline.id for deadline in deadlines if deadline.due < uow.now]
             informed = people_told_of_delays(uow.session, late_ids)
             batch = _Batch(
@@ -182,6 +187,7 @@ class _Batch:
         self._superseded: list[tuple[str, str]] = []
         self._reminded: list[int] = []  # Tasks whose "new task" notification a reminder supersedes.
         self._actions: list[dict[str, object]] = []
+        self._escalated: list[tuple[Row[Any], EscalationRecipient]] = []
 
     def process_deadline(self, deadline: Row[Any]) -> None:
         """Fire a deadline's next level if it is due, and otherwise record when it will be."""
@@ -203,9 +209,11 @@ class _Batch:
         for key, facts, audiences in self._events:
             recipients = {person: audience for person, audience in audiences.items() if (person, key) in notified}
             event_rows.append({**facts, "told": orjson.dumps(recipients).decode()})
-        _INSERT_EVENT.put(connection, *event_rows)
+        if event_rows:
+            connection.execute(insert(DeadlineEvent), event_rows)
+        record_escalations(self._session, self._escalated)
         queue_escalation_actions(self._session, self._actions)
-        _SAVE_PROGRESS.put(connection, *self._progress_rows)
+        connection.execute(_SAVE_PROGRESS, self._progress_rows)
 
     def _advance(self, deadline: Row[Any]) -> None:
         step = (deadline.process_id, deadline.element_id, deadline.role, deadline.ladder, deadline.unit)
@@ -274,7 +282,7 @@ class _Batch:
             for step in takewhile(lambda step: moment_of_level(step.days, due, days_off) <= self._now, later_steps)
             for recipient, channels in self._recipients(deadline, policy, ownership, step, informed)
         }
-        record_escalation(self._session, deadline, (recipient for recipient, _channels in people))
+        self._escalated += [(deadline, recipient) for recipient, _channels in people]
         if not people and not informed:
             log.info("rung_without_anybody", extra={"clock": deadline.id, "rung": planned.step.days})
         key = escalation_notification_key(deadline.id, planned.step.days, deadline.due)

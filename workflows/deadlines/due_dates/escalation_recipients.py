@@ -19,8 +19,7 @@ from saanphaen.workflows.notifications.kinds import Audience
 from saanphaen.workflows.notifications.new_tasks.office_requests import waiting_planner
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions
 from saanphaen.workflows.organization.geography import home_of
-from saanphaen.workflows.organization.requests.readers import find_request
-from saanphaen.workflows.organization.requests.recording import add_readers
+from saanphaen.workflows.organization.requests.recording import add_readers_of_instances
 from saanphaen.workflows.organization.roles import office_manager_of, split_group, unit_of
 
 _AUDIENCE_BY_HEIGHT: Final = (Audience.OWNER, Audience.SUPERIOR, Audience.SECOND_SUPERIOR)
@@ -94,11 +93,14 @@ def _kept_out(positions: CachedPositions, ownership: Ownership) -> frozenset[str
     return positions.kept_from(ownership.task_id, [*ownership.users, *holders])
 
 
-def record_escalation(session: Session, deadline: Row[Any], recipients: Iterable[EscalationRecipient]) -> None:
-    """Make the people to whom the task of a request is escalated its readers."""
-    people = [recipient.person for recipient in recipients if recipient.audience != Audience.OWNER]
-    if people and deadline.process_id not in SHIPPED and (request := find_request(session, str(deadline.instance_id))):
-        add_readers(session, request.id, people=people)
+def record_escalations(session: Session, escalations: Iterable[tuple[Row[Any], EscalationRecipient]]) -> None:
+    """Make the people to whom the task of a request is escalated its readers. Each pair has the task's deadline."""
+    readers = {
+        (deadline.instance_id, recipient.person)
+        for deadline, recipient in escalations
+        if recipient.audience != Audience.OWNER and deadline.process_id not in SHIPPED
+    }
+    add_readers_of_instances(session, readers)
 
 
 def all_candidate_groups(deadlines: Iterable[Row[Any]]) -> set[str]:

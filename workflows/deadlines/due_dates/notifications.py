@@ -11,7 +11,8 @@ import json
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from itertools import chain
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from sqlalchemy import ColumnElement, Row, column, exists, literal_column, select, table
 from sqlalchemy.orm import Session
@@ -68,19 +69,32 @@ def lateness_facts(deadline: Row[Any], days_off: DaysOff, now: dt.datetime) -> d
     }
 
 
-def notified_about(session: Session, deadline_ids: Collection[int]) -> tuple[set[str], set[str]]:
-    """Return the people who were notified about some deadlines, and the keys of those notifications."""
-    people: set[str] = set()
-    keys = set()
+class SentReminder(NamedTuple):
+    """An escalation level or a manual reminder, with the key of its notifications and their recipients."""
+
+    key: str
+    at: dt.datetime
+    people: Collection[str]
+
+
+def sent_reminders(session: Session, deadline_ids: Collection[int]) -> Mapping[int, Sequence[SentReminder]]:
+    """Return what was sent about some deadlines, by deadline."""
+    reminders_sent = defaultdict(list)
     events = select(DeadlineEvent.__table__).where(_EVENT.clock_id.in_(deadline_ids), _EVENT.told.is_not(None))
-    for event in session.execute(events):
-        keys.add(
+    for event in session.execute(events) if deadline_ids else ():
+        key = (
             escalation_notification_key(event.clock_id, event.rung, event.due)
             if event.kind == DeadlineEventKind.RUNG
             else reminder_notification_key(event.clock_id, day_of(event.at))
         )
-        people |= json.loads(event.told).keys()
-    return people, keys
+        reminders_sent[event.clock_id].append(SentReminder(key, event.at, json.loads(event.told).keys()))
+    return reminders_sent
+
+
+def notified_about(session: Session, deadline_ids: Collection[int]) -> tuple[set[str], set[str]]:
+    """Return the people who were notified about some deadlines, and the keys of those notifications."""
+    reminders_sent = list(chain.from_iterable(sent_reminders(session, deadline_ids).values()))
+    return {person for sent in reminders_sent for person in sent.people}, {sent.key for sent in reminders_sent}
 
 
 def people_told_of_delays(

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import datetime as dt
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -17,6 +17,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import PreparedOfSome, Task
 from saanphaen.workflows.core.calendar import AreasOf, late_from, read_calendar, was_overdue_on_arrival
+from saanphaen.workflows.core.database.read_cache import once_per_key
 from saanphaen.workflows.deadlines.due_dates.counting_rules import read_period_and_start
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationStep, next_step
 from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import is_own_case, read_escalation_policies
@@ -245,3 +246,10 @@ def _history_entry(row: Row[Any]) -> DeadlineHistoryEntry:
         notified_people=json.loads(row.told) if row.told else {},
         policy_label=row.ladder or "",
     )
+
+
+@once_per_key
+def deadline_rows(session: Session, deadline_ids: Collection[Any]) -> dict[int, Row[Any]]:
+    """Return the stored rows of deadlines by ID."""
+    rows = session.execute(select(TaskDeadline.__table__).where(TaskDeadline.id.in_(deadline_ids)))
+    return {row.id: row for row in rows}

@@ -7,7 +7,9 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from sqlalchemy import select
+from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions
 from saanphaen.workflows.organization.models import Absence, ActingOrder, PositionAppointment, covers
 from saanphaen.workflows.organization.requests.exclusions import excluded_people
@@ -42,13 +44,16 @@ def present_holders(read: UnitOfWork, task: Task, positions: CachedPositions) ->
     candidates = dict.fromkeys(task.candidate_users, task.created_at)
     for group in task.candidate_groups:
         people = {holder.person for holder in positions.holders_of(group) if holder.person not in excluded}
-        for person, since in _in_position_since(read, group, people).items():
+        for person, since in _in_position_since(read, group, frozenset(people)).items():
             candidates.setdefault(person, since)
     holders = []
     for person, since in candidates.items():
         if person not in excluded:
             position = position_of.get(person, "")
-            earlier = (*_arrivals(task, history, person, position), *_returns_from_absence(read, person))
+            earlier = (
+                *_arrivals(task, history, person, position),
+                *_returns_from_absence(read.session, person, read.now),
+            )
             holders.append(TaskHolder(person, position, max(since, *earlier)))
     return sorted(holders, key=lambda holder: holder.since)
 
@@ -67,36 +72,42 @@ def _arrivals(task: Task, history: Sequence[HistoryEntry], person: str, position
                 yield entry.at
 
 
-def _in_position_since(read: UnitOfWork, position: str, people: Collection[str]) -> dict[str, dt.datetime]:
+def _in_position_since(read: UnitOfWork, position: str, people: frozenset[str]) -> dict[str, dt.datetime]:
     """Return since when each of these people answers for a position's work.
 
     People with an acting order answer for it only while no holder is present, even if their order is older.
     """
-    if appointed := _term_starts(read, PositionAppointment, position, people):
+    if appointed := _term_starts(read.session, read.now, PositionAppointment, position, people):
         return appointed
     appointments = read.session.scalars(select(PositionAppointment).filter_by(position=position)).all()
     departures = [term.valid_to for term in appointments if term.valid_to and term.valid_to <= read.now]
     holders = {term.person_id for term in appointments if term.valid_to is None or term.valid_to > read.now}
     absences = read.session.scalars(select(Absence).where(Absence.person_id.in_(holders), covers(Absence, read.now)))
     left_at = [*departures, *(max(absence.valid_from, absence.recorded_at) for absence in absences)]
-    acting = _term_starts(read, ActingOrder, position, people)
+    acting = _term_starts(read.session, read.now, ActingOrder, position, people)
     return {person: max([start, *left_at]) for person, start in acting.items()}
 
 
+@once_per_reading
 def _term_starts(
-    read: UnitOfWork, table: type[PositionAppointment | ActingOrder], position: str, people: Collection[str]
+    session: Session,
+    now: dt.datetime,
+    table: type[PositionAppointment | ActingOrder],
+    position: str,
+    people: frozenset[str],
 ) -> dict[str, dt.datetime]:
     """Return when people's present terms began. A backdated term gave no access before it was recorded."""
     terms = select(table.person_id, table.valid_from, table.recorded_at).where(
-        table.position == position, table.person_id.in_(people), covers(table, read.now)
+        table.position == position, table.person_id.in_(people), covers(table, now)
     )
     starts: dict[str, dt.datetime] = {}
-    for person, valid_from, recorded_at in read.session.execute(terms.order_by(table.valid_from)):
+    for person, valid_from, recorded_at in session.execute(terms.order_by(table.valid_from)):
         starts.setdefault(person, max(valid_from, recorded_at))
     return starts
 
 
-def _returns_from_absence(read: UnitOfWork, person: str) -> list[dt.datetime]:
-    has_ended = (Absence.valid_to <= read.now) & (Absence.valid_to > Absence.valid_from)
-    ends = read.session.scalars(select(Absence.valid_to).where(Absence.person_id == person, has_ended))
+@once_per_reading
+def _returns_from_absence(session: Session, person: str, now: dt.datetime) -> list[dt.datetime]:
+    has_ended = (Absence.valid_to <= now) & (Absence.valid_to > Absence.valid_from)
+    ends = session.scalars(select(Absence.valid_to).where(Absence.person_id == person, has_ended))
     return [end for end in ends if end is not None]

@@ -17,7 +17,7 @@ from saanphaen.workflows.deadlines.due_dates.escalation_recipients import (
     EscalationRecipient,
     find_recipients,
     ownership_of,
-    record_escalation,
+    record_escalations,
 )
 from saanphaen.workflows.deadlines.due_dates.listener import deadline_event_row
 from saanphaen.workflows.deadlines.due_dates.models import IS_RUNNING, DeadlineEvent, TaskDeadline
@@ -71,7 +71,7 @@ def remind(
     recipients = find_recipients(CachedPositions(_POSITIONS, session, now), ownership, (Audience.OWNER,))
     if not recipients:
         raise NobodyToRemind(clock_id=deadline_id)
-    record_escalation(session, deadline, recipients)
+    record_escalations(session, [(deadline, recipient) for recipient in recipients])
     key = reminder_notification_key(deadline_id, day_of(now))
     facts = _facts(work_item) | {"by": actor.id, "by_capacity": actor.capacity}
     notices = [

@@ -110,17 +110,16 @@ def notification_facts_by_id(session: Session, deliveries: Sequence[Delivery]) -
     return facts_by_id
 
 
-def later_messages(
-    session: Session, parcel: Parcel, kinds: Collection[str], *, after: int
-) -> dict[int, Mapping[str, object]]:
-    """Return the facts of later notifications that are queued or sent for a parcel's recipient and channel, by ID."""
+def messages_on_channel(session: Session, parcel: Parcel, keys: Collection[str]) -> dict[int, Mapping[str, object]]:
+    """Return the facts of the notifications with these keys that are queued or sent like a parcel, by ID."""
+    if not keys:
+        return {}
     query = (
         select(Notification.id, Notification.facts)
         .join(Delivery, _DELIVERY.notification_id == Notification.id)
         .where(
             Notification.person_id == parcel.person,
-            Notification.id > after,
-            Notification.kind.in_(sorted(map(str, kinds))),
+            Notification.key.in_(keys),
             _DELIVERY.channel == str(parcel.channel),
             _DELIVERY.state.in_([str(DeliveryState.WAITING), str(DeliveryState.SENT)]),
         )

@@ -4,17 +4,20 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from typing import Protocol
+from typing import Final, Protocol
 
 from sqlalchemy.orm import Session
 
 from saanphaen import engine
+from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.organization import roles
 from saanphaen.workflows.organization.delegation.absences import substitutes_of_absent
 from saanphaen.workflows.organization.positions import capacities
 from saanphaen.workflows.organization.requests.readers import people_kept_from
 from saanphaen.workflows.organization.supervision import first_positions_of
+
+_excluded_users: Final = once_per_reading(engine.excluded_users)
 
 
 class Holder(Protocol):
@@ -81,13 +84,23 @@ class CachedPositions:
     """Caches and batches position lookups, for one moment and within one transaction."""
 
     def __init__(
-        self, positions: PositionLookup, session: Session, at: dt.datetime, expected: Iterable[str] = ()
+        self,
+        positions: PositionLookup,
+        session: Session,
+        at: dt.datetime,
+        expected: Iterable[str] = (),
+        *,
+        task_ids: Iterable[object] | None = None,
     ) -> None:
-        """Create the cache. `expected` lists the groups that will be needed, so that one query loads them all."""
+        """Create the cache. `expected` lists the groups that will be needed, so that one query loads them all.
+
+        If only a few tasks will be asked about, `task_ids` names them all, which saves reading every task's exclusions.
+        """
         self._positions = positions
         self._session = session
         self._at = at
         self._expected = set(expected)
+        self._task_ids = None if task_ids is None else frozenset(int(str(task_id)) for task_id in task_ids)
         self._holders: dict[str, Sequence[Holder]] = {}
         self._superiors: dict[str, str | None] = {}
         self._kept_out: dict[tuple[str, frozenset[str]], frozenset[str]] = {}
@@ -96,7 +109,7 @@ class CachedPositions:
     def excluded_from(self, task_id: object) -> frozenset[str]:
         """Return the people whom the diagram keeps from an open task."""
         if self._excluded is None:
-            self._excluded = engine.excluded_users(self._session)
+            self._excluded = _excluded_users(self._session, self._task_ids)
         return self._excluded.get(str(task_id), frozenset())
 
     def kept_from(self, task_id: object, candidates: Iterable[str]) -> frozenset[str]:

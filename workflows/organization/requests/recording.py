@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import datetime as dt
 import json
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
-from sqlalchemy import select, update
+from sqlalchemy import Text, bindparam, literal, select, update
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from saanphaen.engine import Process, Task, UnitOfWork
 
 _TASK: Final = EngineTables.tasks.c
+_INSTANCE: Final = EngineTables.instances.c
 _HISTORY: Final = EngineTables.history.c
 
 
@@ -142,6 +143,17 @@ def add_readers(
     rows = [{"request_id": int(request_id), "person_id": person, "position": held} for person, held in sorted(pairs)]
     if rows:
         session.connection().execute(_insert(session, RequestReader).on_conflict_do_nothing(), rows)
+
+
+def add_readers_of_instances(session: Session, readers: Collection[tuple[int, str]]) -> None:
+    """Give people a part in the requests to which instances belong. Each pair has an instance and a person."""
+    if readers:
+        rows = [{"instance": instance_id, "person": person} for instance_id, person in sorted(readers)]
+        reader = select(RequestRow.id, bindparam("person", type_=Text()), literal("")).where(
+            _INSTANCE.id == bindparam("instance"), RequestRow.id == _INSTANCE.root_id
+        )
+        statement = _insert(session, RequestReader).from_select(["request_id", "person_id", "position"], reader)
+        session.connection().execute(statement.on_conflict_do_nothing(), rows)
 
 
 def _is_requesters(

@@ -5,7 +5,7 @@ A business key links a process instance to a plan or a planning cycle. An editio
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Final
 
@@ -13,6 +13,7 @@ from sqlalchemy import case, func, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import PreparedOfSome
+from saanphaen.workflows.core.database.read_cache import once_per_key
 from saanphaen.workflows.plans.access.edition_access import filter_readable_files
 from saanphaen.workflows.plans.editions.edition_status import EditionVerdict, verdicts_by_edition
 from saanphaen.workflows.plans.editions.lifecycle import find_document
@@ -62,10 +63,9 @@ class SubjectName:
     plan_key: str
 
 
-def subjects(session: Session, keys: Sequence[str]) -> dict[str, SubjectName]:
+@once_per_key
+def subjects(session: Session, keys: Collection[str]) -> dict[str, SubjectName]:
     """Return the names of plans and cycles by business key. Unknown keys are omitted."""
-    if not keys:
-        return {}
     session.flush()
     connection = session.connection()
     names: dict[str, SubjectName] = {}
