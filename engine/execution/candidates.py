@@ -12,7 +12,7 @@ from functools import lru_cache
 from operator import itemgetter
 from typing import Any, Final
 
-from sqlalchemy import bindparam, delete, insert
+from sqlalchemy import bindparam, delete, insert, update
 
 from saanphaen.engine.execution.rows import Columns, read_names
 from saanphaen.engine.execution.transaction import Transaction
@@ -32,6 +32,11 @@ _DROP: Final = Prepared(
         _CANDIDATE.task_id == bindparam("task_id"),
     )
 )
+_SET_FILTER_VALUES: Final = Prepared(
+    update(TaskCandidateRow)
+    .where(*(_CANDIDATE[name] == bindparam(f"its_{name}") for name in ("candidate", "assignee", "due_at", "task_id")))
+    .values({name: bindparam(f"its_{name}") for name in _FILTER_COLUMNS})
+)
 
 
 def candidate_names(groups: Iterable[str], users: Iterable[str], handed_by: Iterable[str] = ()) -> list[str]:
@@ -47,7 +52,13 @@ def add_candidates(tx: Transaction, *tasks: Columns) -> None:
 
 def move_candidates(tx: Transaction, *tasks: tuple[Columns, Columns]) -> None:
     """Replace the candidate rows of tasks whose indexed values changed. Each task is an (old, new) pair of rows."""
-    moved = [(task, changed) for task, changed in tasks if _indexed_values(task) != _indexed_values(changed)]
+    moved = []
+    for task, changed in tasks:
+        if _key_values(task) != _key_values(changed):
+            moved.append((task, changed))
+        elif any(task[name] != changed[name] for name in _FILTER_COLUMNS):
+            rows = ({f"its_{name}": value for name, value in row.items()} for row in _candidate_rows(changed))
+            _SET_FILTER_VALUES.put(tx.connection, *rows)
     drop_candidates(tx, *(task for task, _changed in moved))
     add_candidates(tx, *(changed for _task, changed in moved))
 
@@ -68,8 +79,8 @@ def _candidate_keys(task: Columns) -> list[dict[str, Any]]:
     return [{"candidate": name, "assignee": assignee, "due_at": due_at, "task_id": task["id"]} for name in names]
 
 
-def _indexed_values(task: Columns) -> tuple[object, ...]:
-    return *_assignee_and_due_at(task), *_CANDIDATE_COLUMNS(task), *(task[name] for name in _FILTER_COLUMNS)
+def _key_values(task: Columns) -> tuple[object, ...]:
+    return *_assignee_and_due_at(task), *_CANDIDATE_COLUMNS(task)
 
 
 @lru_cache(maxsize=2_048)

@@ -9,9 +9,9 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Final
+from typing import Any, Final
 
-from sqlalchemy import BindParameter, and_, bindparam, or_, select
+from sqlalchemy import BindParameter, Executable, and_, bindparam, or_, select
 
 from saanphaen.engine.execution.rows import Columns
 from saanphaen.engine.execution.transaction import Transaction
@@ -42,6 +42,12 @@ _CHILDREN: Final = select(InstanceRow.__table__).where(
         or_(_INSTANCE.state == InstanceState.ACTIVE, _INSTANCE.state == InstanceState.SUSPENDED),
     )
 )
+# Most instances wait only at tasks, so their query also says which of the other tables need to be read.
+_RARER_ROWS: Final = (_JOBS, _SUBSCRIPTIONS, _INCIDENTS, _CHILDREN)
+_HAS_RARER_ROWS: Final = [
+    statement.order_by(None).exists().label(f"has_{index}") for index, statement in enumerate(_RARER_ROWS)
+]
+_TASKS_AND_FLAGS: Final = _TASKS.add_columns(*_HAS_RARER_ROWS)
 _WAITING_JOB_KINDS: Final = frozenset({JobKind.TIMER, JobKind.EXTERNAL})
 CALL_JOB_KINDS: Final = frozenset({JobKind.START_CHILD, JobKind.CHILD_DONE})
 
@@ -59,13 +65,16 @@ class OpenRows:
     @classmethod
     def read(cls, tx: Transaction, instance_id: int) -> OpenRows:
         """Read the open rows of an instance."""
-        statements = (_TASKS, _JOBS, _SUBSCRIPTIONS, _INCIDENTS, _CHILDREN)
-        return cls(
-            *(
-                [dict(row) for row in tx.connection.execute(statement, {"run": instance_id}).mappings()]
-                for statement in statements
-            )
-        )
+        values = {"run": instance_id}
+
+        def load(statement: Executable) -> list[dict[str, Any]]:
+            return [dict(row) for row in tx.connection.execute(statement, values).mappings()]
+
+        tasks = load(_TASKS_AND_FLAGS)
+        flags = [[task.pop(flag.name) for flag in _HAS_RARER_ROWS] for task in tasks]
+        may_have_rows = flags[0] if flags else [True] * len(_RARER_ROWS)
+        rarer = zip(_RARER_ROWS, may_have_rows, strict=True)
+        return cls(tasks, *(load(statement) if is_needed else [] for statement, is_needed in rarer))
 
     @property
     def at_rest(self) -> bool:

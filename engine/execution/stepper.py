@@ -221,9 +221,8 @@ def load_for_workers(tx: Transaction, instance_id: int) -> tuple[str | None, Cal
 def refresh_element_instances(instance: LockedInstance) -> None:
     """Make the active element instances match a state that a migration or an undo has replaced."""
     if instance.tx.config.element_instances:
-        element_instances.replace_active(
-            instance, _load_for_reading(instance.tx, instance.id, _HEAD, instance.definition_id).active_elements()
-        )
+        process = _load_for_reading(instance.tx, instance.id, _HEAD, instance.definition_id, instance.state_head)
+        element_instances.replace_active(instance, process.active_elements())
 
 
 def attempts_at(instance: LockedInstance, wait_id: str) -> int:

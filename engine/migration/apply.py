@@ -21,9 +21,9 @@ from saanphaen.engine.execution.transaction import LockedInstance
 from saanphaen.engine.interpreter.contract import WaitClosed, WaitOpened
 from saanphaen.engine.migration.assignees import release_if_ineligible
 from saanphaen.engine.migration.plan import MigrationPlan
-from saanphaen.engine.migration.preview import MigrationPreview, TaskChange
+from saanphaen.engine.migration.preview import HEAD, MigrationPreview, TaskChange
 from saanphaen.engine.migration.rows import MIGRATED, Journal
-from saanphaen.engine.migration.snapshots import save_snapshot, usable_snapshot_parts
+from saanphaen.engine.migration.snapshots import save_snapshot
 from saanphaen.engine.states import InstanceState, JobKind, JobState
 from saanphaen.engine.store import IncidentRow, InstanceRow, JobRow, SubscriptionRow, TaskRow
 
@@ -43,14 +43,20 @@ _UPDATE_TIMER_START: Final = (
 )
 
 
-def apply_migration(instance: LockedInstance, plan: MigrationPlan, preview: MigrationPreview, *, reason: str) -> None:
+def apply_migration(
+    instance: LockedInstance,
+    plan: MigrationPlan,
+    preview: MigrationPreview,
+    stored_parts: Mapping[str, bytes],
+    *,
+    reason: str,
+) -> None:
     """Write the previewed changes to the database, with the snapshot needed to undo them."""
     tx = instance.tx
     migrated = preview.migrated
     assert migrated.process is not None
     assert migrated.change is not None
     previous_version = instance.deployed.definition.version
-    earlier_snapshot = usable_snapshot_parts(tx, instance.id)
     switch_version(instance, plan.target)
     renamed = {old: new for old, new in migrated.element_map.items() if old != new}
     instance.record(MIGRATED, None, _audit_details(instance, preview, plan, renamed, reason), by=tx.actor)
@@ -65,10 +71,12 @@ def apply_migration(instance: LockedInstance, plan: MigrationPlan, preview: Migr
         preview.tasks = [release_if_ineligible(instance, change, preview.named_assignees) for change in preview.tasks]
     journal, dropped_subscriptions = _migrate_rows(instance, plan, preview)
     save_state(instance, migrated.change, preview.parts)
+    instance.state_head = instance.state_head or preview.parts[HEAD]
     refresh_element_instances(instance)
     if migrated.needs_continuation:
         continue_later(instance, 0)
-    hold_jobs(tx, instance.id, hold=instance.state is InstanceState.SUSPENDED)
+    if instance.state is InstanceState.SUSPENDED:
+        hold_jobs(tx, instance.id, hold=True)
     remaining_task_ids = {change.before["id"] for change in preview.tasks}
     # The keys are stored. `opened` has the new waits, `dropped` the deleted subscriptions, `cancelled` the cancelled
     # tasks, and `counted` the old due date setting and period start of each task whose due date was recalculated.
@@ -88,7 +96,7 @@ def apply_migration(instance: LockedInstance, plan: MigrationPlan, preview: Migr
         ],
         "counted_anew": [[change.before["id"], *change.due_basis] for change in preview.tasks if change.due_basis],
     }
-    save_snapshot(instance, migrated.change, preview.parts, undo_record, earlier_snapshot)
+    save_snapshot(instance, migrated.change, stored_parts, undo_record)
     emit_migration_events(instance, preview.tasks, previous_version, plan.id, reason)
 
 

@@ -53,7 +53,25 @@ _BATCH_COLUMNS: Final = MigrationBatchRow.__table__.c
 _ITEM_COLUMNS: Final = MigrationItemRow.__table__.c
 _INSTANCE_COLUMNS: Final = InstanceRow.__table__.c
 _RUNNING_STATES: Final = (str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED))
-_SELECT_NEXT_BATCH: Final = select(MigrationBatchRow.__table__).where(UNFINISHED).order_by(_BATCH_COLUMNS.id).limit(1)
+_NEXT_BATCH_ID: Final = (
+    select(_BATCH_COLUMNS.id).where(UNFINISHED).order_by(_BATCH_COLUMNS.id).limit(1).correlate(None).scalar_subquery()
+)
+_WAITING_ITEMS: Final = select(_ITEM_COLUMNS.instance_id, _ITEM_COLUMNS.promise).where(
+    _ITEM_COLUMNS.batch_id == _NEXT_BATCH_ID, WAITING
+)
+# The item comes with all columns of its batch.
+_LOCK_NEXT_ITEM: Final = (
+    _WAITING_ITEMS.add_columns(MigrationBatchRow.__table__)
+    .where(_BATCH_COLUMNS.id == _ITEM_COLUMNS.batch_id)
+    .order_by(_ITEM_COLUMNS.instance_id)
+    .limit(1)
+    .with_for_update(of=MigrationItemRow, skip_locked=True)
+)
+_END_NEXT_BATCH: Final = (
+    update(MigrationBatchRow)
+    .where(_BATCH_COLUMNS.id == _NEXT_BATCH_ID, UNFINISHED, ~_WAITING_ITEMS.exists())
+    .returning(_BATCH_COLUMNS.id)
+)
 
 
 class MigrationBatches:
@@ -137,32 +155,17 @@ class MigrationBatches:
         """
         on_end = synchronous_or_none("on_end", on_end)
         tx = self._tx
-        batch = tx.connection.execute(_SELECT_NEXT_BATCH).first()
-        if batch is None:
-            return 0
-        waiting_items = select(_ITEM_COLUMNS.instance_id, _ITEM_COLUMNS.promise).where(
-            _ITEM_COLUMNS.batch_id == batch.id, WAITING
-        )
-        next_item_query = waiting_items.order_by(_ITEM_COLUMNS.instance_id).limit(1)
-        item = tx.connection.execute(next_item_query.with_for_update(skip_locked=True)).first()
+        item = tx.connection.execute(_LOCK_NEXT_ITEM).first()
         if item is None:
-            if tx.connection.execute(next_item_query).first() is not None:
-                return 0  # Other workers have locked the remaining items.
-            end_batch = (
-                update(MigrationBatchRow).where(_BATCH_COLUMNS.id == batch.id, UNFINISHED).values(ended_at=tx.now)
-            )
-            ended_count = tx.connection.execute(end_batch).rowcount
-            if ended_count and on_end is not None:
-                on_end(self.get(batch.id))
-            return ended_count
+            return self._end_finished_batch(on_end)
         # Act as the person who requested the batch, in the position (capacity) in which they did so.
-        with tx.acting(Actor.recorded(batch.asked_by, batch.capacity)):
-            state, obstacles = self._process_instance(batch, str(item.instance_id), item.promise)
+        with tx.acting(Actor.recorded(item.asked_by, item.capacity)):
+            state, obstacles = self._process_instance(item, str(item.instance_id), item.promise)
         obstacles_json = codec.dumps(
             [[str(obstacle.code), obstacle.element_id, obstacle.to, obstacle.message] for obstacle in obstacles]
         ).decode()
         update_item = update(MigrationItemRow).where(
-            _ITEM_COLUMNS.batch_id == batch.id, _ITEM_COLUMNS.instance_id == item.instance_id
+            _ITEM_COLUMNS.batch_id == item.id, _ITEM_COLUMNS.instance_id == item.instance_id
         )
         tx.connection.execute(update_item.values(state=str(state), obstacles=obstacles_json if obstacles else None))
         return 1
@@ -217,6 +220,14 @@ class MigrationBatches:
         ]
 
     # -- internal helpers --------------------------------------------------------------------------------------------
+
+    def _end_finished_batch(self, on_end: Callable[[MigrationBatch], None] | None) -> int:
+        """End the oldest unfinished batch, unless other workers are still migrating its last instances."""
+        end_batch = _END_NEXT_BATCH.values(ended_at=self._tx.now)
+        batch_id = self._tx.connection.execute(end_batch).scalar()
+        if batch_id is not None and on_end is not None:
+            on_end(self.get(batch_id))
+        return int(batch_id is not None)
 
     def _create_batch(
         self, plan: MigrationPlan, instance_query: Select[tuple[int]], reason: str, *, undoes: int | None = None

@@ -33,7 +33,7 @@ from saanphaen.engine.migration.plan import (
 )
 from saanphaen.engine.migration.redirects import split_redirects
 from saanphaen.engine.migration.renamed_fields import VersionForms, renamed_variables
-from saanphaen.engine.migration.rows import load_entry_times, load_taken_flows
+from saanphaen.engine.migration.rows import load_path
 from saanphaen.engine.migration.state import MigratedState, RetainedWait, Route, migrate
 from saanphaen.engine.migration.version_analysis import VersionAnalysis
 from saanphaen.engine.search_text import task_search_text
@@ -42,7 +42,7 @@ from saanphaen.engine.states import JobKind, TaskState
 from saanphaen.engine.store.task import NEVER
 
 # The name of the main part of an instance's stored state.
-_HEAD: Final = ""
+HEAD: Final = ""
 _NO_SETTINGS: Final = UserTaskSettings()
 
 
@@ -82,17 +82,25 @@ class MigrationPreview:
 
 
 def preview_migration(
-    tx: Transaction, instance_row: Columns, plan: MigrationPlan, versions: tuple[VersionAnalysis, VersionAnalysis]
+    tx: Transaction,
+    instance_row: Columns,
+    plan: MigrationPlan,
+    versions: tuple[VersionAnalysis, VersionAnalysis],
+    stored_parts: Mapping[str, bytes],
 ) -> MigrationPreview:
-    """Calculate the migration of a running instance of the plan's source version. Nothing is written."""
+    """Calculate the migration of a running instance of the plan's source version. Nothing is written.
+
+    `stored_parts` are the parts of its state that the caller has already read.
+    """
     open_rows = OpenRows.read(tx, instance_row["id"])
     if not open_rows.at_rest:
         return _blocked_preview(instance_row, plan, open_rows, MigratedState([Obstacle(ObstacleCode.NOT_AT_REST)]))
-    state = load_state(tx, instance_row["id"], _HEAD)
+    state = load_state(tx, instance_row["id"], HEAD, stored_parts.get(HEAD))
     parts = track_loaded_parts(state)
-    route = _build_route(tx, instance_row, plan, open_rows)
+    path = load_path(tx, instance_row["id"])
+    route = _build_route(tx, instance_row, plan, open_rows, path.entry_times)
     context = make_step_context(tx, HandlerCalls(tx, {}), has_parent=instance_row["parent_id"] is not None)
-    check = ApprovalCheck(*versions, plan.approvals, load_taken_flows(tx, instance_row["id"]))
+    check = ApprovalCheck(*versions, plan.approvals, path.taken_flows)
     migrated = migrate(state, route, context, check)
     if migrated.obstacles:
         return _blocked_preview(instance_row, plan, open_rows, migrated)
@@ -100,10 +108,11 @@ def preview_migration(
     return _RowPreview(tx, plan, route, migration_preview).calculate()
 
 
-def _build_route(tx: Transaction, instance_row: Columns, plan: MigrationPlan, open_rows: OpenRows) -> Route:
+def _build_route(
+    tx: Transaction, instance_row: Columns, plan: MigrationPlan, open_rows: OpenRows, entered: Mapping[str, dt.datetime]
+) -> Route:
     source, target = (tx.models.get(tx.connection, version) for version in (plan.source, plan.target))
     element_map, redirects = split_redirects(source.process, target.process, plan.elements)
-    entered = load_entry_times(tx, instance_row["id"])
     visited_steps = {step: element_map.get(step, "") for step in entered}
     return Route(
         source.model,

@@ -4,9 +4,21 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any, Final
+from operator import attrgetter
+from typing import Any, Final, NamedTuple
 
-from sqlalchemy import BindParameter, ColumnElement, Connection, Row, bindparam, func, select, update
+from sqlalchemy import (
+    BindParameter,
+    ColumnElement,
+    Connection,
+    Executable,
+    Row,
+    bindparam,
+    func,
+    select,
+    union_all,
+    update,
+)
 
 from saanphaen.engine import codec
 from saanphaen.engine.execution.rows import Columns
@@ -21,43 +33,55 @@ _TIME_COLUMNS: Final = frozenset({"due_at", "created_at"})
 
 MIGRATED: Final = "instance_migrated"
 UNDONE: Final = "migration_undone"
-_SELECT_ENTRY_TIMES: Final = (
-    select(_HISTORY_COLUMNS.element_id, func.max(_HISTORY_COLUMNS.at).label("at"))
-    .where(_HISTORY_COLUMNS.instance_id == _INSTANCE_ID, _HISTORY_COLUMNS.kind == "element_entered")
-    .group_by(_HISTORY_COLUMNS.element_id)
+_ENTERED: Final = "element_entered"
+_SELECT_MIGRATIONS: Final = select(
+    _HISTORY_COLUMNS.kind,
+    _HISTORY_COLUMNS.element_id,
+    _HISTORY_COLUMNS.details,
+    _HISTORY_COLUMNS.seq,
+    _HISTORY_COLUMNS.at,
+).where(_HISTORY_COLUMNS.instance_id == _INSTANCE_ID, _HISTORY_COLUMNS.kind.in_([MIGRATED, UNDONE]))
+_VISIT: Final = (_HISTORY_COLUMNS.kind, _HISTORY_COLUMNS.element_id, _HISTORY_COLUMNS.details)
+_SELECT_LAST_VISITS: Final = (
+    select(*_VISIT, func.max(_HISTORY_COLUMNS.seq).label("seq"), func.max(_HISTORY_COLUMNS.at).label("at"))
+    .where(_HISTORY_COLUMNS.instance_id == _INSTANCE_ID, _HISTORY_COLUMNS.kind == _ENTERED)
+    .group_by(*_VISIT)
 )
-_SELECT_TAKEN_FLOWS: Final = (
-    select(_HISTORY_COLUMNS.details, func.max(_HISTORY_COLUMNS.seq).label("seq"))
-    .where(_HISTORY_COLUMNS.instance_id == _INSTANCE_ID, _HISTORY_COLUMNS.kind == "element_entered")
-    .group_by(_HISTORY_COLUMNS.details)
-    .order_by(func.max(_HISTORY_COLUMNS.seq))
-)
-_SELECT_MIGRATIONS: Final = (
-    select(_HISTORY_COLUMNS.seq, _HISTORY_COLUMNS.at, _HISTORY_COLUMNS.kind, _HISTORY_COLUMNS.details)
-    .where(_HISTORY_COLUMNS.instance_id == _INSTANCE_ID, _HISTORY_COLUMNS.kind.in_([MIGRATED, UNDONE]))
-    .order_by(_HISTORY_COLUMNS.seq)
-)
+_SELECT_PATH: Final = union_all(_SELECT_MIGRATIONS, _SELECT_LAST_VISITS)
 
 
-def load_entry_times(tx: Transaction, instance_id: int) -> dict[str, dt.datetime]:
-    """Return when an instance last entered each element, by the element's ID in the current version."""
-    migration_entries = tx.connection.execute(_SELECT_MIGRATIONS, {"run": instance_id}).all()
-    rows = tx.connection.execute(_SELECT_ENTRY_TIMES.where(*_not_undone(migration_entries)), {"run": instance_id})
-    entry_times: dict[str, dt.datetime] = {row.element_id: row.at for row in rows}
+class PathSoFar(NamedTuple):
+    """Where an instance has been, without what happened between a migration and its undo."""
+
+    entry_times: dict[str, dt.datetime]  # When it last entered each element, by the ID in the current version.
+    taken_flows: dict[str, int]  # The position in the history at which it last took each sequence flow.
+
+
+def load_path(tx: Transaction, instance_id: int) -> PathSoFar:
+    """Read an instance's path from its audit log."""
+    entries = _load_entries(tx, _SELECT_PATH, instance_id)
+    migration_entries = [entry for entry in entries if entry.kind != _ENTERED]
+    visits = [entry for entry in entries if entry.kind == _ENTERED]
+    if not_undone := _not_undone(migration_entries):
+        visits = _load_entries(tx, _SELECT_LAST_VISITS.where(*not_undone), instance_id)
+    entry_times = {visit.element_id: visit.at for visit in sorted(visits, key=attrgetter("at"))}
     for migration in migration_entries:
         renamed = codec.loads(migration.details).get("renamed", {})
         renamed_times = {
             old: entry_times.pop(old) for old in renamed if old in entry_times and entry_times[old] <= migration.at
         }
         entry_times |= {renamed[old]: entered_at for old, entered_at in renamed_times.items()}
-    return entry_times
+    taken_flows = {flow: visit.seq for visit in visits for flow in codec.loads(visit.details).get("flows", ())}
+    return PathSoFar(entry_times, taken_flows)
 
 
-def load_taken_flows(tx: Transaction, instance_id: int) -> dict[str, int]:
-    """Return the position in the history at which an instance last took each sequence flow."""
-    migration_entries = tx.connection.execute(_SELECT_MIGRATIONS, {"run": instance_id}).all()
-    rows = tx.connection.execute(_SELECT_TAKEN_FLOWS.where(*_not_undone(migration_entries)), {"run": instance_id})
-    return {flow: row.seq for row in rows for flow in codec.loads(row.details).get("flows", ())}
+def load_entry_times(tx: Transaction, instance_id: int) -> dict[str, dt.datetime]:
+    """Return when an instance last entered each element, by the element's ID in the current version."""
+    return load_path(tx, instance_id).entry_times
+
+
+def _load_entries(tx: Transaction, query: Executable, instance_id: int) -> list[_Entry]:
+    return sorted(tx.connection.execute(query, {"run": instance_id}), key=attrgetter("seq"))
 
 
 def _not_undone(migration_entries: Sequence[_Entry]) -> list[ColumnElement[bool]]:
@@ -79,7 +103,7 @@ def _pair_with_undos(migration_entries: Sequence[_Entry]) -> tuple[list[_Entry],
 
 def load_last_migration(tx: Transaction, instance_id: int) -> Mapping[str, Any] | None:
     """Return the details of an instance's last migration that was not undone, or None if there is none."""
-    in_force, _undone = _pair_with_undos(tx.connection.execute(_SELECT_MIGRATIONS, {"run": instance_id}).all())
+    in_force, _undone = _pair_with_undos(_load_entries(tx, _SELECT_MIGRATIONS, instance_id))
     return codec.loads(in_force[-1].details) if in_force else None
 
 

@@ -40,7 +40,7 @@ from saanphaen.engine.migration.reserved import (
     find_unlawful_skips,
 )
 from saanphaen.engine.migration.rows import load_last_migration, rows_match_journal
-from saanphaen.engine.migration.snapshots import load_snapshot
+from saanphaen.engine.migration.snapshots import load_parts, load_snapshot
 from saanphaen.engine.migration.step_changes import step_changes
 from saanphaen.engine.migration.undo import undo_migration
 from saanphaen.engine.migration.version_analysis import VersionAnalysis
@@ -137,7 +137,8 @@ class Migrations:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        return self._check_and_preview(plan, self._load_instance_row(parse_id(instance_id, InstanceNotFound)))[0]
+        row = self._load_instance_row(parse_id(instance_id, InstanceNotFound))
+        return self._check_and_preview(plan, row, stored_parts={})[0]
 
     def try_with_default_times(self, plan: MigrationPlan, instance_id: str) -> tuple[MigrationPlan, MigrationVerdict]:
         """Preview a migration like `try_out`, keeping undecided running times and starting new ones now.
@@ -183,10 +184,13 @@ class Migrations:
             InstanceNotFound: The instance does not exist.
             NotAuthorized: The actor lacks permission.
         """
-        instance = lock_instance(self._tx, parse_id(instance_id, InstanceNotFound))
-        row = self._load_instance_row(instance.id)
+        key = parse_id(instance_id, InstanceNotFound)
+        may_have_changed = key in self._tx.locked_instances
+        instance = lock_instance(self._tx, key)
+        row = self._load_instance_row(key) if may_have_changed else instance.saved_row
         check_permission(self._tx, "migrate", self._view(row))
-        verdict, migration_preview = self._check_and_preview(plan, row)
+        stored_parts = load_parts(self._tx, key)
+        verdict, migration_preview = self._check_and_preview(plan, row, stored_parts)
         # A broken promise explains more than the question about an approval that the instance has passed since.
         if promise is not None and migration_preview is not None and migration_preview.verdict.moves:
             forecast = self._version_analysis(plan.target).forecast(
@@ -195,7 +199,7 @@ class Migrations:
             if obstacles := broken_promises(promise, verdict, migration_preview.migrated, forecast):
                 return replace(verdict, obstacles=obstacles)
         if verdict.moves and migration_preview is not None:
-            apply_migration(instance, plan, migration_preview, reason=reason)
+            apply_migration(instance, plan, migration_preview, stored_parts, reason=reason)
             if resume:
                 retry_stuck(instance, migration_preview)
             instance.save()
@@ -288,7 +292,9 @@ class Migrations:
         )
         self._tx.connection.execute(item.values(state=str(MigrationState.BACK)))
 
-    def _check_and_preview(self, plan: MigrationPlan, row: Columns) -> tuple[MigrationVerdict, MigrationPreview | None]:
+    def _check_and_preview(
+        self, plan: MigrationPlan, row: Columns, stored_parts: Mapping[str, bytes]
+    ) -> tuple[MigrationVerdict, MigrationPreview | None]:
         """Return the verdict and the preview. The preview is None if the plan is already applied or rejected."""
 
         def refused(*obstacles: Obstacle) -> tuple[MigrationVerdict, None]:
@@ -305,7 +311,11 @@ class Migrations:
         if blockers := self.check(plan):
             return refused(*blockers)
         migration_preview = preview_migration(
-            self._tx, row, plan, (self._version_analysis(plan.source), self._version_analysis(plan.target))
+            self._tx,
+            row,
+            plan,
+            (self._version_analysis(plan.source), self._version_analysis(plan.target)),
+            stored_parts,
         )
         questions = list(migration_preview.migrated.approvals.undecided)
         if migration_preview.verdict.moves:

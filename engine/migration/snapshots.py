@@ -45,13 +45,16 @@ class Snapshot:
 
 def load_snapshot(tx: Transaction, instance_id: int) -> Snapshot | None:
     """Return the snapshot of an instance's last migration. An instance that has ended has none."""
-    parts = _load_parts(tx, instance_id)
+    return _snapshot_in(load_parts(tx, instance_id))
+
+
+def _snapshot_in(parts: Mapping[str, bytes]) -> Snapshot | None:
     return Snapshot(codec.loads(parts[_RECORD_PART]), parts) if _RECORD_PART in parts else None
 
 
-def usable_snapshot_parts(tx: Transaction, instance_id: int) -> dict[str, bytes]:
+def _usable_snapshot_parts(parts: Mapping[str, bytes]) -> dict[str, bytes]:
     """Return the parts that hold an instance's snapshot, or none if the instance has advanced since."""
-    snapshot = load_snapshot(tx, instance_id)
+    snapshot = _snapshot_in(parts)
     if snapshot is None or not snapshot.is_current:
         return {}
     return {
@@ -64,14 +67,17 @@ def save_snapshot(
     change: StateChange,
     previous_parts: Mapping[str, bytes],
     undo_record: Mapping[str, Any],
-    earlier_snapshot: Mapping[str, bytes],
 ) -> None:
     """Store the snapshot of the migration that has just written `change`, with the earlier snapshot inside it."""
-    parts = _load_parts(instance.tx, instance.id)
+    earlier_snapshot = _usable_snapshot_parts(previous_parts)
+    if change.written.keys() <= previous_parts.keys():
+        kept = (name for name in previous_parts if name in change.written or name not in change.removed)
+        parts = {name: change.written.get(name, previous_parts[name]) for name in kept}
+    else:  # The digest follows the database's collation, which alone can place a new name.
+        parts = load_parts(instance.tx, instance.id)
     written = [*change.written, *change.removed, *earlier_snapshot]
-    saved = {**previous_parts, **earlier_snapshot}
     snapshot = {_RECORD_PART: codec.dumps({**undo_record, "state": _digest(parts), "written": written})}
-    snapshot |= {_SAVED_PREFIX + name: saved[name] for name in written if name in saved}
+    snapshot |= {_SAVED_PREFIX + name: previous_parts[name] for name in written if name in previous_parts}
     save_state(instance, StateChange(snapshot, _undo_part_names(parts)), ())
 
 
@@ -83,7 +89,8 @@ def restore_snapshot(instance: LockedInstance, snapshot: Snapshot) -> None:
     save_state(instance, StateChange(previous_parts, (*_undo_part_names(parts), *written)), ())
 
 
-def _load_parts(tx: Transaction, instance_id: int) -> dict[str, bytes]:
+def load_parts(tx: Transaction, instance_id: int) -> dict[str, bytes]:
+    """Return all parts of an instance's state and of its snapshot, by name."""
     return {row.part: bytes(row.data) for row in tx.connection.execute(_SELECT_PARTS, {"run": instance_id})}
 
 

@@ -94,18 +94,9 @@ _SELECT_BY_TASKS: Final = select(
     HAS_NOTIFICATIONS.label("was_told"),
 ).where(_DEADLINE.task_id.in_(bindparam("tasks", expanding=True)))
 _SELECT_OPEN_STEP: Final = Prepared(
-    select(
-        _DEADLINE.id,
-        HAS_NOTIFICATIONS.label("was_told"),
-        _DEADLINE.state,
-        _DEADLINE.process_id,
-        _DEADLINE.element_id,
-        _DEADLINE.role,
-        _DEADLINE.unit,
-        _DEADLINE.ladder,
-        _DEADLINE.next_at,
-        _DEADLINE.laddered_since,
-    ).where(_DEADLINE.task_id == bindparam("task"), _DEADLINE.ended_at.is_(None))
+    select(TaskDeadline.__table__, HAS_NOTIFICATIONS.label("was_told")).where(
+        _DEADLINE.task_id == bindparam("task"), _DEADLINE.ended_at.is_(None)
+    )
 )
 # When a repair restarts a step, its deadline moves unchanged to the new task, even if it had ended.
 _TRANSFER: Final = Prepared(
@@ -132,6 +123,8 @@ _SET_ASSIGNEE: Final = Prepared(
 )
 _SET_GROUPS: Final = Prepared(_UPDATE_RUNNING.values(groups=bindparam("all_groups")))
 _INSERT_EVENT: Final = Prepared(insert(DeadlineEvent))
+_POLICY_COLUMNS: Final = frozenset({"element_id", "role", "ladder"})
+_DESCRIPTIVE_COLUMNS: Final = frozenset({"name", "basis"})  # Changing these makes no notification outdated.
 
 FinishedAt = Callable[[Session, str, dt.datetime], dt.datetime | None]
 """Returns when the work of a task that is completed now was really done, or None if no deadline applied to it."""
@@ -177,6 +170,8 @@ class DeadlineListener:
     def hear_many(self, session: Session, events: Sequence[engine.events.TaskDueChanged], now: dt.datetime) -> None:
         """Update the deadlines of tasks whose due dates have changed."""
         moved = {int(event.task_id): event for event in events if event.due_at != event.previous_due_at}
+        if not moved:
+            return
         rows = session.connection().execute(_SELECT_BY_TASKS, {"tasks": list(moved)})
         deadlines = {row.task_id: row for row in rows}
         # Hundreds of tasks can share a step and due date.
@@ -293,16 +288,16 @@ class DeadlineListener:
         }
         if event.counted_from is not None:
             values |= calculation_columns(_due_rule_text(event), event.counted_from)
-        is_own = is_own_case(event.process_id, event.business_key)
-        policy_for = partial(read_escalation_policies(session).policy_for, is_own=is_own)
-        old = policy_for(before["process_id"], before["element_id"], before["role"], before["ladder"], before["unit"])
-        new = policy_for(event.process_id, event.element_id, role_of(groups), diagram_policy, before["unit"])
-        if old.levels != new.levels and before["state"] == DeadlineState.RUNNING:
+        changed = {name for name, value in values.items() if before[name] != value}
+        if not changed:
+            return
+        if changed & _POLICY_COLUMNS and _has_other_levels(session, before, values):
             # A level that no worker fired is kept.
             overdue = before["next_at"] is not None and before["next_at"] <= now
             values |= {"next_at": now, "laddered_since": before["laddered_since"] if overdue else now}
         session.connection().execute(_UPDATE_OPEN.values(values), {"task": int(event.task_id)})
-        settle_before_commit(session, [before])
+        if changed - _DESCRIPTIVE_COLUMNS:
+            settle_before_commit(session, [before])
 
     def _complete(self, session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
         """End the deadline of a completed task. A paused deadline is judged by the day on which it was paused."""
@@ -393,6 +388,19 @@ class DeadlineListener:
 
     def _non_working_days(self, session: Session, unit: str) -> DaysOff:
         return read_calendar(session, self._areas_of(session, unit)).non_working_days
+
+
+def _has_other_levels(session: Session, before: Mapping[str, Any], changes: Mapping[str, object]) -> bool:
+    """Return whether changes to a running deadline's columns give it other escalation levels."""
+    policies = read_escalation_policies(session)
+    is_own = is_own_case(before["process_id"], before["business_key"])
+    old, new = (
+        policies.policy_for(
+            row["process_id"], row["element_id"], row["role"], row["ladder"], row["unit"], is_own=is_own
+        )
+        for row in (before, {**before, **changes})
+    )
+    return before["state"] == DeadlineState.RUNNING and old.levels != new.levels
 
 
 def _step_of(event: engine.events.TaskEvent) -> tuple[str, str, tuple[str, ...], bool]:

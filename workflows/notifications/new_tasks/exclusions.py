@@ -36,6 +36,9 @@ def track_exclusions(session: Session, event: object, now: dt.datetime) -> None:
             return
     elif not isinstance(event, engine.events.InstanceMigrated):
         return
+    elif not any(map(has_exclusions, engine.process_of(session, event).elements.values())):
+        engine.set_excluded_users(session, event.instance_id, ())
+        return
     engine.before_commit(session, (__name__, event.instance_id), partial(_refresh, event.instance_id))
 
 

@@ -58,9 +58,7 @@ class RequestTracker:
             start = Start(event.instance_id, event.actor, event.capacity, now)
             record_start(session, process, start)
         elif isinstance(event, engine.events.InstanceMigrated):
-            row = update(RequestRow).filter_by(id=int(event.instance_id))
-            session.connection().execute(row.values(is_personal=not belongs_to_position(process)))
-            forget_requests(session)
+            _record_migration(session, event.instance_id, process)
         elif isinstance(event, engine.events.TaskEvent) and (request := find_request(session, event.instance_id)):
             _record_task_event(session, request, event, now)
         if any(process.elements[scope].ad_hoc for scope in process.children if scope in process.elements):
@@ -70,6 +68,14 @@ class RequestTracker:
     def ask_of(self, session: Session, task_id: int) -> None:
         """Prefetch a task's request before the task ends (`engine.AsksOfTasks`)."""
         prefetch_request(session, task_id)
+
+
+def _record_migration(session: Session, instance_id: str, process: Process) -> None:
+    request = find_request(session, instance_id)
+    is_personal = not belongs_to_position(process)
+    if request is not None and request.id == instance_id and request.is_personal != is_personal:
+        session.connection().execute(update(RequestRow).filter_by(id=int(instance_id)).values(is_personal=is_personal))
+        forget_requests(session)
 
 
 def _record_task_event(session: Session, request: Request, event: engine.events.TaskEvent, now: dt.datetime) -> None:
@@ -109,11 +115,21 @@ def record_task(
     row = _insert(session, RequestTask).values(
         task_id=int(task_id), request_id=int(request.id), is_requesters=is_requesters
     )
-    session.connection().execute(
-        row.on_conflict_do_update(index_elements=["task_id"], set_={"is_requesters": is_requesters})
+    upsert = row.on_conflict_do_update(
+        index_elements=["task_id"],
+        set_={"is_requesters": is_requesters},
+        where=RequestTask.is_requesters != is_requesters,
     )
-    if not is_requesters:
+    has_changed = session.connection().execute(upsert.returning(RequestTask.task_id)).first() is not None
+    if not is_requesters and (has_changed or not _keeps_its_people(task)):
         add_readers(session, request.id, people=[task.assignee, *task.candidate_users], positions=task.candidate_groups)
+
+
+def _keeps_its_people(task: Task | engine.events.TaskEvent) -> bool:
+    """Return whether a migration certainly gives a task to nobody new."""
+    return isinstance(task, engine.events.TaskMigrated) and not (
+        task.further_groups or task.candidate_users or task.assignee != task.previous_assignee
+    )
 
 
 def record_offer(session: Session, request_id: str, task_id: str, positions: Iterable[str]) -> None:
@@ -161,7 +177,8 @@ def _is_requesters(
 ) -> bool:
     """Return whether a task is offered to the requester, to write the request or to correct it after a return."""
     is_offered = request.position in task.candidate_groups or request.requester in task.candidate_users
-    if not is_offered or task.assignee not in {None, request.requester, *_holders_so_far(session, request)}:
+    is_with_another = task.assignee not in {None, request.requester}
+    if not is_offered or (is_with_another and task.assignee not in _holders_so_far(session, request)):
         return False
     if task.instance_id == request.id and task.element_id in {step.id for step in first_steps(process)}:
         return True

@@ -16,6 +16,7 @@ from sqlalchemy.orm import Session
 from saanphaen import engine
 from saanphaen.engine import Prepared
 from saanphaen.workflows.core.calendar import late_from, was_overdue_on_arrival
+from saanphaen.workflows.organization.custom_cases import is_custom_case
 from saanphaen.workflows.plans.models import Consultation, Cycle, CycleDue, Document, PlanStep
 from saanphaen.workflows.plans.states import StepState
 from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE
@@ -133,10 +134,11 @@ class PlanProgressListener:
             session.connection().execute(
                 update(PlanStep).where(_OF_TASK).values(name=event.name), {"task": event.task_id}
             )
+        elif isinstance(event, engine.events.TaskMigrated):
+            if not is_custom_case(event.process_id, event.business_key):
+                self._migrate_step(session, event)
         elif isinstance(event, engine.events.TaskDueChanged):
             _SET_DUE.put(session.connection(), {"task": event.task_id, "new_due": event.due_at})
-            if isinstance(event, engine.events.TaskMigrated):
-                self._migrate_step(session, event)
 
     def ask_of(self, session: Session, task_id: int) -> None:
         """Prefetch the task's plan, which the permission check of a signature reads (`engine.AsksOfTasks`)."""
@@ -169,6 +171,7 @@ class PlanProgressListener:
     def _migrate_step(self, session: Session, event: engine.events.TaskMigrated) -> None:
         """Update a step after its task was migrated to another process version."""
         values = {
+            "due": event.due_at,
             "element_id": event.element_id,
             "stage": self._stage_of(event.process_id, event.element_id),
             "name": event.name,
