@@ -166,7 +166,7 @@ def notifications_by(channel, site):
     courier = notifications.Courier(engine, {channel: transport}, lambda: sending.office.app)
     breakers = {
         "email": lambda: site.fail(transport, "send", lambda rendered, _targets: rendered.parcel.person == "bad"),
-        "line": lambda: site.fail(notifications, "_targets", lambda _session, parcel, _now: parcel.person == "bad"),
+        "line": lambda: site.fail(notifications, "_targets", lambda _session, parcel, *_: parcel.person == "bad"),
         "push": lambda: site.sql("UPDATE note_delivery SET taken_by = 'x' WHERE person_id = 'bad'"),
         "webhook": lambda: site.fail(notifications, "render_parcel", lambda _read, parcel: parcel.person == "bad"),
     }
