@@ -91,6 +91,22 @@ SERVER_ERRORS: Final = (
         ),
     ),
 )
+STORE_FULL: Final = ServerError(
+    "store_full",
+    (503,),
+    (
+        "พื้นที่เก็บไฟล์เต็ม",
+        (
+            "ระบบยังไม่ได้บันทึกสิ่งที่ส่งครั้งนี้ โปรดกดปุ่มย้อนกลับของเบราว์เซอร์ โดยปกติข้อความที่พิมพ์ไว้จะยังอยู่ "
+            "โปรดแจ้งผู้ดูแลระบบ แล้วส่งอีกครั้งในภายหลัง"
+        ),
+    ),
+    (
+        "File storage is full",
+        "Nothing was saved. Go back to your text, tell the administrator, and send it again later.",
+    ),
+)
+"""The error for a request that the built-in server's temporary folder cannot take. Its status does not identify it."""
 
 
 def server_error(status: int) -> ServerError:

@@ -5,15 +5,20 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Any, Final, TypeVar
+from itertools import chain
+from tempfile import SpooledTemporaryFile
+from typing import IO, Any, Final, TypeVar
 
 from flask import Flask, Request, abort, current_app, request
 from itsdangerous import BadData
+from typing_extensions import override
 from werkzeug.datastructures import ImmutableMultiDict, iter_multi_items
 from werkzeug.http import parse_cookie
 
 from saanphaen.web.core.composition import present_user
 from saanphaen.web.core.http.cookies import COOKIE_NAME, SECURE_COOKIE_NAME, Cookie
+from saanphaen.web.core.runtime.logs import log
+from saanphaen.workflows.core.files.errors import StoreFull
 
 API_PATHS: Final = re.compile(r"/(v2|api/v1|oauth/token)(/|$)")
 MAX_ORDINARY_BYTES: Final = 4 * 1024 * 1024
@@ -22,6 +27,8 @@ MAX_TASK_FORM_BYTES: Final = 32 * 1024 * 1024
 """The size limit of a task form, which may have thousands of rows. A Thai character takes nine bytes."""
 MAX_REQUEST_LINE: Final = 16 * 1024
 """The size limit in bytes of the line with the method and URL. It allows about 1,800 Thai characters."""
+NO_TEMPORARY_SPACE: Final = "Expected room for the request in the server's temporary folder. Tell the administrator."
+_MAX_FILE_BYTES_IN_MEMORY: Final = 500 * 1024
 _MAX_FORM_ENTRIES: Final = 200_000
 _TAKES_LONG_FORM: Final = "saanphaen_takes_long_form"
 _TAKES_FILES: Final = "saanphaen_takes_files"
@@ -89,10 +96,52 @@ class SanitizedEntries(ImmutableMultiDict[str, Any]):
         super().__init__([(_remove_nul(name), _remove_nul(entry)) for name, entry in pairs])
 
 
+def log_temporary_folder_failure(failure: OSError) -> None:
+    """Warn that the temporary folder could not take a request's body."""
+    log.warning("upload_not_possible", code=StoreFull.code, folder="temporary", reason=failure.strerror)
+
+
+class _ReceivedFile(SpooledTemporaryFile[bytes]):
+    """An uploaded file. If the temporary folder cannot take it, it is discarded and the rest of the form is parsed."""
+
+    failure: OSError | None = None
+
+    @override
+    def write(self, data: Any) -> int:
+        if self.failure is None:
+            try:
+                super().write(data)
+                self.flush()
+            except OSError as error:
+                self.failure = error
+                with suppress(OSError):  # Closing tries again to write what is buffered.
+                    self.close()
+        return len(data)
+
+    @override
+    def seek(self, *position: Any) -> int:
+        return 0 if self.failure else super().seek(*position)
+
+
 class SanitizedRequest(Request):
-    """A request whose parameters contain no NUL characters, and so can be stored."""
+    """A request whose parameters contain no NUL characters, and whose files were received completely."""
 
     parameter_storage_class = SanitizedEntries
+
+    @override
+    def _get_file_stream(self, *_details: Any, **_named_details: Any) -> IO[bytes]:
+        return _ReceivedFile(max_size=_MAX_FILE_BYTES_IN_MEMORY)
+
+    @override
+    def _load_form_data(self) -> None:
+        """Parse the form. Only the first access raises `StoreFull`, so the error page can show what was typed."""
+        if "form" in self.__dict__:
+            return
+        super()._load_form_data()
+        for file in chain.from_iterable(self.files.listvalues()):
+            if isinstance(file.stream, _ReceivedFile) and file.stream.failure is not None:
+                log_temporary_folder_failure(file.stream.failure)
+                raise StoreFull(NO_TEMPORARY_SPACE) from file.stream.failure
 
 
 def _remove_nul(entry: Any) -> Any:

@@ -290,3 +290,24 @@ def test_what_is_no_http_is_logged_without_what_was_said_or_who_said_it(site: Si
     assert told[-1]["kind"] == "BadRequest"
     assert "Somchai" not in log
     assert "127.0.0.1" not in log.partition('"serving"')[2].partition("\n")[2]
+
+
+def test_a_body_that_the_temporary_folder_cannot_take_is_explained_and_logged(site: Site) -> None:
+    length = MAX_ORDINARY_BYTES - 1
+    rest = b"Content-Length: %d\r\nConnection: close\r\n\r\n" % length + b"a" * length
+    (process,) = site.web_processes()
+    limits = process.rlimit(resource.RLIMIT_FSIZE)
+    process.rlimit(resource.RLIMIT_FSIZE, (length // 2, limits[1]))
+    try:
+        page = answer(site, FORM + rest).decode()
+        problem = answer(site, FORM.replace(b"/sign-in", b"/v2/deployments") + rest).partition(b"\r\n\r\n")[2]
+    finally:
+        process.rlimit(resource.RLIMIT_FSIZE, limits)
+
+    assert page.startswith("HTTP/1.1 503 ")
+    assert "File storage is full" in page
+    assert "พื้นที่เก็บไฟล์เต็ม" in page
+    assert "temporary folder" in json.loads(problem)["detail"]
+    log = Path(site.home / "serve.log").read_text("utf-8")
+    entry, _ = (json.loads(line) for line in log.splitlines() if "upload_not_possible" in line)
+    assert (entry["level"], entry["folder"], entry["reason"]) == ("warning", "temporary", "File too large")
