@@ -18,6 +18,7 @@ from tests.support.processes.private_requests import prepare_office, request_fil
 from tests.support.processes.request_runs import complete, start
 
 CASES = 20
+PER_ROUND = 120  # The statements with which a worker finds out what is due.
 
 
 @pytest.fixture
@@ -43,7 +44,7 @@ def statements_of(engine):
         event.remove(engine._database.engine, "before_cursor_execute", note)
 
 
-def test_a_late_case_and_its_emails_to_the_owner_and_the_superior(waiting):
+def test_a_late_case_and_its_three_emails(waiting):
     sent = []
     mail = SimpleNamespace(
         longest=dt.timedelta(hours=1), open=lambda: nullcontext(lambda email, _addresses: sent.append(email))
@@ -61,8 +62,8 @@ def test_a_late_case_and_its_emails_to_the_owner_and_the_superior(waiting):
             break
 
     kinds = [email.parcel.messages[0].kind for email in sent]
-    assert (kinds.count(MessageKind.OVERDUE), kinds.count(MessageKind.OVERDUE_BELOW)) == (CASES, CASES)
-    assert len(statements) <= 36 * CASES
+    assert (kinds.count(MessageKind.OVERDUE), kinds.count(MessageKind.OVERDUE_BELOW)) == (CASES, 2 * CASES)
+    assert len(statements) <= PER_ROUND + 45 * CASES
 
 
 def test_a_migrated_case(waiting):
@@ -75,4 +76,4 @@ def test_a_migrated_case(waiting):
 
     with waiting.engine.reading() as read:
         assert read.migration_batches.count(batch.id) == {MigrationState.MOVED: CASES}
-    assert len(statements) <= 27 * CASES
+    assert len(statements) <= PER_ROUND + 24 * CASES

@@ -57,6 +57,7 @@ from saanphaen.web.core.http.submitted_forms import (
 )
 from saanphaen.web.core.text.typed_text import TooMuchText
 from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.files.errors import StoreFull
 from saanphaen.workflows.plans.content.errors import PartHandedIn, PartRecalled
 
 log = structlog.get_logger(__name__)
@@ -106,6 +107,8 @@ def _on_rejection(error: Exception) -> Response:
         return page
     if isinstance(error, PartHandedIn):
         text = replace(ERROR_TEXTS_BY_STATUS[status], happened=PART_SUBMITTED, todo=PART_SUBMITTED_REMEDY)
+    elif isinstance(error, StoreFull):
+        text = not_possible_text(LazyString(specific_error_message, error))
     elif isinstance(error, PartRecalled):
         text = PART_RECALLED_TEXT
     elif isinstance(error, DomainError) and error.code == "plan_closed":
