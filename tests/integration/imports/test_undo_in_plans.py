@@ -8,7 +8,7 @@ from sqlalchemy import select
 
 from saanphaen.engine import NotAuthorized
 from saanphaen.web.participation.opinions.import_store import OpinionReader, apply_opinions
-from saanphaen.web.plans.projects.importing.store import apply_text
+from saanphaen.web.plans.projects.importing.store import PreparedText, apply_text
 from saanphaen.workflows.imports.models import ImportKind
 from saanphaen.workflows.imports.pairing import DIFFERENT
 from saanphaen.workflows.imports.readers.formats.docx.passages import Passage, PassageKind, Text, TextFragment
@@ -20,6 +20,7 @@ from saanphaen.workflows.install import UNDO_COMMANDS
 from saanphaen.workflows.participation.opinions.intake.importing import imports_of, withhold_imported_opinions
 from saanphaen.workflows.participation.opinions.intake.public_text import release_as_proposed
 from saanphaen.workflows.plans.content.editing.comments import add_comment, settle_comment
+from saanphaen.workflows.plans.content.imports.applying import preview_text
 from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices
 from saanphaen.workflows.plans.content.models import Offer
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
@@ -69,7 +70,8 @@ def import_text(product):
         ]
     with round_transaction(product) as (uow, round_):
         stored = add_import(uow, ImportKind.TEXT, str(round_.document.id), "a.docx", ParsedFile())
-        apply_text(uow, stored, LAMPANG, Text(passages, ()), TextImportChoices(overriding=[1]))
+        proposal = preview_text(uow, LAMPANG, Text(passages, ()), TextImportChoices(overriding=[1]))
+        apply_text(uow, stored, LAMPANG, PreparedText.of(proposal))
         return stored.id
 
 

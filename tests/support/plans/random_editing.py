@@ -9,7 +9,14 @@ from contextlib import closing
 from dataclasses import replace
 
 from saanphaen.engine import NotAuthorized, sqlite3
-from saanphaen.web.plans.projects.importing.store import ListReader, apply_list, apply_text, load_list, prepare_list
+from saanphaen.web.plans.projects.importing.store import (
+    ListReader,
+    PreparedText,
+    apply_list,
+    apply_text,
+    load_list,
+    prepare_list,
+)
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.readers.formats.docx.passages import Passage, PassageKind, Text, TextFragment
@@ -24,6 +31,7 @@ from saanphaen.workflows.plans.content.assignments.assign_parts import assign
 from saanphaen.workflows.plans.content.history.edit_steps import latest_steps
 from saanphaen.workflows.plans.content.history.log_search import ChangeFilter
 from saanphaen.workflows.plans.content.history.undo import KEEP_LATER, OVERWRITE_LATER, UndoQuestion, undo
+from saanphaen.workflows.plans.content.imports.applying import preview_text
 from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices
 from saanphaen.workflows.plans.content.models import ContentAssignment
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, Section
@@ -339,7 +347,8 @@ class Drafting:
             passages.append(Passage(shape=PassageKind.PARAGRAPH, pieces=[TextFragment(f"ย่อหน้า{word}")]))
         with self.acting(person) as uow:
             stored = self.store_import(uow, ImportKind.TEXT, ParsedFile())
-            apply_text(uow, stored, self.key, Text(passages, ()), TextImportChoices(overriding=[1, 2]))
+            proposal = preview_text(uow, self.key, Text(passages, ()), TextImportChoices(overriding=[1, 2]))
+            apply_text(uow, stored, self.key, PreparedText.of(proposal))
         self.imports.append(stored.id)
 
     def store_import(self, uow, kind, parsed):

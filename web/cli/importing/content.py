@@ -361,13 +361,14 @@ def _import_text(
     from saanphaen.web.cli.importing.content_pairs import require_same_chapters, text_choices
     from saanphaen.web.core.composition import file_store
     from saanphaen.web.core.text.imports.word_documents import describe_unreadable_document
-    from saanphaen.web.plans.projects.importing.store import apply_text, store_images
+    from saanphaen.web.plans.projects.importing.store import PreparedText, apply_text, store_images
     from saanphaen.workflows.imports.models import ImportKind
+    from saanphaen.workflows.imports.preparation import require_unchanged, until_current
     from saanphaen.workflows.imports.readers.errors import FileUnreadable
     from saanphaen.workflows.imports.store import ParsedFile
     from saanphaen.workflows.plans.content.document_reader.outline import with_levels
     from saanphaen.workflows.plans.content.document_reader.reader import read_text
-    from saanphaen.workflows.plans.content.imports.applying import preview_text
+    from saanphaen.workflows.plans.content.imports.applying import import_target_version, preview_text
     from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
 
     try:
@@ -375,18 +376,28 @@ def _import_text(
     except FileUnreadable as error:
         raise click.ClickException(" ".join(describe_unreadable_document(error, file.name))) from error
     choices = text_choices(text, same, keep)
-    with open_installation() as engine, engine.reading() if dry_run else engine.unit_of_work() as uow:
-        proposal = preview_text(uow, plan, text, choices)
+
+    def attempt() -> TextProposal:
+        with engine.reading() as read:
+            version = import_target_version(read, plan)
+            proposal = preview_text(read, plan, text, choices)
         require_same_chapters(proposal)
         if dry_run or proposal.open_pairs or proposal.open_conflicts:
             return proposal
-        stored = begin_import(uow, ImportKind.TEXT, str(get_writable_plan(uow, plan).id), file, ParsedFile())
-        if text.images:
-            text = store_images(uow, file_store(read_settings()), plan, text)
-        proposal = apply_text(uow, stored, plan, text, choices)
-        if proposal.changes:
-            uow.session.add(stored)
-        return proposal
+        prepared = PreparedText.of(proposal)
+        with engine.unit_of_work() as uow:
+            document = get_writable_plan(uow, plan, lock=True)
+            require_unchanged(version, import_target_version(uow, plan))
+            stored = begin_import(uow, ImportKind.TEXT, str(document.id), file, ParsedFile())
+            if text.images and (kept := store_images(uow, file_store(read_settings()), plan, text)) is not text:
+                prepared = PreparedText.of(preview_text(uow, plan, kept, choices))  # without the refused images
+            apply_text(uow, stored, plan, prepared)
+            if prepared.proposal.changes:
+                uow.session.add(stored)
+        return prepared.proposal
+
+    with open_installation() as engine:
+        return until_current(attempt)
 
 
 def _read_list(

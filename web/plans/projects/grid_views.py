@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, cast
 
-from flask import flash, redirect, render_template
+from flask import flash, redirect, render_template, request
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -20,6 +20,7 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import reading, transact
 from saanphaen.web.core.forms.confirm_questions import amount_question, require_confirmation
 from saanphaen.web.core.http.request_limits import takes_long_form
+from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -160,7 +161,9 @@ def bulk_preview_context(preview: BulkChangePreview, change: Change) -> dict[str
         for uid in unchanged
         if isinstance(change, ScaleAmounts | Shift)
     )
+    page = offset_page("rows", len(preview.changed), values=request.form)
     return {
+        "page": page,
         "unfunded": unfunded,
         "unchanged": len(unchanged) - unfunded,
         "years": [(year_label(year), year not in years, before[year], after[year]) for year in sorted(before | after)],
@@ -171,7 +174,7 @@ def bulk_preview_context(preview: BulkChangePreview, change: Change) -> dict[str
         "percent": abs(change.percent) if isinstance(change, ScaleAmounts) else None,
         "rows": [
             (preview.before.items[uid], *(_format_affected_value(side, uid, change) for side in sides))
-            for uid in preview.changed
+            for uid in page.slice(preview.changed)
         ],
     }
 

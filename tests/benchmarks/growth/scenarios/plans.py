@@ -52,7 +52,10 @@ def grow_grid(trial):
     form = grid.form("percent")
     with trial.measure("Preview a cut of all budgets"):
         preview = planner.send(form, {"change": "cut", "percent": "10"})
-    form = preview.form("token")
+    second_page = planner.send(preview.form("rows"), {"rows": "2"})
+    form = second_page.form("token")
+    assert "page 2 of" in second_page.text
+    assert form.values["token"] == preview.form("token").values["token"]
     with trial.measure("Cut all budgets"):
         grid = planner.send(form)
     assert grid.form("cell:").values[cell] == ["1,111,050"]

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, fields, replace
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 import orjson
 from typing_extensions import override
@@ -220,15 +220,22 @@ def store_images(uow: UnitOfWork, store: FileStore, plan_key: str, text: Text) -
     return without_images(text, refused) if refused else text
 
 
-def apply_text(
-    uow: UnitOfWork, stored: StoredImport, plan_key: str, text: Text, choices: chapters.TextImportChoices
-) -> chapters.TextProposal:
-    """Import a document and record the outcome."""
-    from saanphaen.web.plans.projects.importing import word_preview
+class PreparedText(NamedTuple):
+    """The changes that a document makes, and what its import records about them."""
 
+    proposal: chapters.TextProposal
+    outcome: Mapping[str, object]
+
+    @classmethod
+    def of(cls, proposal: chapters.TextProposal) -> PreparedText:
+        """Summarise a proposal for the result page."""
+        from saanphaen.web.plans.projects.importing import word_preview
+
+        return cls(proposal, word_preview.summarise_text_import(proposal))
+
+
+def apply_text(uow: UnitOfWork, stored: StoredImport, plan_key: str, prepared: PreparedText) -> None:
+    """Import a document that was prepared for the plan's present state, and record the outcome."""
     with recording_content(uow, stored, plan_key):
-        applied = apply_text_import(uow, plan_key, text, choices)
-    mark_applied(
-        stored, outcome=word_preview.summarise_text_import(applied), rejected=dump_text(Text((), ())), now=uow.now
-    )
-    return applied
+        apply_text_import(uow, plan_key, prepared.proposal)
+    mark_applied(stored, outcome=prepared.outcome, rejected=dump_text(Text((), ())), now=uow.now)

@@ -8,8 +8,10 @@ imported unseen. `sent_id` in a URL is the stored import's ID.
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from functools import partial
+from typing import Any
 
 from flask import flash, url_for
 from flask_babel import gettext as _
@@ -30,8 +32,8 @@ from saanphaen.web.imports import flow, pages
 from saanphaen.web.imports.importer import ImportPage
 from saanphaen.web.plans.projects.blueprint import blueprint
 from saanphaen.web.plans.projects.importing.plan_importer import PlanImporter
-from saanphaen.web.plans.projects.importing.store import apply_text, dump_text, load_text, store_images
-from saanphaen.workflows.imports.drafts import draft_of, with_draft
+from saanphaen.web.plans.projects.importing.store import PreparedText, apply_text, dump_text, load_text, store_images
+from saanphaen.workflows.imports.drafts import draft_of, update_draft, with_draft
 from saanphaen.workflows.imports.errors import PreviewOutdated, QuestionsOpen
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
@@ -72,6 +74,9 @@ class TextImporter(PlanImporter):
     file_extensions = (".docx", ".docm")
     _skipped: Sequence[str] = ()
     _uploaded = Text((), ())
+    _draft: Mapping[str, Any]
+    _corrected: ParsedFile | None  # the preview with a new outline
+    _prepared: PreparedText | None  # None if the user must see the preview again
 
     @override
     def url(self, import_id: int | None = None, /) -> str:
@@ -128,7 +133,9 @@ class TextImporter(PlanImporter):
         text = with_levels(original, levels)
         # A heading that the user has turned into ordinary text gives up its chapter.
         targets = {at: target for at, target in _parse_targets(query.targets).items() if levels.get(at) != 0}
-        choices = word_questions.with_saved_answers(TextImportChoices(into=query.into, targets=targets), stored)
+        choices = word_questions.with_saved_answers(
+            TextImportChoices(into=query.into, targets=targets), draft_of(stored)
+        )
         proposal = preview_text(read, self.plan_key, text, choices, actor=current_user.actor)
         texts = {chapter.at: chapter.text for chapter in proposal.chapters}
         return self._page(
@@ -147,9 +154,10 @@ class TextImporter(PlanImporter):
         )
 
     @override
-    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+    def prepare(self, read: Reading, stored: StoredImport, /) -> None:
+        """Work out the import, or only the form's answers if the user must see the preview again."""
         from saanphaen.web.plans.projects.importing.outline_choices import OutlineChoices
-        from saanphaen.web.plans.projects.importing.word_questions import save_answers, with_saved_answers
+        from saanphaen.web.plans.projects.importing.word_questions import with_saved_answers, with_sent_answers
         from saanphaen.workflows.plans.content.document_reader.outline import with_levels
         from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices
 
@@ -158,17 +166,17 @@ class TextImporter(PlanImporter):
         shown = OutlineChoices.of(stored)
         outline = shown.updated(original, form.levels, like=form.like, confirms=form.act == "confirm")
         seen = with_saved_answers(
-            TextImportChoices(into=form.seen_into, targets=_parse_targets(form.seen_targets)), stored
+            TextImportChoices(into=form.seen_into, targets=_parse_targets(form.seen_targets)), draft_of(stored)
         )
-        proposal = preview_text(uow, self.plan_key, with_levels(original, shown.levels), seen)
-        save_answers(
-            stored, proposal, {"same": form.pairs, "keep": form.conflicts}, (form.paired_heading, form.paired_chapter)
-        )
-        answered = with_saved_answers(seen, stored)
+        preview = partial(preview_text, read, self.plan_key, actor=current_user.actor)
+        proposal = preview(with_levels(original, shown.levels), seen)
+        sent = {"same": form.pairs, "keep": form.conflicts}
+        self._draft = with_sent_answers(draft_of(stored), proposal, sent, (form.paired_heading, form.paired_chapter))
+        answered = with_saved_answers(seen, self._draft)
         has_new_outline = outline != shown
-        if has_new_outline:
-            corrected = with_draft(ParsedFile(stored.content, options=outline.as_options()), draft_of(stored))
-            flow.save_reading(uow, self, stored.id, corrected, stored.revision)
+        corrected = with_draft(ParsedFile(stored.content, options=outline.as_options()), self._draft)
+        self._corrected = corrected if has_new_outline else None
+        self._prepared = None
         has_moved = _parse_targets(form.targets) != seen.targets or answered.same != seen.same
         if (
             has_new_outline
@@ -190,10 +198,19 @@ class TextImporter(PlanImporter):
         skipped = {chapter.at for chapter in proposal.chapters if str(chapter.at) in skip_ticks}
         overriding = {chapter.at for chapter in proposal.chapters if str(chapter.at) in override_ticks}
         choices = replace(answered, into=proposal.into, without=skipped, overriding=overriding)
+        self._prepared = PreparedText.of(preview(proposal.text, choices))
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        update_draft(stored, **self._draft)
+        if self._corrected is not None:
+            flow.save_reading(uow, self, stored.id, self._corrected, stored.revision)
+        if self._prepared is None:
+            return
         try:
-            apply_text(uow, stored, self.plan_key, proposal.text, choices)
+            apply_text(uow, stored, self.plan_key, self._prepared)
         except QuestionsOpen:  # No chapter has been written, and the answers so far stay saved.
-            self._skipped = form.skipped
+            self._skipped = ChapterChoices().skipped
             flash(_("Nothing was imported. Answer the question about the file first."), "due")
 
     @override

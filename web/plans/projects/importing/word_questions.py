@@ -7,13 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Final
+from typing import Any, Final
 
 from flask_babel import gettext as _
 
 from saanphaen.workflows.core.thai import shortened
-from saanphaen.workflows.imports.drafts import draft_of, update_draft
-from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.pairing import DIFFERENT, with_pair
 from saanphaen.workflows.plans.content.document_reader.heading_clues import heading_without_number
 from saanphaen.workflows.plans.content.imports.chapter_pairs import KEEP_NAME
@@ -101,18 +99,17 @@ def pairable_chapters(proposal: TextProposal) -> list[tuple[str, str]]:
     return [(uid, f"{gone.number} {gone.section.name}") for uid, gone in proposal.gone.items()]
 
 
-def with_saved_answers(choices: TextImportChoices, stored: StoredImport) -> TextImportChoices:
-    """Return the choices with the answers that are stored with a preview."""
-    draft = draft_of(stored)
+def with_saved_answers(choices: TextImportChoices, draft: Mapping[str, Any]) -> TextImportChoices:
+    """Return the choices with the answers in a preview's draft."""
     same = {int(position): answer for position, answer in draft.get("same", {}).items()}
     return replace(choices, same=same, keep={key: Keep(answer) for key, answer in draft.get("keep", {}).items()})
 
 
-def save_answers(
-    stored: StoredImport, shown: TextProposal, sent: Mapping[str, Mapping[str, str]], by_hand: tuple[str, str]
-) -> None:
-    """Store the valid answers of a preview's form. `sent` has them by option and key, and `by_hand` is a new pair."""
-    answers = {option: dict(draft_of(stored).get(option, {})) for option in sent}
+def with_sent_answers(
+    draft: Mapping[str, Any], shown: TextProposal, sent: Mapping[str, Mapping[str, str]], by_hand: tuple[str, str]
+) -> dict[str, Any]:
+    """Return a draft with the form's valid answers. `sent` has them by option and key, and `by_hand` is a new pair."""
+    answers = {option: dict(draft.get(option, {})) for option in sent}
     for question in text_questions(shown):
         if (answer := sent[question.option].get(question.key)) in question.answers:
             answers[question.option][question.key] = answer
@@ -120,4 +117,4 @@ def save_answers(
     if uid in shown.gone and any(str(at) == position for at, _heading in pairable_headings(shown)):
         others = {at: answer for at, answer in answers["same"].items() if answer != uid + KEEP_NAME}
         answers["same"] = with_pair(others, position, uid)
-    update_draft(stored, **answers)
+    return {**draft, **answers}

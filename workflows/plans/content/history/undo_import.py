@@ -39,12 +39,12 @@ from saanphaen.workflows.plans.content.objects.rows import item_from_entry, load
 from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.offers.queries import OfferState
 from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
-from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
+from saanphaen.workflows.plans.content.storage.cache import get_working_content, working_copy_version
 from saanphaen.workflows.plans.content.storage.change_log import Entry, Log, has_action, last_entry_id
 from saanphaen.workflows.plans.content.storage.working_copy import (
     ChangeAction,
     WorkingCopy,
-    edit_working_copy_or_share,
     get_writable_plan_and_share,
 )
 from saanphaen.workflows.plans.editions.lifecycle import plan_behind
@@ -54,6 +54,7 @@ from saanphaen.workflows.plans.states import EditionState
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
 
+_REVERSAL_KEY: Final = "planned_import_reversal"
 # For the preview: what the import did, and what the undo will do.
 _LABELS: Final = {ChangeAction.ADDED: ("added", "removed"), ChangeAction.REMOVED: ("deleted", "restored")}
 
@@ -95,8 +96,7 @@ class UndoContentImport(UndoImport):
         ):
             yield Dependency(Use.SEALED, str(number))
             return
-        copy = WorkingCopy(uow, document, share=share)
-        reversal = Reversal(uow, copy, entries)
+        copy, reversal = _planned_reversal(uow, document, share, entries)
         names = _names(uow, document, entries)
         assigned = assigned_parts(uow, document)
         current_items = copy.content().items
@@ -153,13 +153,28 @@ class UndoContentImport(UndoImport):
         """
         entries = _import_entries(uow, stored)
         manual_fields = overwritten_manual_fields(uow, int(stored.scope), entries)
-        with edit_working_copy_or_share(uow, self.target_key(uow.session, stored)) as copy:
-            lost_work = Reversal(uow, copy, entries).lost_work
-            for is_manual in (False, True):
-                batch = [entry for entry in entries if ((entry.uid, entry.field) in manual_fields) is is_manual]
-                imported_uids = () if is_manual else {entry.uid for entry in batch}
-                Reversal(uow, copy, batch, overrules=True).carry_out(imported_uids=imported_uids)
-        notify_authors(uow, copy.document, lost_work)
+        document, share = get_writable_plan_and_share(uow, self.target_key(uow.session, stored), lock=True)
+        copy, whole = _planned_reversal(uow, document, share, entries)
+        for is_manual in (False, True):
+            if batch := [entry for entry in entries if ((entry.uid, entry.field) in manual_fields) is is_manual]:
+                is_planned = len(batch) == len(entries) and not whole.conflicts
+                reversal = whole if is_planned else Reversal(uow, copy, batch, overrules=True)
+                reversal.carry_out(imported_uids=() if is_manual else {entry.uid for entry in batch})
+        copy.save()
+        notify_authors(uow, document, whole.lost_work)
+
+
+def _planned_reversal(
+    uow: UnitOfWork, document: Document, share: OfficeShare | None, entries: Sequence[Entry]
+) -> tuple[WorkingCopy, Reversal]:
+    """Plan the undo of an import's entries. The check and the undo share the plan while the content is unchanged."""
+    basis = (entries[0].id, entries[-1].id, share, uow.actor, working_copy_version(uow.session, document.id))
+    planned_for, copy, reversal = uow.session.info.get(_REVERSAL_KEY, (None, None, None))
+    if planned_for != basis or copy.has_changes:
+        copy = WorkingCopy(uow, document, share=share)
+        reversal = Reversal(uow, copy, entries)
+        uow.session.info[_REVERSAL_KEY] = basis, copy, reversal
+    return copy, reversal
 
 
 def _import_entries(uow: UnitOfWork, stored: StoredImport) -> list[Entry]:

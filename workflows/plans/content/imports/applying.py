@@ -131,16 +131,11 @@ def preview_text(
     return propose_text(get_working_content(read.session, document), text, choices, share=share, as_printed=as_printed)
 
 
-def apply_text_import(uow: UnitOfWork, plan_key: str, text: Text, choices: TextImportChoices) -> TextProposal:
-    """Import a document and return the changes. Raises the same errors as `apply_list_import`."""
-    from saanphaen.workflows.plans.content.imports.chapters import propose_text
-    from saanphaen.workflows.plans.content.imports.edited_book import text_as_printed
-
+def apply_text_import(uow: UnitOfWork, plan_key: str, proposal: TextProposal) -> None:
+    """Write the changes that `preview_text` has proposed, under the same conditions as `apply_list_import`."""
+    if proposal.open_pairs or proposal.open_conflicts:
+        raise QuestionsOpen
     with edit_working_copy_or_share(uow, plan_key) as copy:
-        as_printed = partial(text_as_printed, uow.session, copy.document.id)
-        proposal = propose_text(copy.content(), text, choices, share=copy.share, as_printed=as_printed)
-        if proposal.open_pairs or proposal.open_conflicts:
-            raise QuestionsOpen
         for chapter in proposal.changes:
             assert chapter.item is not None
             # A new chapter has revision 0.
@@ -148,4 +143,3 @@ def apply_text_import(uow: UnitOfWork, plan_key: str, text: Text, choices: TextI
                 copy.change(chapter.item.uid, chapter.item.body)
             else:
                 copy.add(chapter.item, before=chapter.before)
-    return proposal

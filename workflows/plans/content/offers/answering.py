@@ -65,7 +65,7 @@ from saanphaen.workflows.plans.content.offers.queries import (
 from saanphaen.workflows.plans.content.offers.received_editions import received_edition
 from saanphaen.workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal, load_proposals
 from saanphaen.workflows.plans.content.offers.recording import add_event, record_statement
-from saanphaen.workflows.plans.content.offers.sending import create_offer, offer_projects, withdraw
+from saanphaen.workflows.plans.content.offers.sending import OfferedProject, create_offers, offer_projects, withdraw
 from saanphaen.workflows.plans.content.offers.shares import copied_activities, keep_cut, set_share
 from saanphaen.workflows.plans.content.offers.stored_statements import revision_amounts
 from saanphaen.workflows.plans.content.offers.texts import clean_offer_text, required_reason
@@ -380,9 +380,9 @@ def take_from_edition(uow: UnitOfWork, plan_key: str, origin: ObjectOrigin) -> t
         if (existing_uid := cluster_project_uids(copy.content(), earlier_offers).get(key)) is not None:
             return existing_uid, False
         previous_offer = filter_current_offers(earlier_offers).get(key)
-        row = create_offer(
-            uow, copy.document, source, origin.uid, previous_offer=previous_offer, edition=origin.edition
-        )
+        (row,) = create_offers(uow, copy.document, [OfferedProject(source, origin.uid, origin.edition)])
+        if previous_offer is not None and previous_offer.row.state == OfferState.OPEN:
+            previous_offer.row.state = OfferState.REPLACED
         row.provinces = previous_offer.row.provinces if previous_offer is not None else row.provinces
         uow.session.add(row)
         uow.session.flush()

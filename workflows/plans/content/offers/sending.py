@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from sqlalchemy import update
 
@@ -46,10 +46,10 @@ from saanphaen.workflows.plans.content.offers.queries import (
 from saanphaen.workflows.plans.content.offers.record import Position, Proposal, load_proposals
 from saanphaen.workflows.plans.content.offers.recording import add_event
 from saanphaen.workflows.plans.content.offers.texts import clean_offer_text
-from saanphaen.workflows.plans.content.projects.project_index import index_once
+from saanphaen.workflows.plans.content.projects.project_index import store_and_index
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
 from saanphaen.workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
-from saanphaen.workflows.plans.content.storage.sealing import intact_files, store_sealed
+from saanphaen.workflows.plans.content.storage.sealing import intact_files
 from saanphaen.workflows.plans.content.storage.working_copy import POLICY, get_writable_plan
 from saanphaen.workflows.plans.data_requests.inputs import (
     ADDENDUM_MESSAGE,
@@ -102,15 +102,16 @@ def offer_projects(
     }
     edition = _next_edition(session, province)
     changed = changed_since_offered(session, content, [proposals[uid].current for uid in uids if uid in proposals])
-    new_offers = []
+    terms_by_uid = {}
     for uid in dict.fromkeys(uids):
         proposal = proposals.get(uid)
         terms = _terms(proposal, note, served)
         has_new_issue = proposal is not None and proposal.awaits_answer and issue not in ("", proposal.issue_name)
         if proposal is None or has_new_issue or uid in changed or not _is_already_offered(proposal, *terms):
-            row = create_offer(uow, cluster, content, uid, previous_offer=None, edition=edition)
-            row.note, row.provinces = terms
-            new_offers.append(row)
+            terms_by_uid[uid] = terms
+    new_offers = create_offers(uow, cluster, [OfferedProject(content, uid, edition) for uid in terms_by_uid])
+    for row in new_offers:
+        row.note, row.provinces = terms_by_uid[row.uid]
     _store_revisions(uow, new_offers, proposals, issue=issue)
     reconcile(uow, cluster)
     if note and not new_offers and any(proposals[uid].current.row.note != note for uid in uids):
@@ -155,9 +156,9 @@ def propose_to_province(
         _ensure_projects(source, uids)
         proposals = {proposal.uid: proposal for proposal in earlier if proposal.sender == office}
         rows = []
-        for uid in dict.fromkeys(uids):
-            row = create_offer(uow, plan, source, uid, previous_offer=None, edition=edition, office=office)
-            proposal = proposals.get(uid)
+        projects = [OfferedProject(source, uid, edition) for uid in dict.fromkeys(uids)]
+        for row in create_offers(uow, plan, projects, office=office):
+            proposal = proposals.get(row.uid)
             row.note = note or (proposal.current.row.note if proposal else "")
             is_changed = proposal is not None and proposal.current.row.sha256 != row.sha256
             if proposal is None or is_changed or not _is_already_offered(proposal, row.note, row.provinces):
@@ -211,21 +212,25 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int, reason: str = "") ->
         _update_cluster_input(uow, province, cluster)
 
 
-def create_offer(
-    uow: UnitOfWork,
-    cluster: Document,
-    source: Content,
-    uid: str,
-    *,
-    previous_offer: OfferWithState | None,
-    edition: int,
-    office: str = "",
-) -> Offer:
-    """Seal a project of a province or `office`, and return an open offer that replaces an open `previous_offer`."""
-    sha256 = store_sealed(uow.session, _offer_file(source, uid, keeps_links=bool(office)))
-    index_once(uow.session, sha256)
-    if previous_offer is not None and previous_offer.row.state == OfferState.OPEN:
-        previous_offer.row.state = OfferState.REPLACED
+class OfferedProject(NamedTuple):
+    """A project in its sender's content, and the number of the edition that it is offered from."""
+
+    source: Content
+    uid: str
+    edition: int
+
+
+def create_offers(
+    uow: UnitOfWork, cluster: Document, projects: Sequence[OfferedProject], *, office: str = ""
+) -> list[Offer]:
+    """Seal projects of a province or `office`, and return an open offer for each, which is not stored yet."""
+    files = [_offer_file(project.source, project.uid, keeps_links=bool(office)) for project in projects]
+    sealed = zip(projects, store_and_index(uow.session, files), strict=True)
+    return [_open_offer(uow, cluster, project, sha256, office) for project, sha256 in sealed]
+
+
+def _open_offer(uow: UnitOfWork, cluster: Document, project: OfferedProject, sha256: str, office: str) -> Offer:
+    source, uid, edition = project
     return Offer(
         document_id=cluster.id,
         province=office or source.frame.unit,

@@ -27,10 +27,13 @@ def load_statements(
     """Return the statements about some proposals, by each proposal's sender and uid."""
     statements: dict[tuple[str, str], dict[Side, Stated]] = {key: {} for key in keys}
     query = select(ProposalStatement).filter_by(document_id=holder.id).execution_options(populate_existing=True)
+    rows = _loaded_rows(session)
+    rows.update({(holder.id, *key, str(side)): None for key in keys for side in Side})
     if len(keys) == 1:
         query = query.where(ProposalStatement.uid.in_([uid for _sender, uid in keys]))
     for row in session.scalars(query.where(ProposalStatement.province.in_({sender for sender, _uid in keys}))):
         if (key := (row.province, row.uid)) in statements:
+            rows[holder.id, row.province, row.uid, row.side] = row
             statement = Statement.from_json(orjson.loads(row.data))
             statements[key][Side(row.side)] = Stated(statement, row.is_confirmed, row.changed_at)
     return statements
@@ -38,17 +41,20 @@ def load_statements(
 
 def store_statement(session: Session, holder: Document, key: tuple[str, str], side: Side, stated: Stated) -> None:
     """Replace a side's statement about a proposal. The caller holds the holder's lock."""
-    session.merge(
-        ProposalStatement(
-            document_id=holder.id,
-            province=key[0],
-            uid=key[1],
-            side=side,
-            data=orjson.dumps(stated.statement.to_json()).decode(),
-            is_confirmed=stated.is_confirmed,
-            changed_at=stated.changed_at,
-        )
-    )
+    identity = (holder.id, *key, str(side))
+    rows = _loaded_rows(session)
+    row = rows[identity] if identity in rows else session.get(ProposalStatement, identity)
+    row = rows[identity] = row or ProposalStatement(document_id=holder.id, province=key[0], uid=key[1], side=side)
+    row.data = orjson.dumps(stated.statement.to_json()).decode()
+    row.is_confirmed = stated.is_confirmed
+    row.changed_at = stated.changed_at
+    session.add(row)
+
+
+def _loaded_rows(session: Session) -> dict[tuple[int, str, str, str], ProposalStatement | None]:
+    """Return the rows that this transaction has read, or found missing, so that storing one needs no query."""
+    rows: dict[tuple[int, str, str, str], ProposalStatement | None] = session.info.setdefault("proposal_statements", {})
+    return rows
 
 
 def revision_amounts(session: Session, hashes: Collection[str]) -> Mapping[str, Sequence[FundedAmount]]:

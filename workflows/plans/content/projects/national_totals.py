@@ -18,7 +18,7 @@ from enum import StrEnum
 from typing import Any, Final
 
 from sqlalchemy import ColumnElement, Text, case, cast, func, null, select, tuple_
-from sqlalchemy.orm import aliased
+from sqlalchemy.orm import Mapped, aliased
 
 from saanphaen.workflows.plans.content.models import Offer, SealedAmount, SealedPick
 from saanphaen.workflows.plans.content.objects.funders import Funder
@@ -41,14 +41,14 @@ def omission_of_amount(cluster_hashes: Collection[str]) -> ColumnElement[str | N
     `cluster_hashes` are the clusters' editions in the sum. No other edition affects it, so a hidden one cannot leak.
     """
     copy = aliased(SealedAmount)
-    copies = select(copy.uid).where(copy.copied_key == SealedAmount.key, copy.sha256.in_(cluster_hashes))
+    copies = select(copy.uid).where(copy.copied_key == SealedAmount.key, _is_in(copy.sha256, cluster_hashes))
     own_pick = aliased(SealedPick)
     cluster_pick = aliased(SealedPick)
     shared_picks = (
         select(cluster_pick.sha256, cluster_pick.key)
         .join(own_pick, own_pick.planned_key == cluster_pick.planned_key)
         .where(own_pick.sha256 == SealedAmount.sha256, own_pick.key == SealedAmount.key)
-        .where(cluster_pick.sha256.in_(cluster_hashes))
+        .where(_is_in(cluster_pick.sha256, cluster_hashes))
         .correlate(SealedAmount)
     )
     picked = select(copy.uid).where(tuple_(copy.sha256, copy.key).in_(shared_picks))
@@ -77,6 +77,14 @@ def omission_of_amount(cluster_hashes: Collection[str]) -> ColumnElement[str | N
     )
 
 
+def _is_in(sha256: Mapped[str], hashes: Collection[str]) -> ColumnElement[bool]:
+    """Return `sha256 IN hashes` in a form that no index serves, so that the database looks the row up by its key.
+
+    Without statistics, SQLite would prefer the primary key, and read a cluster's whole edition for every amount.
+    """
+    return sha256.concat("").in_(hashes)
+
+
 def _is_province_part(cluster_hashes: Collection[str]) -> ColumnElement[bool]:
     """Return whether a province's own money for a project and year is apart from what its cluster requests.
 
@@ -92,7 +100,7 @@ def _is_province_part(cluster_hashes: Collection[str]) -> ColumnElement[bool]:
     def copied(sha256: Any) -> ColumnElement[int]:
         amount, copy = aliased(SealedAmount), aliased(SealedAmount)
         keys = select(amount.key).where(*_in_same_year(amount, sha256)).correlate(SealedAmount, offer)
-        query = select(func.sum(copy.satang)).where(copy.sha256.in_(cluster_hashes), copy.funder == Funder.CLUSTER)
+        query = select(func.sum(copy.satang)).where(_is_in(copy.sha256, cluster_hashes), copy.funder == Funder.CLUSTER)
         return query.where(copy.copied_key.in_(keys)).correlate(SealedAmount, offer).scalar_subquery()
 
     requested = listed(SealedAmount.sha256, Funder.PROVINCE) + copied(offer.sha256)
@@ -120,7 +128,7 @@ def _is_moved(cluster_hashes: Collection[str]) -> ColumnElement[bool]:
     )
     moved = select(copy.uid).where(
         copy.copied_key.in_(other_years),
-        copy.sha256.in_(cluster_hashes),
+        _is_in(copy.sha256, cluster_hashes),
         ~originals.correlate(SealedAmount, copy).exists(),
     )
     marks = select(marked.uid).where(

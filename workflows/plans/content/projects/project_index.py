@@ -6,7 +6,7 @@ The content files are the source of truth, and `rebuild` recreates the index fro
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
 import orjson
 from sqlalchemy import delete, insert, select
@@ -41,6 +41,20 @@ def index_once(session: Session, sha256: str) -> None:
     """Index the projects of a sealed file, unless the file is already indexed."""
     if session.scalar(select(SealedProject.uid).filter_by(sha256=sha256).limit(1)) is None:
         _insert(session, rows_to_index(sealed_bytes(session, sha256)))
+
+
+def store_and_index(session: Session, files: Sequence[bytes]) -> list[str]:
+    """Store and index many small canonical files in a few statements, and return their hashes in the same order."""
+    hashes = [hashlib.sha256(file).hexdigest() for file in files]
+    by_hash = dict(zip(hashes, files, strict=True))
+    stored = set(session.scalars(select(ContentFile.sha256).where(ContentFile.sha256.in_(by_hash))))
+    indexed = set(session.scalars(select(SealedProject.sha256).where(SealedProject.sha256.in_(by_hash))))
+    session.add_all(ContentFile(sha256=key, body=file.decode()) for key, file in by_hash.items() if key not in stored)
+    session.flush()
+    indexes = [index_rows(sha256, file) for sha256, file in by_hash.items() if sha256 not in indexed]
+    projects = [row for rows, _amounts in indexes for row in rows]
+    _insert(session, (projects, [row for _projects, rows in indexes for row in rows]))
+    return hashes
 
 
 def rebuild(session: Session) -> tuple[int, list[str]]:

@@ -19,7 +19,7 @@ from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTS, POSI
 from saanphaen.workflows.plans.content.offers.partner_events import add_partner_events
 from saanphaen.workflows.plans.content.offers.queries import OfferState, OfferWithState, offered_content
 from saanphaen.workflows.plans.content.offers.record import Position, Proposal, with_offered_amounts
-from saanphaen.workflows.plans.content.offers.sending import MAX_OFFERS, create_offer, offer_hash
+from saanphaen.workflows.plans.content.offers.sending import MAX_OFFERS, OfferedProject, create_offers, offer_hash
 from saanphaen.workflows.plans.content.offers.statements import Stated
 from saanphaen.workflows.plans.content.projects.budget_totals import project_budget
 from saanphaen.workflows.plans.content.publication.editions import find_public_content
@@ -142,8 +142,8 @@ class FileChanges:
         if sum(bool(key.reference) for key in self._rows) > MAX_OFFERS:
             raise TooManyOffers(most=MAX_OFFERS)
         saved = {}
-        for draft, content in self._unsaved.items():
-            row = create_offer(uow, self._plan, content, draft.uid, previous_offer=None, edition=draft.edition)
+        projects = [OfferedProject(content, draft.uid, draft.edition) for draft, content in self._unsaved.items()]
+        for draft, row in zip(self._unsaved, create_offers(uow, self._plan, projects), strict=True):
             if draft.sent_by:
                 row.reference = draft.reference
                 row.note = draft.note
