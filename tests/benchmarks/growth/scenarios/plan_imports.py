@@ -89,10 +89,13 @@ def grow_second_list(trial):
 def grow_renamed_list(trial):
     planner = trial.visitor(PLANNER)
     projects = invented_projects(trial, trial.size(150, limit=MAX_PROJECTS))
-    import_projects(trial, planner, projects)
-    file = project_list(trial, [(f"{name}ฯ", office) for name, office in projects])
-    with trial.measure("Preview a list whose names and amounts all changed"):
-        preview = planner.upload(f"{PLAN}/import", file)
+    first, with_new_amounts = project_list(trial, projects), project_list(trial, projects)
+    assert planner.send(planner.upload(f"{PLAN}/import", first).form("seen"), {"act": "all"}).links("/undo")
+    for action, (name, content) in (("names and amounts", with_new_amounts), ("names", first)):
+        file = name, content.decode().replace("บ้าน", "หมู่บ้าน").encode()
+        with trial.measure(f"Preview a list whose {action} all changed"):
+            preview = planner.upload(f"{PLAN}/import", file)
+        assert preview.forms("pair-new")
     form = preview.form("same-")
     answers = {radio.name: radio.get("value") for radio in preview.root.xpath("//*[starts-with(@name, 'same-')]")[::2]}
     with trial.measure("Answer one page of its pair questions"):

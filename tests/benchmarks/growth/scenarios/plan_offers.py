@@ -13,13 +13,14 @@ from saanphaen.workflows.plans.content.storage.working_copy import edit_working_
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from tests.benchmarks import national_totals
 from tests.benchmarks.growth.scenarios.plan_imports import PLAN, PLAN_KEY, PLANNER, import_projects, invented_projects
-from tests.benchmarks.growth.scenarios.plans import measure_page
+from tests.benchmarks.growth.scenarios.plans import complete_as_holder, measure_page
 from tests.benchmarks.stores import postgres_store, sqlite_store
 from tests.support.plans.exchange import Installation, connect
 from tests.support.plans.paper_records import LoneOffice
 from tests.support.product import NESDC, Product
 
-_CLUSTER = "/plans/FY2571-NEW/NU1"
+_CLUSTER_KEY = "FY2571-NEW/NU1"
+_CLUSTER = f"/plans/{_CLUSTER_KEY}"
 _NOTE = "ลดไฟป่าข้ามจังหวัด"
 
 
@@ -46,7 +47,9 @@ def grow_offers(trial):
     form, uids = page.form("note"), _ticked(page)
     with trial.measure("Offer a page of projects to the cluster"):
         page = planner.send(form, {"uid": uids, "note": _NOTE})
-    assert f"offered to the cluster: {len(uids)}" in page.text, page.text[:500]
+    assert f"as an addendum: {len(uids)}" in page.text, page.text[:500]
+    while tasks := trial.engine.tasks(business_key=_CLUSTER_KEY, element_id="settle_addendum"):
+        complete_as_holder(trial, tasks[0], {"outcome": "accept"}, outcome="accept")
     page = measure_page(trial, cluster, "Open the cluster's offers", f"{_CLUSTER}/offers")
     token = page.form("outcome").values["csrf_token"]
     cluster.request("POST", f"{_CLUSTER}/offers/duplicates", data={"csrf_token": token}, headers={"HX-Request": "1"})

@@ -33,6 +33,11 @@ def _submit_draft(uow):
     submit_content(uow, PLAN_KEY, content.items.values())
 
 
+def complete_as_holder(trial, task, values, **options):
+    actor = office_holder(trial.engine, task.candidate_groups[0], trial.engine.clock.now()).actor
+    trial.engine.complete(task.id, values, actor, **options)
+
+
 def measure_page(trial, visitor, action, url):
     with trial.measure(action):
         page = visitor.get(url)
@@ -96,11 +101,10 @@ def grow_next_year(trial):
     (task,) = trial.engine.tasks(business_key="FY2572-REV")
     today = trial.engine.clock.now().date()
     circular = {"document_number": "นร 1112/ว 1", "document_date": today, "basis": "มติ ก.น.บ."}
-    actor = office_holder(trial.engine, task.candidate_groups[0], trial.engine.clock.now()).actor
-    trial.engine.complete(task.id, circular | {"calendar": usual_calendar(today)}, actor)
-    form = planner.get("/plans/FY2572-REV/TH-58/content").form("source")
+    complete_as_holder(trial, task, circular | {"calendar": usual_calendar(today)})
+    form = planner.get("/plans/FY2572-REV/TH-58/content").form("from")
     with trial.measure("Copy a plan into the next year"):
-        planner.send(form, {"source": "last_year"})
+        planner.send(form, {"from": "last_year"})
     with trial.engine.reading() as read:
         copied = get_working_content(read.session, get_document(read.session, "FY2572-REV/TH-58"))
     assert len(copied.every(Project)) > len(projects)
