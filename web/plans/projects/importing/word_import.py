@@ -11,7 +11,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Any
+from typing import Any, Final
 
 from flask import flash, url_for
 from flask_babel import gettext as _
@@ -24,6 +24,7 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, composition
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.inputs import Action, ByKey, Code, Many, Parameter, Query
+from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -40,6 +41,8 @@ from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.formats.docx.passages import MAX_PARAGRAPHS, Text
 from saanphaen.workflows.imports.store import ParsedFile, outcome_of
 from saanphaen.workflows.plans.content.imports.applying import preview_text
+
+_CHAPTERS_PER_PAGE: Final = 20
 
 
 class ChapterChoices(Action):
@@ -141,6 +144,7 @@ class TextImporter(PlanImporter):
         return self._page(
             import_summary=word_preview.summarise_text_import(proposal),
             proposal=proposal,
+            chapter_page=None,
             questions=word_questions,
             texts=texts,
             targets=choices.targets,
@@ -215,7 +219,12 @@ class TextImporter(PlanImporter):
 
     @override
     def result(self, _read: Reading, stored: StoredImport, /) -> ImportPage:
-        return self._page(import_summary=outcome_of(stored), proposal=None)
+        from saanphaen.web.plans.projects.importing.word_preview import split_visible_and_collapsed
+
+        summary = outcome_of(stored)
+        visible_chapters, _unchanged = split_visible_and_collapsed(summary["chapters"])
+        page = offset_page("page", len(visible_chapters), size=_CHAPTERS_PER_PAGE)
+        return self._page(import_summary=summary, proposal=None, chapter_page=page)
 
     def _page(self, **context: object) -> ImportPage:
         from saanphaen.web.plans.projects.importing import word_preview
