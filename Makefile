@@ -193,6 +193,10 @@ scale: setup ## simulate several servers, then the country's deadline day (DAY="
 bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQL (BENCH="--quick http" selects)
 	$(BIN)/python -m tests.benchmarks --scenarios $(BENCH)
 
+.PHONY: bench-growth
+bench-growth: setup system ## run bulk actions and long pages at the usual size and at ten times that (GROWTH="budget --limits" selects)
+	$(BIN)/python -m tests.benchmarks.growth $(GROWTH)
+
 .PHONY: bench-peers
 bench-peers: $(VENV)/.ready ## measure the engine beside Camunda 7, Operaton and Flowable; needs Java and Maven (PEERS="--rounds 2 --tasks 1000" is shorter)
 	@$(BIN)/python -m tests.benchmarks.peers $(PEERS)

@@ -5,8 +5,6 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from unittest.mock import patch
 
-from sqlalchemy import Engine, event
-
 from saanphaen.engine.store.database import SqliteDialect, _Connection
 from saanphaen.engine.store.postgresql import PostgresDialect
 
@@ -55,8 +53,8 @@ class Meter:
                 stack.enter_context(_followed_by(dialect, "do_rollback", self._note_end))
             for method in ("execute", "run_statement"):  # The engine's prepared statements bypass SQLAlchemy.
                 stack.enter_context(_followed_by(_Connection, method, self._note_prepared))
-            event.listen(Engine, "before_cursor_execute", self._note_statement)
-            stack.callback(event.remove, Engine, "before_cursor_execute", self._note_statement)
+            for method in ("do_execute", "do_executemany", "do_execute_no_params"):
+                stack.enter_context(_followed_by(SqliteDialect, method, self._note_statement))
             yield self
 
     def _note_begin(self, _dialect, connection):
@@ -72,8 +70,8 @@ class Meter:
     def _note_prepared(self, _connection, sql, *_parameters):
         self._cost.statements += not sql.startswith(("BEGIN", "PRAGMA"))
 
-    def _note_statement(self, connection, *_details):
-        self._cost.statements += connection.dialect.name == "sqlite"
+    def _note_statement(self, *_details):
+        self._cost.statements += 1
 
 
 def _followed_by(owner, name, listener):
