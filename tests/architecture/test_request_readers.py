@@ -15,7 +15,7 @@ REASONS = {
     "web/budget/ledger/entry_form.py": "The statement grid has an amount for each budget line.",
     "web/budget/monitoring/reports/views.py": "The progress grid is a task form's widget.",
     "web/budget/monitoring/visits/views.py": "It receives uploaded photographs.",
-    "web/budget/monitoring/year_end/views.py": "The year-end grid has inputs for each activity.",
+    "web/budget/monitoring/year_end/list_form.py": "The year-end grid has inputs for each activity.",
     "web/budget/statements/views.py": "The grid of shares has an amount for each activity.",
     "web/core/forms/confirm_effects.py": "A confirmation page carries every entry of any form.",
     "web/core/forms/confirm_questions.py": "It asks the plausibility questions of any form.",

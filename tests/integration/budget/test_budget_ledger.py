@@ -239,6 +239,6 @@ def test_a_submission_opens_the_year_and_its_process(ledger):
 def test_more_years_need_no_more_queries(ledger):
     with ledger.engine.unit_of_work() as uow:
         ids = [funded_year(uow, unit).id for unit in ("TH-50", "TH-51", "NU1")]
-    with ledger.engine.reading() as read, database_work() as work:
+    with ledger.engine.reading() as read, database_work(ledger.engine) as work:
         assert [year.total.budget for year in load_year_positions(read.session, ids).values()] == [12 * MILLION] * 3
     assert 0 < work.statements <= 8

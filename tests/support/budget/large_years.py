@@ -4,7 +4,7 @@ import datetime as dt
 from contextlib import contextmanager
 from types import SimpleNamespace
 
-from sqlalchemy import Engine, event
+from sqlalchemy import event
 
 from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
@@ -32,7 +32,7 @@ def large_year(office, count, fiscal_year):
 
 
 @contextmanager
-def database_work():
+def database_work(engine):
     """Count the statements, the rows that SQLite returns, and the times that statements' lines are read."""
     work = SimpleNamespace(statements=0, rows=0, line_reads=0)
 
@@ -46,8 +46,10 @@ def database_work():
         if connection.dialect.name == "sqlite":
             cursor.row_factory = count_row
 
-    event.listen(Engine, "before_cursor_execute", count_statement)
+    with engine.reading() as read:
+        database = read.session.connection().engine
+    event.listen(database, "before_cursor_execute", count_statement)
     try:
         yield work
     finally:
-        event.remove(Engine, "before_cursor_execute", count_statement)
+        event.remove(database, "before_cursor_execute", count_statement)

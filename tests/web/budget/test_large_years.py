@@ -51,11 +51,11 @@ def after_preparing(monkeypatch, importer, change):
 def test_the_year_end_reads_the_lines_once_and_writes_in_batches(office):
     def work_for(count, fiscal_year):
         year = large_year(office, count, fiscal_year)
-        with database_work() as settling, office.engine.unit_of_work() as uow:
+        with database_work(office.engine) as settling, office.engine.unit_of_work() as uow:
             rows = Settlement(uow.session, uow.session.get(BudgetYear, year.id), day_of(uow.now)).rows
             returns = {row.key: SettlementDecision(row.suggestion.carry, 100, "คืนเงิน") for row in rows}
             assert settle_year(uow, year.id, returns)
-        with database_work() as withdrawing, office.engine.unit_of_work() as uow:
+        with database_work(office.engine) as withdrawing, office.engine.unit_of_work() as uow:
             reverse_year_end(uow, year.id, "บันทึกผิด")
         assert settling.line_reads == withdrawing.line_reads == 1
         return settling.statements + withdrawing.statements
@@ -71,7 +71,7 @@ def test_sheets_are_imported_and_withdrawn_in_batches(office):
             )
             return sheet(quarter, *projects)
 
-        with database_work() as work:
+        with database_work(office.engine) as work:
             urls = [imported(office, rows(quarter)) for quarter in (1, 2)]
             assert [submit(office, f"{url}/undo") for url in reversed(urls)] == [303, 303]
         return work.statements
@@ -86,7 +86,7 @@ def test_the_pages_of_one_project_read_only_that_project(office, page):
         year = large_year(office, count, fiscal_year)
         url = f"/budget/{year.id}/{page.format(year.projects[f'{fiscal_year}-2'])}"
         office.client.get(url)
-        with database_work() as work:
+        with database_work(office.engine) as work:
             assert project_name(2) in office.client.get(url).text
         return work.rows
 
