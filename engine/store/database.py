@@ -18,6 +18,7 @@ from sqlalchemy.dialects.sqlite.pysqlite import SQLiteDialect_pysqlite
 from sqlalchemy.engine import URL
 from sqlalchemy.exc import ArgumentError, InvalidatePoolError
 from sqlalchemy.pool import StaticPool
+from sqlalchemy.sql.compiler import InsertmanyvaluesSentinelOpts
 from typing_extensions import override
 
 from saanphaen.engine.errors import DatabaseUnavailable, InvalidArgument
@@ -107,6 +108,9 @@ class SqliteDialect(SQLiteDialect_pysqlite):
 
     supports_statement_cache = True
     statement_compiler = _SqliteCompiler
+    # SQLite numbers the rows of one INSERT in the order of its values. Without this, the ORM sends a statement for each
+    # new object, to learn its id.
+    insertmanyvalues_implicit_sentinel = InsertmanyvaluesSentinelOpts.AUTOINCREMENT
 
     @classmethod
     @override
