@@ -9,10 +9,12 @@ Changes to ORM objects update the index. After a bulk SQL statement on people, a
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from functools import cache, lru_cache
 from typing import Final, TypeVar
 
-from sqlalchemy import Connection, bindparam, event, insert, literal, select, union, update
+from sqlalchemy import Connection, event, literal, select, union
+from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import InstrumentedAttribute, Session, UOWTransaction
 from sqlalchemy.orm.attributes import get_history
 
@@ -35,6 +37,7 @@ TRIGRAM_LENGTH: Final = 3
 """The index finds this many characters anywhere. A shorter search word matches only the start of a word."""
 WORD_START: Final = "  "
 _BATCH_SIZE: Final = 500
+_POSTPONED_KEY: Final = "people and units to index"
 _NAME_CACHE_SIZE: Final = 10_000  # Each keystroke of a search examines the same names again.
 _INDEXED_COLUMNS: Final[Mapping[type, tuple[str, ...]]] = {
     Person: ("name", "email"),
@@ -88,6 +91,26 @@ def maintain_search_index() -> None:
     event.listen(Session, "after_flush", _reindex_flushed_rows)
 
 
+@contextmanager
+def postponed_indexing(session: Session, *, is_rolled_back: bool = False) -> Iterator[None]:
+    """Index the people and units that a block writes once at its end, instead of after each flush.
+
+    Nothing is indexed for a block that `is_rolled_back`, such as a dry run.
+    """
+    if _POSTPONED_KEY in session.info:  # An enclosing block decides.
+        yield
+        return
+    session.flush()
+    session.info[_POSTPONED_KEY] = people, units = set[str](), set[str]()
+    try:
+        yield
+        session.flush()
+    finally:
+        del session.info[_POSTPONED_KEY]
+    if not is_rolled_back:
+        write_words(session.connection(), people=people, units=units)
+
+
 def _reindex_flushed_rows(session: Session, _flush: UOWTransaction) -> None:
     rows = [*session.new, *filter(_has_indexed_changes, session.dirty)]
     units = [row for row in rows if isinstance(row, Unit)]
@@ -100,7 +123,11 @@ def _reindex_flushed_rows(session: Session, _flush: UOWTransaction) -> None:
             for kind in (PositionAppointment, ActingOrder)
         )
         people |= set(session.connection().scalars(union(*staff_queries)))
-    if people or units:
+    if postponed := session.info.get(_POSTPONED_KEY):
+        postponed_people, postponed_units = postponed
+        postponed_people.update(people)
+        postponed_units.update(unit.code for unit in units)
+    elif people or units:
         write_words(session.connection(), people=people, units=[unit.code for unit in units])
 
 
@@ -168,15 +195,12 @@ def _write_index_rows(
     """Write the index rows of some people or units. Concurrent writers wait, and then read the current data."""
     query = select(key, SearchableText.words).where(key.in_(owners)).with_for_update()
     stored_texts: dict[str | None, str] = {row[0]: row[1] for row in connection.execute(query)}
-    new_texts = dict(words_of(connection, owners))
-    changed = [
-        {"whose": owner, "said": text} for owner, text in new_texts.items() if stored_texts.get(owner, text) != text
-    ]
-    if changed:
-        statement = update(SearchableText).where(key == bindparam("whose")).values(words=bindparam("said"))
-        connection.execute(statement, changed)
-    if added := [{key.key: owner, "words": text} for owner, text in new_texts.items() if owner not in stored_texts]:
-        connection.execute(insert(SearchableText), added)
+    texts = words_of(connection, owners)
+    if rows := [{key.key: owner, "words": text} for owner, text in texts if stored_texts.get(owner) != text]:
+        insert = (postgresql if connection.dialect.name == "postgresql" else sqlite).insert(SearchableText)
+        upsert = insert.on_conflict_do_update(index_elements=[key], set_={"words": insert.excluded.words})
+        # With RETURNING, all rows go into one statement. SQLite writes a segment of its index for each statement.
+        connection.execute(upsert.returning(SearchableText.id), rows)
 
 
 def _chunks(items: Sequence[Item]) -> Iterator[Sequence[Item]]:

@@ -107,12 +107,18 @@ def add_unit(
         unit = Unit(
             code=code, kind=kind, name_th=name_th, name_en=name_en, parent=parent, sector=sector, owes_data=owes_data
         )
-        session.add(unit)
+        store_units(session, [unit])
+    return unit
+
+
+def store_units(session: Session, units: Sequence[Unit]) -> None:
+    """Store new units with the positions of their kinds."""
+    if units:
+        session.add_all(units)
         session.flush()
-        session.add_all(_positions(unit))
+        session.add_all(position for unit in units for position in _positions(unit))
         session.flush()
         forget_names(session)
-    return unit
 
 
 def get_unit(session: Session, code: str) -> Unit:

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from unittest.mock import patch
 from urllib.parse import parse_qs, urlsplit
 
+from sqlalchemy import Engine, event
 from werkzeug.exceptions import HTTPException
 
 from saanphaen.engine.store import database
@@ -43,6 +44,21 @@ def traced_statements():
 
     with patch.object(database._Connection, "begin", begin_traced):
         yield statements
+
+
+@contextmanager
+def sent_statements():
+    """Yield the list to which SQLAlchemy adds each statement that it sends. A batch counts once."""
+    statements = []
+
+    def collect(_connection, _cursor, statement, *_rest):
+        statements.append(statement)
+
+    event.listen(Engine, "before_cursor_execute", collect)
+    try:
+        yield statements
+    finally:
+        event.remove(Engine, "before_cursor_execute", collect)
 
 
 class Visitor:

@@ -32,6 +32,7 @@ from saanphaen.web.core.forms.change_commands import (
     command_overview,
     command_title,
     operator_advice,
+    prepare_change,
     presentation_of,
     request_action_label,
     translate_rows,
@@ -297,8 +298,10 @@ def _approve(change_request: ChangeRequest) -> str | Response | tuple[str, int]:
     if change_request.is_waiting and presentation.needs_proof and not current_user.confirmed:
         flash(_("Nothing has changed yet. Confirm your identity, then approve it again."), "due")
         return redirect(url_for("own_password.confirm", next=page_url), code=303)
+    if command is not None and change_request.is_waiting:
+        prepare_change(command, change_request)
     try:
-        outcome = transact(lambda uow: approve(uow, number))
+        outcome = transact(lambda uow: approve(uow, number, command))
     except RequestAnswered:
         raise
     except (DomainError, EngineError) as error:

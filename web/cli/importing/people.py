@@ -131,7 +131,8 @@ def _import_staff(
     from saanphaen.web.organization.staffing.staff_import.store import earlier_choice, finish_import, load_staff
     from saanphaen.workflows.imports.models import ImportKind
     from saanphaen.workflows.organization.positions.term_history import record_import_operator
-    from saanphaen.workflows.organization.staff_import.applying import import_staff_list, preview_staff_import
+    from saanphaen.workflows.organization.staff_import.applying import import_staff_list
+    from saanphaen.workflows.organization.staff_import.matcher import StaffMatcher
     from saanphaen.workflows.organization.staffing.accounts import connect_accounts
     from saanphaen.workflows.organization.staffing.undo_record import recording_staff
     from saanphaen.workflows.organization.structure.office_listener import announce_offices
@@ -143,13 +144,12 @@ def _import_staff(
         for notice in file_notices(staff_list.findings):
             click.echo(notice, err=True)
         province_code = province or _province_of(staff_list)
+        matcher = StaffMatcher(staff_list, province_code)
 
         def preview(choice: StaffImportChoices) -> StaffImportProposal:
             with engine.reading() as reading:
                 # `may=bool` is a permission check that allows everything, because the operator has full rights.
-                return preview_staff_import(
-                    reading.session, staff_list, province_code, choice, may_staff=bool, now=reading.now
-                )
+                return matcher.propose(reading.session, choice, may_staff=bool, now=reading.now)
 
         with engine.reading() as reading:
             earlier = earlier_choice(reading.session, province_code, staff_list.lines)
@@ -168,6 +168,7 @@ def _import_staff(
                     staff_list,
                     province_code,
                     choice,
+                    matcher=matcher,
                     may_staff=bool,
                     reason=file.name,
                     actor=uow.actor,

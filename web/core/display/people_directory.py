@@ -55,11 +55,17 @@ class OrganizationDirectory(Directory):
 
     @override
     def capacities_of(self, session: Session, person_id: str, at: dt.datetime) -> Sequence[Capacity]:
-        holders = capacities.capacities_of(session, person_id, at)
-        titles = position_titles(session, {holder.position for holder in holders}, language=language())
-        covering = [holder.order for holder in holders if holder.order and holder.kind is ActingKind.AWAY]
-        absent = absent_holders_by_order(session, covering)
-        return [_capacity(holder, titles[holder.position], absent.get(holder.order or 0, "")) for holder in holders]
+        return _capacities(session, capacities.capacities_of(session, person_id, at))
+
+    @override
+    def capacities_of_each(
+        self, session: Session, person_ids: Collection[str], at: dt.datetime
+    ) -> dict[str, Sequence[Capacity]]:
+        holders = capacities.capacities_of_any(session, person_ids, at)
+        by_person: dict[str, list[Capacity]] = {person: [] for person in person_ids}
+        for holder, capacity in zip(holders, _capacities(session, holders), strict=True):
+            by_person[holder.person].append(capacity)
+        return dict(by_person)
 
     @override
     def names_of(self, session: Session, person_ids: Collection[str]) -> dict[str, str]:
@@ -175,6 +181,13 @@ def _title_parts(person: SelectablePerson, titles: Mapping[str, str]) -> Iterato
             if post.acting
             else titles[post.position]
         )
+
+
+def _capacities(session: Session, holders: Sequence[capacities.Holder]) -> list[Capacity]:
+    titles = position_titles(session, {holder.position for holder in holders}, language=language())
+    covering = [holder.order for holder in holders if holder.order and holder.kind is ActingKind.AWAY]
+    absent = absent_holders_by_order(session, covering) if covering else {}
+    return [_capacity(holder, titles[holder.position], absent.get(holder.order or 0, "")) for holder in holders]
 
 
 def _capacity(holder: Holder, title: str, absent_name: str = "") -> Capacity:

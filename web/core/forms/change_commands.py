@@ -20,8 +20,9 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from saanphaen.engine import ConcurrentUpdate, UnitOfWork
+from saanphaen.engine import ConcurrentUpdate, EngineError, UnitOfWork
 from saanphaen.web.core.composition import Reading, directory, reading, transact, trying
+from saanphaen.web.core.display.people import all_with_positions
 from saanphaen.web.core.text.areas import area_name
 from saanphaen.web.core.text.escalation import role_display_name
 from saanphaen.web.core.text.formatting import long_date
@@ -170,7 +171,9 @@ def translate_rows(read: Reading, rows: Sequence[ApprovalDifference]) -> list[Tr
     values = {value for row in rows for cell in row for value in cell}
     people = [value.code for value in values if value.kind == "person"]
     positions = [value.code for value in values if value.kind == "position"]
+    holders = [value.code for value in values if value.kind == "person_with_positions"]
     names = {
+        "person_with_positions": all_with_positions(read, holders),
         "person": directory().names_of(read.session, people),
         "position": directory().group_titles(read.session, positions),
     }
@@ -229,6 +232,8 @@ def submit_change(
         lock_administration(uow.session)
         return command(uow)
 
+    if isinstance(command, ChangeCommand):
+        prepare_change(command)
     # a write conflict does not make the command invalid
     with suppress(ConcurrentUpdate), trying() as trial_run:
         trial_command = build(trial_run)
@@ -238,6 +243,20 @@ def submit_change(
     if outcome.request is not None and outcome.waits:
         raise WaitsForAnother(outcome.request, back)
     return cast("Result", outcome.result)
+
+
+def prepare_change(command: ChangeCommand[Any], change_request: ChangeRequest | None = None) -> None:
+    """Do the slow work of a bulk command before the transaction that submits it, or that approves its request.
+
+    Nothing is changed, and any error is left for that transaction to raise.
+    """
+    if not command.is_bulk:
+        return
+    with suppress(DomainError, EngineError):
+        with reading() as read, read.acting_as(current_user.actor):
+            changes.prepare(read, command, change_request)
+        with trying() as trial_run:
+            changes.assess_ahead(trial_run, command, change_request)
 
 
 def submit_change_in(uow: UnitOfWork, command: ChangeCommand[Result]) -> changes.ChangeOutcome[Result]:

@@ -72,6 +72,12 @@ class Directory(Protocol):
         """Return the positions in which a person may act at a moment, their own before those held as a substitute."""
         ...
 
+    def capacities_of_each(
+        self, session: Session, person_ids: Collection[str], at: dt.datetime
+    ) -> dict[str, Sequence[Capacity]]:
+        """Return `capacities_of` for each of these people."""
+        return {person: self.capacities_of(session, person, at) for person in person_ids}
+
     def names_of(self, session: Session, person_ids: Collection[str]) -> dict[str, str]:
         """Return people's names by ID, omitting unknown IDs."""
         ...

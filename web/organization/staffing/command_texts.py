@@ -182,7 +182,6 @@ register_value_kind(
 register_value_kind(
     "ending_order", lambda read, code: _("This order ends with it: %(order)s", order=name_of(read, code))
 )
-register_value_kind("person_with_positions", with_positions)
 register_value_kind("acting", _acting)
 register_value_kind("order", _order)
 

@@ -92,7 +92,7 @@ class StakeholderImporter(TableImporter):
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
-        imports.locked_registers(uow, self.scope)
+        imports.lock_registers(uow, self.scope)
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:

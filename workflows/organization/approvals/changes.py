@@ -256,6 +256,20 @@ def rehearse(trial_run: UnitOfWork, command: ChangeCommand[Any], request: Change
     check_administrator_remains(trial_run.session)
 
 
+def prepare(read: UnitOfWork, command: ChangeCommand[Any], request: ChangeRequest | None = None) -> None:
+    """Let a bulk command read and match ahead, as the author of `request` or else as the actor."""
+    with as_requester(read, request):
+        command.prepare(read)
+
+
+def assess_ahead(trial_run: UnitOfWork, command: ChangeCommand[Any], request: ChangeRequest | None = None) -> None:
+    """Let a bulk command make its dry run ahead, as the author of `request` or else as the actor."""
+    lock_administration(trial_run.session)
+    with as_requester(trial_run, request):
+        command.check(trial_run)
+        command.assess(trial_run)
+
+
 def review(uow: UnitOfWork, request: ChangeRequest) -> tuple[ChangeCommand[Any], Sequence[ApprovalDifference]]:
     """Check a request against the current data, and return its command and the differences it would make.
 
@@ -263,28 +277,20 @@ def review(uow: UnitOfWork, request: ChangeRequest) -> tuple[ChangeCommand[Any],
         RequesterNotAuthorized: The requester has lost the permission, or their account is closed.
         RequestOutdated: The differences are no longer the ones that were requested.
     """
-    if not can_sign_in(uow.session, [request.asked_by]):
-        raise RequesterNotAuthorized(request_id=request.id)
-    try:
-        command = command_of(request)
-        with as_requester(uow, request):
-            command.check(uow)
-            rows = command.differences(uow)
-    except NotAuthorized as error:
-        raise RequesterNotAuthorized(request_id=request.id) from error
-    if not _is_as_requested(command, request, rows, day_of(uow.now)):
-        raise RequestOutdated(request_id=request.id)
+    command, _actions, rows = _review(uow, request, None)
     return command, rows
 
 
-def approve(uow: UnitOfWork, number: int) -> ChangeOutcome[Any]:
-    """Approve a request and apply its command in the requester's name. Raises what `review` and `close` raise."""
+def approve(uow: UnitOfWork, number: int, prepared: ChangeCommand[Any] | None = None) -> ChangeOutcome[Any]:
+    """Approve a request and apply its command in the requester's name. Raises what `review` and `close` raise.
+
+    `prepared` is the request's command after `prepare` and `assess_ahead`.
+    """
     request = _QUEUE.answer(uow, number, RequestState.APPROVED)
-    command, rows = review(uow, request)
-    if uow.actor.id not in approvers(uow.session, uow.now) and request.act not in ADMINISTRATOR_ACTIONS:
-        with as_requester(uow, request):
-            if not set(command.actions(uow)).isdisjoint(ADMINISTRATOR_ACTIONS):
-                raise RequestOutdated(request_id=number)
+    command, actions, rows = _review(uow, request, prepared)
+    is_unit_answer = uow.actor.id not in approvers(uow.session, uow.now) and request.act not in ADMINISTRATOR_ACTIONS
+    if is_unit_answer and not set(actions).isdisjoint(ADMINISTRATOR_ACTIONS):
+        raise RequestOutdated(request_id=number)
     request.kind, request.payload, request.differences = _request_columns(command, rows).values()
     with as_requester(uow, request):
         return ChangeOutcome(request, _apply(uow, command, request.id))
@@ -312,6 +318,27 @@ def expire_with_notice(uow: UnitOfWork, request: ChangeRequest, reason: str) -> 
     request.note = reason
     expire(uow.session, request, uow.now)
     _QUEUE.notify(uow, request, _QUEUE.requesters(request))
+
+
+def _review(
+    uow: UnitOfWork, request: ChangeRequest, prepared: ChangeCommand[Any] | None
+) -> tuple[ChangeCommand[Any], Sequence[str], Sequence[ApprovalDifference]]:
+    """Return the command, the actions and the differences of a request that is still as it was made."""
+    if not can_sign_in(uow.session, [request.asked_by]):
+        raise RequesterNotAuthorized(request_id=request.id)
+    try:
+        command = command_of(request)
+        if prepared is not None and prepared == command:
+            command = prepared
+        with as_requester(uow, request):
+            command.check(uow)
+            actions, differences = command.assess(uow)
+            rows = differences()
+    except NotAuthorized as error:
+        raise RequesterNotAuthorized(request_id=request.id) from error
+    if not _is_as_requested(command, request, rows, day_of(uow.now)):
+        raise RequestOutdated(request_id=request.id)
+    return command, actions, rows
 
 
 def _assess(

@@ -105,11 +105,19 @@ class ChangeCommand(ABC, Generic[Result]):
     covers: ClassVar[tuple[str, ...]]
     restores_sign_in: ClassVar[bool] = False  # whether `locked_out` can name anybody
     needs_rehearsal: ClassVar[bool] = True  # false if `differences` already raises whatever `apply` would
+    # Whether the command does its slow work ahead: in `prepare`, and then in an `assess` that is rolled back.
+    is_bulk: ClassVar[bool] = False
 
     def check(self, uow: UnitOfWork, /) -> None:
         """Check the requester's permission and the data. This runs on request, and again on approval."""
         if uow.actor is not SYSTEM and not administers(uow.actor.groups):
             raise NotAuthorized(f"Expected an administrator, but {uow.actor.id!r} is not one.", act=self.kind)
+
+    def prepare(self, _read: UnitOfWork, /) -> None:
+        """Do slow reading and matching before the write lock is taken. The command must also work without this.
+
+        The other methods may use the result only after they have checked that its data is unchanged.
+        """
 
     def validate(self, _uow: UnitOfWork, /) -> None:
         """Check what cannot become invalid while a request waits. This runs only on request, after `check`."""

@@ -32,7 +32,7 @@ from saanphaen.workflows.organization.positions.cluster_head import (
     NEW_GOVERNOR_REASON,
     appoint_cluster_heads,
 )
-from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.positions.corrections import stage_corrections
 from saanphaen.workflows.organization.positions.endings import end_term
 from saanphaen.workflows.organization.positions.term_history import TermChangeKind
 from saanphaen.workflows.organization.roles import Role, role_of, split_group
@@ -102,13 +102,40 @@ def correct_person(
     Raises:
         UnknownPerson: There is no such person, or the name is empty.
     """
-    enforce_two_person_rule(session, actor, "appoint", "account_access")
-    person = get_person(session, person_id)
-    if not name.strip():
-        raise UnknownPerson(f"Expected a name for {person_id}, but got none.", person=person_id)
-    values = {"name": tidy(name), "email": normalize_email(email)}
-    apply_corrections(session, person, values, reason=reason, actor=actor, now=now, from_staff_import=from_staff_import)
+    (person,) = correct_people(
+        session, {person_id: (name, email)}, reason=reason, actor=actor, now=now, from_staff_import=from_staff_import
+    )
     return person
+
+
+def correct_people(
+    session: Session,
+    names_and_emails: Mapping[str, tuple[str, str | None]],
+    *,
+    reason: str,
+    actor: Actor,
+    now: dt.datetime,
+    from_staff_import: bool = False,
+) -> Sequence[Person]:
+    """Correct several people, given by id, like `correct_person`, with only a few queries in total."""
+    enforce_two_person_rule(session, actor, "appoint", "account_access")
+    people = get_people(session, names_and_emails)
+    for person in people:
+        name, email = names_and_emails[person.id]
+        if not name.strip():
+            raise UnknownPerson(f"Expected a name for {person.id}, but got none.", person=person.id)
+        values = {"name": tidy(name), "email": normalize_email(email)}
+        stage_corrections(
+            session, person, values, reason=reason, actor=actor, now=now, from_staff_import=from_staff_import
+        )
+    session.flush()
+    return people
+
+
+def get_people(session: Session, person_ids: Collection[str]) -> Sequence[Person]:
+    """Return several people like `get_person`, in the given order and with one query."""
+    people = {person.id: person for person in session.scalars(select(Person).where(Person.id.in_(person_ids)))}
+    return [people.get(person_id) or get_person(session, person_id) for person_id in person_ids]
 
 
 def get_person(session: Session, person_id: str) -> Person:
@@ -134,15 +161,29 @@ def record_departure(
         UnknownPerson: There is no such person.
         PeriodRefused: No reason is given.
     """
+    record_departures(session, [person_id], at=at, reason=reason, actor=actor, now=now)
+
+
+def record_departures(
+    session: Session,
+    person_ids: Collection[str],
+    *,
+    at: dt.datetime,
+    reason: str,
+    actor: Actor,
+    now: dt.datetime | None = None,
+) -> None:
+    """Record that several people leave like `record_departure`, with only a few queries in total."""
     enforce_two_person_rule(session, actor, "dismiss")
-    person = get_person(session, person_id)
+    people = get_people(session, person_ids)
     if not reason.strip():
         raise PeriodRefused("Expected a reason for the end, but there is none.")
-    person.left_at = at
+    for person in people:
+        person.left_at = at
     terms: list[PositionAppointment | ActingOrder] = []
     for table in (PositionAppointment, ActingOrder):
         is_unexpired = or_(table.valid_to.is_(None), table.valid_to > at)
-        terms += session.scalars(select(table).where(table.person_id == person_id, is_unexpired))
+        terms += session.scalars(select(table).where(table.person_id.in_(person_ids), is_unexpired))
     for term in terms:
         if isinstance(term, PositionAppointment) or term.absence_id is None:  # other orders end with their absence
             end_term(term, max(at, term.valid_from), reason, actor, now=now, change_kind=TermChangeKind.LEFT)
@@ -387,7 +428,8 @@ def clear_departures(
     for proposal in proposals:
         person = people.get(proposal.person_id)
         if person and person.left_at and (proposal.end is None or proposal.end > max(person.left_at, now)):
-            apply_corrections(session, person, {"left_at": None}, reason=REAPPOINTMENT_REASON, actor=actor, now=now)
+            stage_corrections(session, person, {"left_at": None}, reason=REAPPOINTMENT_REASON, actor=actor, now=now)
+    session.flush()
 
 
 def _roles_at_open_offices(session: Session, positions: Collection[str]) -> dict[str, Role]:

@@ -48,6 +48,24 @@ def apply_corrections(
 
     `from_staff_import` distinguishes imported values from a manual correction.
     """
+    changed = stage_corrections(
+        session, row, values, reason=reason, actor=actor, now=now, from_staff_import=from_staff_import
+    )
+    session.flush()
+    return changed
+
+
+def stage_corrections(
+    session: Session,
+    row: Unit | Person | PositionAppointment,
+    values: Mapping[str, object],
+    *,
+    reason: str,
+    actor: Actor,
+    now: dt.datetime,
+    from_staff_import: bool = False,
+) -> list[str]:
+    """Do what `apply_corrections` does, but leave the flush to the caller, who corrects many rows."""
     changed = [column for column, value in values.items() if getattr(row, column) != value]
     for column in changed:
         value = values[column]
@@ -55,7 +73,6 @@ def apply_corrections(
             session, row, column, value, reason=reason, actor=actor, now=now, from_staff_import=from_staff_import
         )
         setattr(row, column, value)
-    session.flush()
     return changed
 
 

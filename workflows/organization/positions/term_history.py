@@ -121,6 +121,7 @@ def logging_term_change(
                 reason=reason.strip(),
                 recorded_at=now,
                 recorded_by=actor.id,
+                by_list=False,  # Rows share a statement only if they name the same columns.
             )
         )
 

@@ -7,6 +7,7 @@ out the changes, and this module writes them.
 from __future__ import annotations
 
 import datetime as dt
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
@@ -14,10 +15,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor
+from saanphaen.workflows.core.calendar import day_of, moment_of
 from saanphaen.workflows.core.errors import CHANGED_MEANWHILE, N_, DomainError
 from saanphaen.workflows.imports.errors import require_answered
 from saanphaen.workflows.organization.models import (
-    Person,
     Position,
     PositionAppointment,
     RegisterCorrection,
@@ -27,17 +28,19 @@ from saanphaen.workflows.organization.models import (
 from saanphaen.workflows.organization.positions.appointments import (
     ProposedAppointment,
     appoint_all,
-    correct_person,
+    correct_people,
     get_appointment,
-    record_departure,
+    record_departures,
     register_people,
 )
-from saanphaen.workflows.organization.positions.corrections import apply_corrections, log_correction
+from saanphaen.workflows.organization.positions.corrections import log_correction, stage_corrections
 from saanphaen.workflows.organization.positions.endings import end_term
 from saanphaen.workflows.organization.positions.reversals import move_handover
 from saanphaen.workflows.organization.positions.term_history import TermChangeKind, logging_term_change
 from saanphaen.workflows.organization.roles import group, split_group
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.organization.search_index import postponed_indexing
+from saanphaen.workflows.organization.staff_import.matcher import StaffMatcher
 from saanphaen.workflows.organization.staff_import.people_matching import differing_fields
 from saanphaen.workflows.organization.staff_import.preview import (
     MayStaff,
@@ -48,10 +51,13 @@ from saanphaen.workflows.organization.staff_import.preview import (
 from saanphaen.workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm
 from saanphaen.workflows.organization.staff_import.reader import StaffList
 from saanphaen.workflows.organization.staff_import.register_loading import load_register_snapshot
-from saanphaen.workflows.organization.staff_import.register_snapshot import (
-    RegisterSnapshot,
+from saanphaen.workflows.organization.structure.offices import (
+    KINDS_OWING_DATA,
+    OfficeCorrection,
+    OfficeToAdd,
+    add_offices,
+    correct_offices,
 )
-from saanphaen.workflows.organization.structure.offices import KINDS_OWING_DATA, add_office, correct_office
 from saanphaen.workflows.organization.structure.undone_imports import is_undone_term, undone_people
 
 __all__ = ["ListChanged", "StaffImportResult", "import_staff_list", "preview_staff_import"]
@@ -157,11 +163,8 @@ def preview_staff_import(
     now: dt.datetime,
 ) -> StaffImportProposal:
     """Return what importing a list would change now."""
-    return propose(staff_list, _snapshot_for_list(session, staff_list, province, now), choice, may_staff=may_staff)
-
-
-def _snapshot_for_list(session: Session, staff_list: StaffList, province: str, now: dt.datetime) -> RegisterSnapshot:
-    return load_register_snapshot(session, province, {line.email for line in staff_list.lines if line.email}, now)
+    register = load_register_snapshot(session, province, staff_list.emails, now)
+    return propose(staff_list, register, choice, may_staff=may_staff)
 
 
 def import_staff_list(
@@ -175,6 +178,7 @@ def import_staff_list(
     actor: Actor,
     now: dt.datetime,
     seen: SeenPreview | None = None,
+    matcher: StaffMatcher | None = None,
 ) -> StaffImportResult:
     """Import a list into the register, except for the lines that still wait for an answer.
 
@@ -188,6 +192,7 @@ def import_staff_list(
         actor: The person who imports the list.
         now: The current time.
         seen: The preview that the user saw, or None if there was none.
+        matcher: The list's matcher, if it has made its proposals before this transaction.
 
     Raises:
         ListChanged: With the same answers, the import would now differ from the preview.
@@ -197,25 +202,24 @@ def import_staff_list(
     require_answered(staff_list.interpretation)
     enforce_two_person_rule(session, actor, "appoint", "dismiss")
     session.scalars(select(Unit).where(Unit.code == province).with_for_update()).one()  # one import at a time
-    register = _snapshot_for_list(session, staff_list, province, now)
-    proposal = propose(staff_list, register, choice, may_staff=may_staff)
+    matcher = matcher or StaffMatcher(staff_list, province)
+    today = moment_of(day_of(now), dt.time())
+    proposal = matcher.propose(session, choice, may_staff=may_staff, now=now)
     if seen is not None:
-        previewed = (
-            proposal if seen.choice == choice else propose(staff_list, register, seen.choice, may_staff=may_staff)
-        )
+        is_unchanged = seen.choice == choice
+        previewed = proposal if is_unchanged else matcher.propose(session, seen.choice, may_staff=may_staff, now=now)
         if previewed.fingerprint != seen.fingerprint:
             raise ListChanged
     if proposal.open_pairs:
         raise StaffPairsOpen
-    _rename_offices(session, proposal, reason=reason, actor=actor, now=now)
-    offices = _create_offices(session, proposal)
-    _require_data_from_newly_staffed_offices(
-        session, proposal, today=register.today, reason=reason, actor=actor, now=now
-    )
-    ids = _write_people(session, proposal, province, reason=reason, actor=actor, now=now)
-    _correct_starts(session, proposal, reason=reason, actor=actor, now=now)
-    ended = _apply_ends_and_titles(session, proposal, today=register.today, reason=reason, actor=actor, now=now)
-    _appoint(session, proposal.terms, offices, ids, today=register.today, actor=actor, now=now)
+    with postponed_indexing(session):
+        _rename_offices(session, proposal, reason=reason, actor=actor, now=now)
+        offices = _create_offices(session, proposal)
+        _require_data_from_newly_staffed_offices(session, proposal, today=today, reason=reason, actor=actor, now=now)
+        ids = _write_people(session, proposal, province, reason=reason, actor=actor, now=now)
+        _correct_starts(session, proposal, reason=reason, actor=actor, now=now)
+        ended = _apply_ends_and_titles(session, proposal, today=today, reason=reason, actor=actor, now=now)
+        _appoint(session, proposal.terms, offices, ids, today=today, actor=actor, now=now)
     new = sum(listed.person is None for listed in proposal.people)
     changed = {
         id(term.who) for term in proposal.terms if term.who.person and (term.changes or any(differing_fields(term.who)))
@@ -241,37 +245,35 @@ def import_staff_list(
 def _rename_offices(
     session: Session, proposal: StaffImportProposal, *, reason: str, actor: Actor, now: dt.datetime
 ) -> None:
-    for renamed in proposal.renamed_offices:
-        office = session.get_one(Unit, renamed.code)
-        correct_office(
-            session,
-            office.code,
-            name_th=renamed.name,
+    names = {office.code: office.name for office in proposal.renamed_offices}
+    offices = {office.code: office for office in session.scalars(select(Unit).where(Unit.code.in_(names)))}
+    corrections = {
+        office: OfficeCorrection(
+            name_th=names[office.code],
             name_en="" if office.name_en == office.name_th else office.name_en,
             sector=office.sector,
             owes_data=office.owes_data,
-            reason=reason,
-            actor=actor,
-            now=now,
-            from_staff_import=True,
         )
+        for office in map(offices.__getitem__, names)
+    }
+    correct_offices(session, corrections, reason=reason, actor=actor, now=now, from_staff_import=True)
 
 
 def _create_offices(session: Session, proposal: StaffImportProposal) -> Mapping[str, str]:
     """Create the new offices, and return their codes by their placeholders."""
-    codes = {}
+    by_province: dict[str, dict[str, OfficeToAdd]] = defaultdict(dict)
     for office in proposal.offices:
-        owes_data = None if office.takes_part else False
-        unit = add_office(
-            session,
-            office.province,
+        by_province[office.province][office.mark] = OfficeToAdd(
             kind=office.kind,
             name_th=office.name,
             sector=None if office.takes_part else "",
-            owes_data=owes_data,
+            owes_data=None if office.takes_part else False,
         )
-        codes[office.mark] = unit.code
-    return codes
+    return {
+        mark: unit.code
+        for province, offices in by_province.items()
+        for mark, unit in zip(offices, add_offices(session, province, [*offices.values()]), strict=True)
+    }
 
 
 def _require_data_from_newly_staffed_offices(
@@ -290,7 +292,7 @@ def _require_data_from_newly_staffed_offices(
         Unit.code.in_(codes), Unit.kind.in_(KINDS_OWING_DATA), Unit.sector != "", ~Unit.owes_data
     )
     for office in session.scalars(offices.where(~staffed, ~excused)).all():
-        apply_corrections(
+        stage_corrections(
             session, office, {"owes_data": True}, reason=reason, actor=actor, now=now, from_staff_import=True
         )
 
@@ -306,26 +308,21 @@ def _write_people(
     ids = {id(listed): person.id for listed, person in zip(newcomers, registered, strict=True)}
     existing = [listed for listed in proposal.people if listed.person is not None]
     extended = {id(term.who) for term in proposal.terms if AppointmentChangeKind.GOES_ON in term.changes}
-    differing = {
-        listed.person.id: listed
-        for listed in existing
-        if listed.person and (any(differing_fields(listed)) or id(listed) in extended)
-    }
-    for person in session.scalars(select(Person).where(Person.id.in_(differing))).all():
-        listed = differing[person.id]
-        changed_fields = set(differing_fields(differing[person.id]))
-        correct_person(
-            session,
-            person.id,
-            name=listed.name if "name" in changed_fields else person.name,
-            email=listed.email if "email" in changed_fields else person.email,
-            reason=reason,
-            actor=actor,
-            now=now,
-            from_staff_import=True,
-        )
-        if person.left_at is not None and id(listed) in extended:
-            apply_corrections(session, person, {"left_at": None}, reason=reason, actor=actor, now=now)
+    corrected = {}
+    returning = set()
+    for listed in existing:
+        changed_fields = set(differing_fields(listed))
+        if listed.person and (changed_fields or id(listed) in extended):
+            corrected[listed.person.id] = (
+                listed.name if "name" in changed_fields else listed.person.name,
+                listed.email if "email" in changed_fields else listed.person.email,
+            )
+            if id(listed) in extended:
+                returning.add(listed.person.id)
+    if corrected:
+        for person in correct_people(session, corrected, reason=reason, actor=actor, now=now, from_staff_import=True):
+            if person.id in returning:
+                stage_corrections(session, person, {"left_at": None}, reason=reason, actor=actor, now=now)
     return ids | {id(listed): listed.person.id for listed in existing if listed.person}
 
 
@@ -343,7 +340,7 @@ def _correct_starts(
             move_handover(session, predecessor, moved.start, reason=reason, actor=actor, now=now)
         start = {"valid_from": moved.start}
         with logging_term_change(appointment, TermChangeKind.DAYS, reason=reason, actor=actor, now=now):
-            apply_corrections(session, appointment, start, reason=reason, actor=actor, now=now, from_staff_import=True)
+            stage_corrections(session, appointment, start, reason=reason, actor=actor, now=now, from_staff_import=True)
 
 
 def _apply_ends_and_titles(
@@ -379,12 +376,15 @@ def _apply_ends_and_titles(
         for term in proposal.terms
         if term.known and AppointmentChangeKind.TITLE in term.changes
     }
-    for appointment in session.scalars(
+    appointments = session.scalars(
         select(PositionAppointment).where(PositionAppointment.id.in_(ends.keys() | titles.keys()))
-    ).all():
+    ).all()
+    for appointment in appointments:
         if appointment.id in titles:
             title = {"title": titles[appointment.id]}
-            apply_corrections(session, appointment, title, reason=reason, actor=actor, now=now, from_staff_import=True)
+            stage_corrections(session, appointment, title, reason=reason, actor=actor, now=now, from_staff_import=True)
+    session.flush()  # Only neighbouring rows with the same changed columns share a statement.
+    for appointment in appointments:
         if appointment.id in ends:
             end = max(ends[appointment.id], appointment.valid_from)
             if appointment.id in dated_ids:  # The log tells the next list that it may correct this last day.
@@ -393,8 +393,8 @@ def _apply_ends_and_titles(
                 )
             end_term(appointment, end, reason, actor, now=now)
     session.flush()
-    for person in sorted(proposal.leaving):
-        record_departure(session, person, at=now, reason=reason, actor=actor, now=now)
+    if leaving := sorted(proposal.leaving):
+        record_departures(session, leaving, at=now, reason=reason, actor=actor, now=now)
     return len(proposal.ended) + len(proposal.ending)
 
 

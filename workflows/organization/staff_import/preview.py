@@ -186,7 +186,7 @@ class StaffImportProposal:
         changes_lines = not {LineState.NEW, LineState.CHANGED}.isdisjoint(self.states.values())
         return bool(changes_lines or self.ending or self.appointed or self.renamed_offices)
 
-    @property
+    @cached_property
     def fingerprint(self) -> str:
         """A fingerprint of all the changes, which detects that the import differs from an earlier preview."""
         term_details = [

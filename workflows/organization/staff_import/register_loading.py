@@ -98,11 +98,12 @@ def load_register_snapshot(session: Session, scope: str, emails: Collection[str]
         terms=[terms[key] for key in sorted(terms)],
         added_roles=added_roles,
         cluster=cluster,
-        work_in=partial(_work_in, session),
+        work_in=partial(work_in, session),
     )
 
 
-def _work_in(session: Session, terms: Sequence[KnownTerm]) -> Mapping[int, WorkPeriod]:
+def work_in(session: Session, terms: Sequence[KnownTerm]) -> Mapping[int, WorkPeriod]:
+    """Return when people have worked in these appointments, by the id of the appointment."""
     if not terms:
         return {}
     work = recorded_work(session, {(term.person, term.position) for term in terms}, min(term.start for term in terms))

@@ -9,6 +9,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from functools import cache
 from typing import TYPE_CHECKING, ClassVar, Final, TypeAlias, TypeVar, final
 
 from sqlalchemy import event, func, select
@@ -28,9 +29,11 @@ from saanphaen.workflows.organization.positions.dates import last_day
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.organization.safeguards.account_status import units_manage_staff
 from saanphaen.workflows.organization.safeguards.last_administrator import check_administrator_remains
+from saanphaen.workflows.organization.search_index import postponed_indexing
 from saanphaen.workflows.organization.staffing.accounts import connected_accounts, without_terms
 from saanphaen.workflows.organization.staffing.judgement import RegisterRow, StaffChange, Term, judge
 from saanphaen.workflows.organization.staffing.notices import STAFF_NOTIFIER
+from saanphaen.workflows.organization.staffing.register_version import RegisterVersion
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -51,6 +54,10 @@ class StaffingCommand(ChangeCommand[Result]):
         """Return the rows that the approver sees below those of the register."""
         return ()
 
+    def try_out(self, uow: UnitOfWork, apply: Callable[[UnitOfWork], object], /) -> StaffChange:
+        """Return what `apply` would change. A bulk command asks its `KeptDryRun` instead."""
+        return try_change(uow, apply)
+
     @final
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
@@ -59,7 +66,7 @@ class StaffingCommand(ChangeCommand[Result]):
     @final
     @override
     def assess(self, uow: UnitOfWork, /) -> tuple[Sequence[str], Callable[[], Sequence[ApprovalDifference]]]:
-        change = try_change(uow, self._apply_and_note_supplier)
+        change = self.try_out(uow, self._apply_and_note_supplier)
         return judge(uow, change), lambda: [*register_differences(uow, change), *self.notes(uow)]
 
     @final
@@ -159,7 +166,7 @@ def _before_each_flush(session: Session, listener: Callable[..., None]) -> Itera
 def try_change(uow: UnitOfWork, apply: Callable[[UnitOfWork], object]) -> StaffChange:
     """Return every office, person, term, acting order and absence that `apply` would add or change."""
     session = uow.session
-    with dry_run(uow):
+    with dry_run(uow), postponed_indexing(session, is_rolled_back=True):
         with _written_rows(session) as (added, changed):
             apply(uow)
             update_dependent_terms(session, STAFF_NOTIFIER.get().acting_end_moved)
@@ -167,6 +174,43 @@ def try_change(uow: UnitOfWork, apply: Callable[[UnitOfWork], object]) -> StaffC
         after = {row: _copy(row) for row in added | changed}
     _reload(session, changed - added)
     return StaffChange(uow, {copy: None if row in added else row for row, copy in after.items()})
+
+
+class KeptDryRun:
+    """Keeps the dry run of a bulk command, so that it and the real run need not hold the write lock together.
+
+    Only the written rows are kept. They are judged again in each transaction, with the rules and accounts that it sees.
+    """
+
+    def __init__(self) -> None:
+        self._version: RegisterVersion | None = None
+        self._inputs: tuple[object, ...] = ()
+        self._pairs: Mapping[RegisterRow, RegisterRow | None] = {}
+
+    def try_change(self, uow: UnitOfWork, apply: Callable[[UnitOfWork], object], *inputs: object) -> StaffChange:
+        """Return what `try_change` would. `inputs` is all that decides the writes, besides the register and actor."""
+        inputs = (uow.actor, *inputs)
+        if self._version and self._inputs == inputs and self._version.holds(uow.session, uow.now):
+            tried_at = self._version.at
+            return StaffChange(
+                uow, {_as_if_written_at(row, before, tried_at, uow.now): before for row, before in self._pairs.items()}
+            )
+        version = RegisterVersion.of(uow.session, uow.now)
+        change = try_change(uow, apply)
+        self._pairs = {row: before and _copy(before) for row, before in change.pairs.items()}
+        self._version, self._inputs = version, inputs
+        return change
+
+
+def _as_if_written_at(
+    row: RegisterRow, before: RegisterRow | None, tried_at: dt.datetime, now: dt.datetime
+) -> RegisterRow:
+    """Return a copy in which what the dry run did "now", such as an immediate end, happens at this moment."""
+    copy: RegisterRow = row.__mapper__.class_manager.new_instance()
+    for column in _columns_of(type(row)):
+        value = vars(row)[column]
+        vars(copy)[column] = now if value == tried_at and getattr(before, column, None) != value else value
+    return copy
 
 
 def register_differences(read: UnitOfWork, change: StaffChange) -> list[ApprovalDifference]:
@@ -198,7 +242,14 @@ def _identity_warnings(session: Session, change: StaffChange) -> Iterator[Approv
 
 def _copy(row: RegisterRow) -> RegisterRow:
     """Return a copy outside the session, which the rollback leaves as it is."""
-    return type(row)(**{column.key: getattr(row, column.key) for column in row.__mapper__.column_attrs})
+    copy: RegisterRow = row.__mapper__.class_manager.new_instance()
+    vars(copy).update((column, getattr(row, column)) for column in _columns_of(type(row)))
+    return copy
+
+
+@cache
+def _columns_of(table: type[RegisterRow]) -> Sequence[str]:
+    return [column.key for column in table.__mapper__.column_attrs]
 
 
 def _reload(session: Session, rows: Collection[RegisterRow]) -> None:

@@ -7,9 +7,10 @@ columns, and is empty for a row that the import added. The import's `scope` is t
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, ClassVar
 
+from sqlalchemy import select
 from typing_extensions import override
 
 from saanphaen.engine import SYSTEM
@@ -27,8 +28,13 @@ from saanphaen.workflows.organization.approvals.differences import ApprovalDiffe
 from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record
 from saanphaen.workflows.organization.errors import OfficeRefused, PositionTaken
 from saanphaen.workflows.organization.models import Absence, Person, PositionAppointment, Unit
-from saanphaen.workflows.organization.positions.appointments import ProposedAppointment, check_position_free, get_person
-from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.positions.appointments import (
+    ProposedAppointment,
+    check_position_free,
+    get_people,
+    get_person,
+)
+from saanphaen.workflows.organization.positions.corrections import stage_corrections
 from saanphaen.workflows.organization.positions.endings import end_term
 from saanphaen.workflows.organization.positions.term_history import (
     TermChangeKind,
@@ -39,7 +45,7 @@ from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from saanphaen.workflows.organization.staffing.accounts import connected_accounts, update_accounts
 from saanphaen.workflows.organization.staffing.judgement import RegisterRow, Term, judge
-from saanphaen.workflows.organization.staffing.preview import register_differences, try_change
+from saanphaen.workflows.organization.staffing.preview import KeptDryRun, register_differences
 from saanphaen.workflows.organization.staffing.rules import StaffingRules
 from saanphaen.workflows.organization.staffing.undo_dependencies import staff_dependencies
 from saanphaen.workflows.organization.staffing.undo_record import written_rows
@@ -57,6 +63,9 @@ class UndoStaffImport(UndoImport):
     kind: ClassVar[str] = "undo_staff_import"
     imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.STAFF,)
     covers: ClassVar[tuple[str, ...]] = ("appoint", "dismiss", "acting_order", "account_access")
+    is_bulk: ClassVar[bool] = True
+
+    _dry_run: KeptDryRun = field(default_factory=KeptDryRun, init=False, repr=False, compare=False)
 
     @override
     def authorize(self, uow: UnitOfWork, stored_import: StoredImport, /) -> None:
@@ -64,16 +73,10 @@ class UndoStaffImport(UndoImport):
         if uow.actor is not SYSTEM:
             rules = StaffingRules(uow)
             rules.require(rules.heads_unit(stored_import.scope))
-            rules.require(
-                *map(
-                    rules.may_staff,
-                    {
-                        row.position
-                        for row in _imported_rows(uow, stored_import)
-                        if isinstance(row, PositionAppointment)
-                    },
-                )
-            )
+            record = load_undo_record(stored_import, StaffRecord)
+            keys = [row.key for row in record.rows if row.table == PositionAppointment.__tablename__]
+            positions = select(PositionAppointment.position).where(PositionAppointment.id.in_(keys)).distinct()
+            rules.require(*map(rules.may_staff, uow.session.scalars(positions).all()))
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
@@ -81,7 +84,7 @@ class UndoStaffImport(UndoImport):
 
     @override
     def assess(self, uow: UnitOfWork, /) -> tuple[Sequence[str], Callable[[], Sequence[ApprovalDifference]]]:
-        change = try_change(uow, self.apply)
+        change = self._dry_run.try_change(uow, self.apply, self.load_import(uow).undo)
         return judge(uow, change), lambda: register_differences(uow, change)
 
     @override
@@ -93,8 +96,9 @@ class UndoStaffImport(UndoImport):
 
     @override
     def written_items(self, uow: UnitOfWork, stored_import: StoredImport, /) -> dict[str, str]:
-        terms = (row for row in _imported_rows(uow, stored_import) if isinstance(row, PositionAppointment))
-        return {str(row.id): get_person(uow.session, row.person_id).name for row in terms}
+        terms = [row for row in _imported_rows(uow, stored_import) if isinstance(row, PositionAppointment)]
+        names = {person.id: person.name for person in get_people(uow.session, {row.person_id for row in terms})}
+        return {str(row.id): names[row.person_id] for row in terms}
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
@@ -142,7 +146,7 @@ def _keys_with_changed(rows: Mapping[RegisterRow, WrittenRow], column: str) -> l
 
 
 def _correct(uow: UnitOfWork, row: Unit | Person | PositionAppointment, values: Mapping[str, object]) -> None:
-    apply_corrections(
+    stage_corrections(
         uow.session, row, values, reason=UNDO_REASON, actor=uow.actor, now=uow.now, from_staff_import=True
     )
 

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Mapping
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
 from typing import Final
 
 from sqlalchemy import or_, select
@@ -14,14 +16,14 @@ from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.organization import geography
 from saanphaen.workflows.organization.errors import OfficeExists, OfficeRefused, PeriodRefused, UnknownUnit
 from saanphaen.workflows.organization.models import ActingOrder, Position, PositionAppointment, RegisterCorrection, Unit
-from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.positions.corrections import apply_corrections, stage_corrections
 from saanphaen.workflows.organization.positions.endings import end_term
 from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from saanphaen.workflows.organization.structure.districts import districts_of
 from saanphaen.workflows.organization.structure.office_names import unique_office_key
 from saanphaen.workflows.organization.structure.undone_imports import is_undone_office
-from saanphaen.workflows.organization.units import add_unit, get_unit, invalidate_name_caches, units_below
+from saanphaen.workflows.organization.units import get_unit, invalidate_name_caches, store_units, units_below
 
 SECTORS: Final[Mapping[UnitKind, str]] = {
     UnitKind.AGENCY: "regional",
@@ -42,6 +44,55 @@ _CODE_LETTERS: Final[Mapping[UnitKind, str]] = {
     UnitKind.CIVIL: "C",
     UnitKind.BUSINESS: "B",
 }
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class OfficeToAdd:
+    """An office that has no code yet. `add_office` explains the fields."""
+
+    kind: UnitKind
+    name_th: str
+    name_en: str = ""
+    sector: str | None = None
+    owes_data: bool | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class OfficeCorrection:
+    """The values that an office is to have. The Thai name is used if there is no English one."""
+
+    name_th: str
+    name_en: str
+    sector: str
+    owes_data: bool
+
+
+class OfficeCodes:
+    """Generates the codes of a province's new offices. The caller has locked the province."""
+
+    def __init__(self, province: str, used_codes: Iterable[str]) -> None:
+        self._province = province
+        self._province_name = geography.provinces()[province].name_th
+        self._used = set(used_codes)
+        self._last_numbers = Counter[str]()
+        for code in self._used:
+            suffix = code.removeprefix(f"{province}-")  # such as "A12"
+            letter, number = suffix[:1], suffix[1:]
+            if number.isdecimal():
+                self._last_numbers[letter] = max(self._last_numbers[letter], int(number))
+
+    def take(self, kind: UnitKind, name_th: str) -> tuple[str, str]:
+        """Return an unused code for an office, and its English name where it is known."""
+        if kind is UnitKind.DISTRICT:
+            key = unique_office_key(name_th, province=self._province_name)
+            for district in districts_of(self._province):
+                is_named = unique_office_key(district.name_th, province=self._province_name) == key
+                if is_named and district.code not in self._used:
+                    self._used.add(district.code)
+                    return district.code, district.name_en
+        letter = _CODE_LETTERS[kind]
+        self._last_numbers[letter] += 1
+        return f"{self._province}-{letter}{self._last_numbers[letter]}", ""
 
 
 def add_office(
@@ -70,43 +121,51 @@ def add_office(
         OfficeRefused: The name is empty, or the kind is not a kind of office in a province.
         OfficeExists: The province already has an office with this name. The error's facts contain its code.
     """
+    office = OfficeToAdd(kind=kind, name_th=name_th, name_en=name_en, sector=sector, owes_data=owes_data)
+    return add_offices(session, province, [office])[0]
+
+
+def add_offices(session: Session, province: str, offices: Sequence[OfficeToAdd]) -> list[Unit]:
+    """Create several offices like `add_office`, with only a few queries in total. Raises the same errors."""
     if province not in geography.provinces():
         raise UnknownUnit(f"Expected the code of a province, but got {province!r}.", unit=province)
-    if kind not in IN_PROVINCES or not name_th.strip():
-        raise OfficeRefused(f"Expected an office of a province with a name, but got {kind} {name_th!r}.")
+    for office in offices:
+        if office.kind not in IN_PROVINCES or not office.name_th.strip():
+            raise OfficeRefused(
+                f"Expected an office of a province with a name, but got {office.kind} {office.name_th!r}."
+            )
     session.scalars(select(Unit).where(Unit.code == province).with_for_update()).one()  # keeps new codes unique
-    offices = offices_by_name(session, province)
-    existing = offices.get(unique_office_key(name_th, province=geography.provinces()[province].name_th))
-    if existing is not None and not _is_undone(session, existing):
-        raise OfficeExists(
-            f"Expected an office that {province} does not have yet, but {existing.code} is {name_th}.",
-            unit=existing.code,
-        )
-    sector = SECTORS[kind] if sector is None else sector
-    owes_data = kind in KINDS_OWING_DATA if owes_data is None else owes_data
-    # Reuse the office of an undone import, because a district needs its code.
-    if existing is not None and existing.kind == kind:
-        existing.closed_at = None
-        existing.sector = sector
-        existing.owes_data = owes_data
-        session.flush()
-        return existing
-    used_codes = set(session.scalars(select(Unit.code).where(Unit.parent == province)))
-    code, english = office_code(used_codes, province, kind, name_th)
-    return add_unit(
-        session,
-        code,
-        kind=kind,
-        name_th=tidy(name_th),
-        name_en=tidy(name_en) or english or tidy(name_th),
-        parent=province,
-        sector=sector,
-        owes_data=owes_data,
-    )
+    by_name = offices_by_name(session, province)
+    undone = _undone_offices(session, province)
+    codes = OfficeCodes(province, session.scalars(select(Unit.code).where(Unit.parent == province)))
+    units = []
+    for office in offices:
+        key = unique_office_key(office.name_th, province=geography.provinces()[province].name_th)
+        unit = by_name.get(key)
+        if unit is not None and unit.code not in undone:
+            raise OfficeExists(
+                f"Expected an office that {province} does not have yet, but {unit.code} is {office.name_th}.",
+                unit=unit.code,
+            )
+        # Reuse the office of an undone import, because a district needs its code.
+        if unit is not None and unit.kind == office.kind:
+            undone.remove(unit.code)
+            unit.closed_at = None
+        else:
+            code, english = codes.take(office.kind, office.name_th)
+            name_th = tidy(office.name_th)
+            name_en = tidy(office.name_en) or english or name_th
+            unit = by_name[key] = Unit(code=code, kind=office.kind, name_th=name_th, name_en=name_en, parent=province)
+        unit.sector = SECTORS[office.kind] if office.sector is None else office.sector
+        unit.owes_data = office.kind in KINDS_OWING_DATA if office.owes_data is None else office.owes_data
+        units.append(unit)
+    store_units(session, [unit for unit in units if unit not in session])
+    session.flush()
+    return units
 
 
-def _is_undone(session: Session, office: Unit) -> bool:
-    return session.scalar(select(Unit.code).where(Unit.code == office.code, is_undone_office())) is not None
+def _undone_offices(session: Session, province: str) -> set[str]:
+    return set(session.scalars(select(Unit.code).where(Unit.parent == province, is_undone_office())))
 
 
 def offices_by_name(session: Session, province: str) -> dict[str, Unit]:
@@ -154,11 +213,9 @@ def office_codes_by_name(session: Session, province: str) -> tuple[dict[str, str
 def add_districts(session: Session, province: str) -> list[Unit]:
     """Create the missing offices for the districts of a province, and return the new ones."""
     existing_codes = {unit.code for unit in units_below(session, [province], include_closed=True)}
-    return [
-        add_office(session, province, kind=UnitKind.DISTRICT, name_th=district.name_th)
-        for district in districts_of(province)
-        if district.code not in existing_codes
-    ]
+    missing = [district for district in districts_of(province) if district.code not in existing_codes]
+    offices = [OfficeToAdd(kind=UnitKind.DISTRICT, name_th=district.name_th) for district in missing]
+    return add_offices(session, province, offices) if offices else []
 
 
 def correct_office(
@@ -183,22 +240,50 @@ def correct_office(
         OfficeRefused: The name is empty.
         OfficeExists: Another office of the province has this name.
     """
-    office = get_unit(session, code)
-    if not name_th.strip():
-        raise OfficeRefused(f"Expected a name for {code}, but got none.")
-    if office.parent in geography.provinces():
-        province_name = geography.provinces()[office.parent].name_th
-        existing = offices_by_name(session, office.parent).get(unique_office_key(name_th, province=province_name))
-        if existing is not None and existing.code != code and not _is_undone(session, existing):
-            raise OfficeExists(
-                f"Expected a unique name for {code}, but {existing.code} already has it.", unit=existing.code
-            )
-    names = {"name_th": tidy(name_th), "name_en": tidy(name_en or name_th)}
-    values = {**names, "sector": sector, "owes_data": owes_data}
-    changed = apply_corrections(
-        session, office, values, reason=reason, actor=actor, now=now, from_staff_import=from_staff_import
+    correction = OfficeCorrection(name_th=name_th, name_en=name_en, sector=sector, owes_data=owes_data)
+    corrections = {get_unit(session, code): correction}
+    return correct_offices(
+        session, corrections, reason=reason, actor=actor, now=now, from_staff_import=from_staff_import
     )
-    if not names.keys().isdisjoint(changed):
+
+
+def correct_offices(
+    session: Session,
+    corrections: Mapping[Unit, OfficeCorrection],
+    *,
+    reason: str,
+    actor: Actor,
+    now: dt.datetime,
+    from_staff_import: bool = False,
+) -> bool:
+    """Correct several offices in turn like `correct_office`, with only a few queries for each province."""
+    provinces = {office.parent or "" for office in corrections} & geography.provinces().keys()
+    by_name = {province: offices_by_name(session, province) for province in provinces}
+    undone = {code for province in provinces for code in _undone_offices(session, province)}
+    changed: set[str] = set()
+    for office, correction in corrections.items():
+        if not correction.name_th.strip():
+            raise OfficeRefused(f"Expected a name for {office.code}, but got none.")
+        if office.parent in by_name:
+            offices, province_name = by_name[office.parent], geography.provinces()[office.parent].name_th
+            key = unique_office_key(correction.name_th, province=province_name)
+            existing = offices.get(key, office)
+            if existing is not office and existing.code not in undone:
+                raise OfficeExists(
+                    f"Expected a unique name for {office.code}, but {existing.code} already has it.", unit=existing.code
+                )
+            if offices.get(former_key := unique_office_key(office.name_th, province=province_name)) is office:
+                del offices[former_key]
+            offices[key] = office
+        names = {"name_th": tidy(correction.name_th), "name_en": tidy(correction.name_en or correction.name_th)}
+        values = {**names, "sector": correction.sector, "owes_data": correction.owes_data}
+        changed.update(
+            stage_corrections(
+                session, office, values, reason=reason, actor=actor, now=now, from_staff_import=from_staff_import
+            )
+        )
+    session.flush()
+    if changed & {"name_th", "name_en"}:
         invalidate_name_caches(session)
     return bool(changed)
 
@@ -240,18 +325,3 @@ def reopen_office(session: Session, code: str, *, reason: str, actor: Actor, now
         raise OfficeRefused(f"Expected a closed office, but {code} is open.", unit=code)
     apply_corrections(session, office, {"closed_at": None, "merged_into": None}, reason=reason, actor=actor, now=now)
     return office
-
-
-def office_code(used_codes: Collection[str], province: str, kind: UnitKind, name_th: str) -> tuple[str, str]:
-    """Return the code of a new office, and its English name where it is known."""
-    province_name = geography.provinces()[province].name_th
-    if kind is UnitKind.DISTRICT:
-        key = unique_office_key(name_th, province=province_name)
-        for district in districts_of(province):
-            if unique_office_key(district.name_th, province=province_name) == key and district.code not in used_codes:
-                return district.code, district.name_en
-    prefix = f"{province}-{_CODE_LETTERS[kind]}"
-    numbers = [
-        int(suffix) for code in used_codes if (suffix := code.removeprefix(prefix)).isdecimal() and suffix != code
-    ]
-    return f"{prefix}{max(numbers, default=0) + 1}", ""

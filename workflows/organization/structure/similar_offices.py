@@ -49,8 +49,29 @@ def similar_offices(name: str, offices: Mapping[str, str], province: str) -> lis
 
     Names with different numbers, or of different real places, are never similar.
     """
-    scores = {key: score for key, other in offices.items() if (score := respelling_likeness(name, other, province))}
-    return sorted(scores, key=lambda key: -scores[key])[:_MAX_SUGGESTIONS]
+    return SimilarOffices(offices, province).of(name)
+
+
+class SimilarOffices:
+    """Answers `similar_offices` for many names and the same offices."""
+
+    def __init__(self, offices: Mapping[str, str], province: str) -> None:
+        self._offices = offices
+        self._province = province
+        self._keys = list(offices)
+        self._cores = [distinctive_part(name, province) for name in offices.values()]
+
+    def of(self, name: str) -> list[str]:
+        """Return the keys of the offices that a name may mean, the likeliest first."""
+        from rapidfuzz.distance import Indel
+        from rapidfuzz.process import extract
+
+        # A typing error removes a character and adds one. The library discards all other names in one call.
+        core = distinctive_part(name, self._province)
+        near = extract(core, self._cores, scorer=Indel.distance, score_cutoff=2 * _MAX_TYPOS, limit=None)
+        keys = (self._keys[index] for index in sorted(index for _core, _distance, index in near))
+        scores = {key: respelling_likeness(name, self._offices[key], self._province) for key in keys}
+        return sorted(filter(scores.get, scores), key=lambda key: -scores[key])[:_MAX_SUGGESTIONS]
 
 
 def respelling_likeness(name: str, other: str, province: str) -> float:

@@ -17,7 +17,7 @@ from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, Ro
 from saanphaen.workflows.organization.geography import provinces
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.structure.office_names import office_name_key, read_office
-from saanphaen.workflows.organization.structure.similar_offices import similar_offices, without_head_title
+from saanphaen.workflows.organization.structure.similar_offices import SimilarOffices, without_head_title
 from saanphaen.workflows.participation.readers.opinions.vocabulary import SECTORS
 from saanphaen.workflows.participation.readers.stakeholders import StakeholderLine
 from saanphaen.workflows.participation.stakeholders import classification
@@ -76,11 +76,12 @@ class StakeholderImportReview:
             }
             for register in set(self.register_by_row)
         }
+        similar = {province: SimilarOffices(names, province) for province, names in offices.items()}
         return {
             index: {code: offices[row.province][code] for code in codes}
             for index, row in enumerate(self.rows)
             if row.entry is None and row.status in {"new", "no_sector"}
-            if (codes := similar_offices(row.name, offices[row.province], row.province))
+            if (codes := similar[row.province].of(row.name))
         }
 
     def confirmed_aliases(self, same_as: Mapping[int, str]) -> list[tuple[str, str]]:

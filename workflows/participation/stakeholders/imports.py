@@ -30,7 +30,7 @@ from saanphaen.workflows.participation.stakeholders.commands import entry_versio
 from saanphaen.workflows.participation.stakeholders.import_review import REJECTED, StakeholderImportReview
 from saanphaen.workflows.participation.stakeholders.permissions import access_of
 from saanphaen.workflows.participation.stakeholders.queries import provinces_of
-from saanphaen.workflows.participation.stakeholders.register import StakeholderRegister, validate
+from saanphaen.workflows.participation.stakeholders.register import StakeholderRegister, lock_register, validate
 
 MAX_ROWS: Final = 1_000
 
@@ -95,6 +95,13 @@ def registers_of(read: UnitOfWork, unit: str, *, lock: bool = False) -> list[Sta
     return [StakeholderRegister(read.session, code, lock=lock) for code in provinces_of(read.session, unit, read.now)]
 
 
+def lock_registers(uow: UnitOfWork, unit: str) -> None:
+    """Do what `locked_registers` does, without loading the registers."""
+    access_of(uow).require_write(unit)
+    for province in provinces_of(uow.session, unit, uow.now):
+        lock_register(uow.session, province)
+
+
 def apply_list(
     uow: UnitOfWork, stored: StoredImport, *, shown: str, default_sector: str, same_as: Mapping[int, str] | None = None
 ) -> None:
@@ -119,17 +126,7 @@ def apply_list(
             aliases.append((code, key))
     if review.counts["no_sector"]:
         validate({"sector": default_sector}, registers[0].province)
-    written = []
-    for row, register in zip(review.rows, review.register_by_row, strict=True):
-        if values := row.values | ({"sector": default_sector} if row.status == "no_sector" else {}):
-            if row.entry:
-                office = register.offices[row.entry.code]
-                before = {key: getattr(row.entry, key) for key in values}
-            else:
-                office = register.add(uow, row.name, values["sector"], added_for=stored.scope)
-                before = {}
-            register.write(uow, office, values, reason=stored.name)
-            written.append(WrittenEntry(office.code, entry_version(register.entry(office)), before))
+    written = _write_rows(uow, stored, review, default_sector)
     changed = sum(bool(entry.before) for entry in written)
     rejected = [line for line, row in zip(file.lines, review.rows, strict=True) if row.status in REJECTED]
     mark_applied(
@@ -142,3 +139,25 @@ def apply_list(
     stored.undo = dump(ListRecord(written, aliases))
     for register in registers:
         announce_offices(uow, register.province)
+
+
+def _write_rows(
+    uow: UnitOfWork, stored: StoredImport, review: StakeholderImportReview, default_sector: str
+) -> list[WrittenEntry]:
+    """Add the new offices of each register together, and then write the values of all rows."""
+    changes = [
+        (row, register, values)
+        for row, register in zip(review.rows, review.register_by_row, strict=True)
+        if (values := row.values | ({"sector": default_sector} if row.status == "no_sector" else {}))
+    ]
+    added = {}
+    for register in dict.fromkeys(review.register_by_row):
+        new = [(row.name, values["sector"]) for row, owner, values in changes if owner is register and not row.entry]
+        added[register] = iter(register.add_all(uow, new, added_for=stored.scope))
+    written = []
+    for row, register, values in changes:
+        office = register.offices[row.entry.code] if row.entry else next(added[register])
+        before = {key: getattr(row.entry, key) for key in values} if row.entry else {}
+        register.write(uow, office, values, reason=stored.name)
+        written.append(WrittenEntry(office.code, entry_version(register.entry(office)), before))
+    return written

@@ -7,7 +7,7 @@ The callers check permissions.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 from sqlalchemy import select
@@ -16,11 +16,11 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.core.database.command_context import Context
 from saanphaen.workflows.core.typed_values.email_addresses import is_email_address
 from saanphaen.workflows.organization.models import Unit
-from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.positions.corrections import stage_corrections
 from saanphaen.workflows.organization.structure.office_names import office_name_key, read_office
-from saanphaen.workflows.organization.structure.offices import office_code
+from saanphaen.workflows.organization.structure.offices import OfficeCodes
 from saanphaen.workflows.organization.structure.undone_imports import is_undone_office
-from saanphaen.workflows.organization.units import add_unit
+from saanphaen.workflows.organization.units import store_units
 from saanphaen.workflows.participation.stakeholders.classification import (
     KINDS,
     district_in,
@@ -52,12 +52,17 @@ def validate(values: Mapping[str, str], province: str) -> None:
             raise InvalidStakeholderEmail(field=field)
 
 
+def lock_register(session: Session, province: str) -> None:
+    """Wait for the other writers of a province's offices."""
+    session.execute(select(Unit.code).where(Unit.code == province).with_for_update())
+
+
 class StakeholderRegister:
     """The offices of one province, loaded once. Lock it before writing, because office codes are sequential."""
 
     def __init__(self, session: Session, province: str, *, lock: bool = False) -> None:
         if lock:
-            session.execute(select(Unit.code).where(Unit.code == province).with_for_update())
+            lock_register(session, province)
         self.province = province
         self.offices: dict[str, Unit] = {}
         self._profiles: dict[str, Profile | None] = {}
@@ -75,6 +80,7 @@ class StakeholderRegister:
         for office in self.offices.values():
             if office.merged_into:
                 self._by_key.setdefault(office_name_key(office.name_th, province), [self.offices[office.merged_into]])
+        self._codes = OfficeCodes(province, self.offices)
 
     def entry(self, office: Unit) -> Stakeholder:
         """Return an office with its details."""
@@ -95,28 +101,39 @@ class StakeholderRegister:
 
     def add(self, uow: Context, name: str, sector: str, *, added_for: str) -> Unit:
         """Add an office that is not required to supply data, so that it gets no tasks and is not a vacancy."""
-        kind = unit_kind(name, sector, self.province)
-        office = self._undone.pop(name, None)
-        if office and office.kind == kind:
-            office.closed_at = None
+        return self.add_all(uow, [(name, sector)], added_for=added_for)[0]
+
+    def add_all(self, uow: Context, names_and_sectors: Sequence[tuple[str, str]], *, added_for: str) -> list[Unit]:
+        """Add several offices like `add`, with only a few statements in total."""
+        offices = []
+        for name, sector in names_and_sectors:
+            kind = unit_kind(name, sector, self.province)
+            office = self._undone.pop(name, None)
+            if office and office.kind == kind:
+                office.closed_at = None
+            else:
+                code, english = self._codes.take(kind, name)
+                office = Unit(code=code, kind=kind, name_th=name, name_en=english or name, parent=self.province)
+                self.offices[code] = office
             office.sector = sector
             office.owes_data = False
-        else:
-            code, english = office_code(self.offices, self.province, kind, name)
-            office = self.offices[code] = add_unit(
-                uow.session, code, kind=kind, name_th=name, name_en=english or name, parent=self.province, sector=sector
-            )
-        self._by_key[office_name_key(name, self.province)].append(office)
-        self._get_or_add_profile(uow.session, office).added_for = added_for
-        return office
+            self._by_key[office_name_key(name, self.province)].append(office)
+            offices.append(office)
+        store_units(uow.session, [office for office in offices if office not in uow.session])
+        for office in offices:
+            self._get_or_add_profile(uow.session, office).added_for = added_for
+        return offices
 
     def write(self, uow: Context, office: Unit, values: Mapping[str, str], *, reason: str = "") -> None:
-        """Store an office's sector and details. A change of sector is recorded in the office's history."""
+        """Store an office's sector and details. A change of sector is recorded in the office's history.
+
+        Nothing is flushed, so that a list of changes is written together.
+        """
         profile = self._get_or_add_profile(uow.session, office)
         for field in values.keys() & PROFILE_FIELDS:
             setattr(profile, field, values[field])
         if values.get("sector", office.sector) != office.sector:
-            apply_corrections(
+            stage_corrections(
                 uow.session, office, {"sector": values["sector"]}, reason=reason, actor=uow.actor, now=uow.now
             )
 

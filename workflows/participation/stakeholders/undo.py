@@ -20,7 +20,7 @@ from saanphaen.workflows.organization.approvals.differences import ApprovalDiffe
 from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
 from saanphaen.workflows.organization.geography import cluster_of
 from saanphaen.workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
-from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.positions.corrections import stage_corrections
 from saanphaen.workflows.organization.staffing.undo_dependencies import used_offices
 from saanphaen.workflows.organization.structure.office_listener import announce_offices
 from saanphaen.workflows.organization.structure.undone_imports import is_undone_term
@@ -88,7 +88,7 @@ class UndoStakeholderImport(UndoImport):
                 register.write(uow, office, entry.before, reason=UNDO_REASON)
             else:
                 closing = {"closed_at": uow.now}
-                apply_corrections(
+                stage_corrections(
                     uow.session,
                     office,
                     closing,

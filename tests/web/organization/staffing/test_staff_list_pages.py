@@ -30,6 +30,7 @@ from tests.support.organization.staff_list_pages import (
     UNCLEAR,
     fields,
     names,
+    officers,
     people,
     send,
     workbook,
@@ -73,6 +74,26 @@ def test_a_corrected_name_stays_until_somebody_chooses_the_list(drafting: Produc
     assert fields(seen)[question] == [f"keep:{right}"]
     assert "นำเข้าทะเบียน 1 แถว" not in seen
     assert "นำเข้าทะเบียน 1 แถว" in chosen
+
+
+def test_ticks_on_several_pages_of_missing_people_are_kept(drafting: Product, monkeypatch) -> None:
+    monkeypatch.setattr("saanphaen.web.organization.staffing.staff_import.preview.LINES_PER_PAGE", 1)
+    browser, staff = drafting.browser(ADMIN), officers(6)
+    address = send(browser, workbook(*staff)).location
+    browser.post(address, {**fields(browser.get(address).text), "act": "take"})
+    address = send(browser, workbook(*staff[2:])).location
+    whole = browser.post(address, {**fields(browser.get(address).text), "answer:whole": "whole", "act": "look"})
+
+    first = fields(browser.get(whole.location).text)
+    turned = browser.post(address, {**first, "end": first["there"], "missing_page": "2"})
+    second = fields(browser.get(turned.location).text)
+    browser.post(address, {**second, "end": second["there"], "act": "take"})
+
+    assert (len(first["there"]), len(second["there"])) == (1, 1)
+    with drafting.engine.reading() as read:
+        assert set(read.session.scalars(select(Person.name).where(Person.left_at.is_not(None)))) >= {
+            row[1] for row in staff[:2]
+        }
 
 
 def test_what_came_of_a_list_adds_up(drafting: Product) -> None:

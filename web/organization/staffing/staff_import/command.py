@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar
 
 from typing_extensions import override
 
@@ -14,12 +14,14 @@ from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.store import find_import, require_ready
 from saanphaen.workflows.organization.staffing.accounts import AccountUpdates, update_accounts
-from saanphaen.workflows.organization.staffing.preview import StaffingCommand
+from saanphaen.workflows.organization.staffing.judgement import StaffChange
+from saanphaen.workflows.organization.staffing.preview import KeptDryRun, StaffingCommand
 from saanphaen.workflows.organization.staffing.rules import StaffingRules
 from saanphaen.workflows.organization.staffing.undo_record import recording_staff
 from saanphaen.workflows.organization.structure.office_listener import announce_offices
 
 if TYPE_CHECKING:
+    from saanphaen.workflows.organization.staff_import.matcher import StaffMatcher
     from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices
 
 
@@ -64,6 +66,7 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
 
     kind: ClassVar[str] = "import_staff_list"
     covers: ClassVar[tuple[str, ...]] = ("appoint", "dismiss", "account_access")
+    is_bulk: ClassVar[bool] = True
 
     province: str
     list_id: int
@@ -72,6 +75,20 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
     preview: StaffImportPreview | None = None
     file_name: str = ""  # Shown to the approver, because the request is kept longer than the list.
     revision: int = 0  # The revision of the import to whose rows the selection refers.
+    # The rest is not stored with the command. A matcher is kept under the content of the import that it was made from.
+    _matchers: dict[str, Any] = field(default_factory=dict, init=False, repr=False, compare=False)
+    _dry_run: KeptDryRun = field(default_factory=KeptDryRun, init=False, repr=False, compare=False)
+
+    @override
+    def prepare(self, read: UnitOfWork, /) -> None:
+        stored = find_import(read.session, ImportKind.STAFF, self.province, self.list_id)
+        if stored is not None and stored.is_preview and stored.content:
+            may_staff = StaffingRules(read).may_staff
+            selections = [self.selection]
+            if self.preview and self.preview.selection != self.selection:
+                selections.append(self.preview.selection)
+            for selection in selections:
+                self._matcher_of(stored).propose(read.session, selection.choice, may_staff=may_staff, now=read.now)
 
     @override
     def check(self, uow: UnitOfWork, /) -> None:
@@ -80,11 +97,19 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
         self._lock_import(uow)
 
     @override
+    def try_out(self, uow: UnitOfWork, apply: Callable[[UnitOfWork], object], /) -> StaffChange:
+        matcher = self._matcher_of(self._lock_import(uow))
+        may_staff = StaffingRules(uow).may_staff
+        proposal = matcher.propose(uow.session, self.selection.choice, may_staff=may_staff, now=uow.now)
+        return self._dry_run.try_change(uow, apply, proposal)
+
+    @override
     def apply(self, uow: UnitOfWork, /) -> AccountUpdates:
-        from saanphaen.web.organization.staffing.staff_import.store import finish_import, load_staff
+        from saanphaen.web.organization.staffing.staff_import.store import finish_import
         from saanphaen.workflows.organization.staff_import.applying import SeenPreview, import_staff_list
 
         stored = self._lock_import(uow)
+        matcher = self._matcher_of(stored)
         preview = self.preview
         seen_preview = (
             SeenPreview(preview.selection.choice, preview.mark) if preview and preview.day == day_of(uow.now) else None
@@ -92,10 +117,11 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
         with recording_staff(uow, stored):
             result = import_staff_list(
                 uow.session,
-                load_staff(stored.content),
+                matcher.staff_list,
                 self.province,
                 self.selection.choice,
                 seen=seen_preview,
+                matcher=matcher,
                 may_staff=StaffingRules(uow).may_staff,
                 reason=self.reason or stored.name,
                 actor=uow.actor,
@@ -104,6 +130,15 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
         announce_offices(uow, self.province, *result.proposal.changed_units)
         finish_import(stored, self.selection.choice, result, now=uow.now)
         return update_accounts(uow, renamed=result.renamed, readdressed=result.people_with_new_email)
+
+    def _matcher_of(self, stored: StoredImport) -> StaffMatcher:
+        from saanphaen.web.organization.staffing.staff_import.store import load_staff
+        from saanphaen.workflows.organization.staff_import.matcher import StaffMatcher
+
+        if stored.content not in self._matchers:
+            self._matchers[stored.content] = StaffMatcher(load_staff(stored.content), self.province)
+        matcher: StaffMatcher = self._matchers[stored.content]
+        return matcher
 
     def _lock_import(self, uow: UnitOfWork) -> StoredImport:
         from saanphaen.workflows.organization.staff_import.applying import ListChanged

@@ -116,6 +116,9 @@ class StaffImportReview:
     rows: Sequence[StaffRow]
     show: LineState | None
     page: Page
+    spelling_page: Page
+    missing_page: Page
+    succession_page: Page
 
 
 def build_review(proposal: StaffImportProposal, choice: StaffImportChoices, *, show: str) -> StaffImportReview:
@@ -136,16 +139,15 @@ def build_review(proposal: StaffImportProposal, choice: StaffImportChoices, *, s
     answered = [question for question in questions if question.answer and question.asked not in DIFFERENCES]
     if len(answered) > _MAX_ANSWERED_QUESTIONS:
         answered.sort(key=lambda question: question.key not in choice.answers)
+    spellings = [question for question in proposal.questions if question.answer and question.asked in DIFFERENCES]
+    spelling_page = offset_page("spelling_page", len(spellings), size=LINES_PER_PAGE)
+    missing_page = offset_page("missing_page", len(proposal.gone), size=LINES_PER_PAGE)
+    succession_page = offset_page("succession_page", len(proposal.followed), size=LINES_PER_PAGE)
+    unanswered = [question for question in questions if not question.answer]
     return StaffImportReview(
         proposal=proposal,
-        open_questions=[_question_view(question, proposal) for question in questions if not question.answer][
-            :_MAX_OPEN_QUESTIONS
-        ],
-        spelling_questions=[
-            _question_view(question, proposal)
-            for question in proposal.questions
-            if question.answer and question.asked in DIFFERENCES
-        ],
+        open_questions=[_question_view(question, proposal) for question in unanswered[:_MAX_OPEN_QUESTIONS]],
+        spelling_questions=[_question_view(question, proposal) for question in spelling_page.slice(spellings)],
         answered=[_question_view(question, proposal) for question in answered[:_MAX_ANSWERED_QUESTIONS]],
         missing_holders=[
             MissingHolder(
@@ -158,14 +160,17 @@ def build_review(proposal: StaffImportProposal, choice: StaffImportChoices, *, s
                 effect_text=_describe_departure(term, proposal),
                 chosen=term.id in proposal.ending,
             )
-            for term in proposal.gone
+            for term in missing_page.slice(proposal.gone)
         ],
-        successions=[_describe_succession(term, proposal) for term in proposal.followed],
+        successions=[_describe_succession(term, proposal) for term in succession_page.slice(proposal.followed)],
         people_to_pair=people_to_pair(proposal),
         offices_to_pair=offices_to_pair(proposal),
         rows=[_row(number, proposal, terms.get(number), choice) for number in page.slice(numbers)],
         show=state,
         page=page,
+        spelling_page=spelling_page,
+        missing_page=missing_page,
+        succession_page=succession_page,
     )
 
 

@@ -74,6 +74,9 @@ class StaffImportAction(Action):
     seen = Code()
     show = Many(str)
     page = Many(str)
+    spelling_page = Many(str)
+    missing_page = Many(str)
+    succession_page = Many(str)
 
 
 class ImportReasonForm(Form):
@@ -331,7 +334,16 @@ def list_change(province: str, list_id: int) -> Response | tuple[str, int]:
     importer = _importer(province)
     sent = StaffImportAction()
     # A pressed button's value comes last.
-    back = url_for("staffing.list_show", province=province, list_id=list_id, show=sent.show[-1:], page=sent.page[-1:])
+    back = url_for(
+        "staffing.list_show",
+        province=province,
+        list_id=list_id,
+        show=sent.show[-1:],
+        page=sent.page[-1:],
+        spelling_page=sent.spelling_page[-1:],
+        missing_page=sent.missing_page[-1:],
+        succession_page=sent.succession_page[-1:],
+    )
     return flow.apply(importer, list_id, back)
 
 

@@ -101,6 +101,11 @@ class StaffList:
     findings: Sequence[ReaderFinding]
     interpretation: Interpretation = field(default_factory=Interpretation)
 
+    @property
+    def emails(self) -> set[str]:
+        """All email addresses in the list."""
+        return {line.email for line in self.lines if line.email}
+
 
 def read_staff(
     content: bytes | OpenedFile, *, province: str, name: str = "", choices: Choices | None = None
