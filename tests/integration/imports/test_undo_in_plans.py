@@ -7,8 +7,8 @@ import pytest
 from sqlalchemy import select
 
 from saanphaen.engine import NotAuthorized
-from saanphaen.web.participation.opinions.import_store import OpinionReader, apply_opinions
 from saanphaen.web.plans.projects.importing.store import PreparedText, apply_text
+from saanphaen.web.participation.opinions.import_store import OpinionReader, apply_opinions, prepare_opinions
 from saanphaen.workflows.imports.models import ImportKind
 from saanphaen.workflows.imports.pairing import DIFFERENT
 from saanphaen.workflows.imports.readers.formats.docx.passages import Passage, PassageKind, Text, TextFragment
@@ -81,7 +81,7 @@ def import_opinions(product):
         stored = add_import(
             uow, ImportKind.OPINIONS, str(round_.id), "a.xlsx", read_table(uow.session, OpinionReader(None), file, {})
         )
-        apply_opinions(uow, stored, round_)
+        apply_opinions(uow, stored, round_, prepare_opinions(uow.session, stored.content, round_))
         return stored.id
 
 

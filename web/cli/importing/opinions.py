@@ -103,32 +103,29 @@ def import_(
     from saanphaen.web.cli.importing.common import begin_import, read_rows, report_unreadable
     from saanphaen.web.cli.importing.read import findings_as_json
     from saanphaen.web.participation.opinions.import_review import OpinionImportReview
-    from saanphaen.web.participation.opinions.import_store import OpinionReader, apply_opinions, load_opinions
+    from saanphaen.web.participation.opinions.import_store import OpinionReader, apply_opinions, prepare_opinions
     from saanphaen.workflows.imports.models import ImportKind
     from saanphaen.workflows.imports.readers.formats.format_detection import load_file, open_file
     from saanphaen.workflows.imports.readers.interpretation.choices import reads_hidden
-    from saanphaen.workflows.participation.opinions.intake.importing import preview
 
     with use_language(language):
         with open_installation() as engine, stage_progress() as report_progress, report_unreadable(file):
             report_progress(_("Reading …"), 0, 0)
             with engine.reading() as read:
                 cells = open_file(load_file(file), with_hidden=reads_hidden(choices))
-                office = _require_round(read.session, key).document.unit
+                round_ = _require_round(read.session, key)
+                key, office = round_.key, round_.document.unit
                 parsed = read_rows(read.session, OpinionReader(way), cells, choices, office=office, dry_run=dry_run)
-            opinion_list = load_opinions(parsed.content)
+                prepared = prepare_opinions(read.session, parsed.content, round_)
             report_progress(_("Reading …"), 1, 1)
-            with engine.reading() if dry_run else engine.unit_of_work() as uow:
-                round_ = _require_round(uow.session, key)
-                key = round_.key
-                if dry_run:
-                    review = OpinionImportReview(
-                        preview(uow.session, round_, opinion_list.opinions), opinion_list.findings
-                    )
-                else:
+            if dry_run:
+                review = OpinionImportReview(prepared.checked.rows, prepared.content.findings)
+            else:
+                with engine.unit_of_work() as uow:
+                    round_ = _require_round(uow.session, key)
                     stored = begin_import(uow, ImportKind.OPINIONS, str(round_.id), file, parsed)
                     review = apply_opinions(
-                        uow, stored, round_, lambda done, total: report_progress(_("Saving …"), done, total)
+                        uow, stored, round_, prepared, lambda done, total: report_progress(_("Saving …"), done, total)
                     )
                     if review.counts["new"]:
                         uow.session.add(stored)
@@ -136,7 +133,7 @@ def import_(
             rows = [
                 {"at": asdict(row.line.at), "state": row.import_outcome, "about": row.about} for row in review.lines
             ]
-            findings = findings_as_json(opinion_list.findings)
+            findings = findings_as_json(prepared.content.findings)
             print_as_json(
                 {"round": key, "done": not dry_run, "counts": review.counts, "lines": rows, "findings": findings}
             )

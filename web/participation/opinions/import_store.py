@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
+from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
@@ -18,8 +19,10 @@ from saanphaen.workflows.imports.reading import TableReader
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied
 from saanphaen.workflows.participation.opinions.intake.importing import (
     REJECTED_OUTCOMES,
+    CheckedRows,
     OpinionImportRow,
     RowOutcome,
+    check_rows,
     import_opinions,
     import_rows_of,
     undo_record,
@@ -67,17 +70,30 @@ def load_opinions(content: str) -> StoredOpinions:
     return build(parse(content), StoredOpinions)
 
 
+@dataclass(frozen=True, slots=True)
+class PreparedOpinions:
+    """The content of an import, with its rows checked against a round."""
+
+    content: StoredOpinions
+    checked: CheckedRows
+
+
+def prepare_opinions(session: Session, content: str, round_: Round) -> PreparedOpinions:
+    """Parse and check the content of an import. Call this before the write lock is taken."""
+    opinion_list = load_opinions(content)
+    return PreparedOpinions(opinion_list, check_rows(session, round_, opinion_list.opinions))
+
+
 def apply_opinions(
     uow: UnitOfWork,
     stored: StoredImport,
     round_: Round,
+    prepared: PreparedOpinions,
     report_progress: Callable[[int, int], None] = lambda _done, _total: None,
 ) -> OpinionImportReview:
     """Import the new opinions and record the outcome."""
-    opinion_list = load_opinions(stored.content)
-    review = OpinionImportReview(
-        import_opinions(uow, round_, opinion_list.opinions, report_progress), opinion_list.findings
-    )
+    rows = import_opinions(uow, round_, prepared.content.opinions, report_progress, prepared.checked)
+    review = OpinionImportReview(rows, prepared.content.findings)
     rejected = StoredOpinions([row.line for row in review.lines if row.import_outcome in REJECTED_OUTCOMES])
     stored.undo = dump(undo_record(uow.session, round_, review.lines))
     # `known_by` begins with the hash of the opinion's text.

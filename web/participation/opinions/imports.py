@@ -33,7 +33,12 @@ from saanphaen.web.participation.opinions import labels
 from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
 from saanphaen.web.participation.opinions.current_round import load_round_for_entry
 from saanphaen.web.participation.opinions.import_review import COUNT_LABELS, OpinionImportReview
-from saanphaen.web.participation.opinions.import_store import OpinionReader, apply_opinions, load_opinions
+from saanphaen.web.participation.opinions.import_store import (
+    OpinionReader,
+    apply_opinions,
+    load_opinions,
+    prepare_opinions,
+)
 from saanphaen.web.participation.opinions.inputs import number_or_zero
 from saanphaen.web.plans.working_copy import plan_url_arguments
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
@@ -41,6 +46,7 @@ from saanphaen.workflows.imports.store import outcome_of
 from saanphaen.workflows.imports.undo import ImportInUse
 from saanphaen.workflows.participation.opinions.intake.importing import (
     REJECTED_OUTCOMES,
+    imports_version,
     imports_without_file,
     preview,
     withhold_imported_opinions,
@@ -120,12 +126,20 @@ class OpinionImporter(TableImporter):
         return ImportPage("opinions/list_review.html", context)
 
     @override
+    def prepare(self, read: Reading, stored: StoredImport, /) -> None:
+        self._prepared = prepare_opinions(read.session, stored.content, round_of(read.session, int(self.scope)))
+
+    @override
+    def target_version(self, read: Reading, _stored: StoredImport, /) -> object:
+        return imports_version(read.session, round_of(read.session, int(self.scope)))
+
+    @override
     def lock(self, uow: UnitOfWork, /) -> None:
         lock_round_for_entry(uow, round_of(uow.session, int(self.scope)))
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        apply_opinions(uow, stored, load_round_for_entry(uow, **self.place).round)
+        apply_opinions(uow, stored, load_round_for_entry(uow, **self.place).round, self._prepared)
 
     @override
     def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, fields
 from typing import Final
 
-from sqlalchemy import case, select, update
+from sqlalchemy import case, insert, select, update
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.imports.readers.values.opinion_hashes import digest_of
@@ -68,12 +68,14 @@ def add_opinions(session: Session, round_: Round, new_opinions: Sequence[NewOpin
     round_columns = {"consultation_id": round_.id, "edition": round_.consultation.edition_number, "reason": ""}
     names = [field.name for field in fields(NewOpinion)]
     rows = [
-        Opinion(**{name: getattr(opinion, name) for name in names}, **round_columns, digest=digest_of(opinion.text))
+        {name: getattr(opinion, name) for name in names} | round_columns | {"digest": digest_of(opinion.text)}
         for opinion in new_opinions
     ]
-    session.add_all(rows)
-    session.flush()
-    return rows
+    if not rows:
+        return []
+    # Without `render_nulls`, only neighbouring rows with the same empty columns would share a statement.
+    statement = insert(Opinion).returning(Opinion, sort_by_parameter_order=True).execution_options(render_nulls=True)
+    return list(session.scalars(statement, rows))
 
 
 def carry_over_late_opinions(session: Session, round_: Round) -> None:

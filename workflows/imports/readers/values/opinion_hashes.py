@@ -3,9 +3,14 @@
 from __future__ import annotations
 
 import hashlib
+import re
 import unicodedata
+from typing import Final
 
 from saanphaen.engine import fold
+
+# Anything but Thai and Latin letters, Thai marks, digits, a dot and a slash. Only these need to be looked up.
+_UNUSUAL_CHARACTER: Final = re.compile("[^\u0e01-\u0e3a\u0e40-\u0e4ea-z0-9./]")
 
 
 def comparable_text(text: str) -> str:
@@ -14,12 +19,11 @@ def comparable_text(text: str) -> str:
     If nothing would remain, return the text as `fold` normalises it for searching.
     """
     folded = fold(text)
-    return (
-        "".join(
-            character for character in folded if character in "/." or unicodedata.category(character)[0] in "LMN"
-        ).strip("./")
-        or folded
-    )
+    return _UNUSUAL_CHARACTER.sub(_keep_letter_or_digit, folded.replace(" ", "")).strip("./") or folded
+
+
+def _keep_letter_or_digit(match: re.Match[str]) -> str:
+    return match[0] if unicodedata.category(match[0])[0] in "LMN" else ""
 
 
 def digest_of(text: str) -> str:

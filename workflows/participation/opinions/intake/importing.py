@@ -36,6 +36,7 @@ from saanphaen.workflows.participation.opinions.intake.manual_entry import (
     build_new_opinion,
     ensure_open,
     lock_round_for_entry,
+    screening_flags,
 )
 from saanphaen.workflows.participation.opinions.intake.moderation import MISTAKE, withhold
 from saanphaen.workflows.participation.opinions.intake.subjects import SubjectMatcher
@@ -88,6 +89,15 @@ class PreviewRow:
     import_outcome: RowOutcome
     about: str | None
     is_repeated: bool  # the register already has an opinion with this text
+
+
+@dataclass(frozen=True, slots=True)
+class CheckedRows:
+    """The outcome of each row, with the screening flags of the new ones, for one `imports_version` of a round."""
+
+    rows: list[PreviewRow]
+    new: Sequence[tuple[PreviewRow, Sequence[str]]]
+    version: object
 
 
 class OpinionFileRows(list[OpinionImportRow]):
@@ -147,21 +157,39 @@ def preview(session: Session, round_: Round, rows: Sequence[OpinionImportRow]) -
     ]
 
 
+def imports_version(session: Session, round_: Round) -> object:
+    """Return a value that changes with whatever decides if a row is new. Opinions from the site do not change it."""
+    imported = select(func.count(), func.max(Opinion.id)).filter_by(consultation_id=round_.id, channel=IMPORTED_CHANNEL)
+    count, newest = session.execute(imported.where(Opinion.once.is_not(None))).one()
+    return round_.consultation.edition_number, count, newest
+
+
+def check_rows(session: Session, round_: Round, rows: Sequence[OpinionImportRow]) -> CheckedRows:
+    """Do the slow part of `import_opinions`, which needs no lock. Raises the same error as `preview`."""
+    version = imports_version(session, round_)
+    preview_rows = preview(session, round_, rows)
+    new = [(row, screening_flags(row.line.heard.text)) for row in preview_rows if row.import_outcome is RowOutcome.NEW]
+    return CheckedRows(preview_rows, new, version)
+
+
 def import_opinions(
     uow: UnitOfWork,
     round_: Round,
     rows: Sequence[OpinionImportRow],
     report_progress: Callable[[int, int], None] = lambda _done, _total: None,
+    checked: CheckedRows | None = None,
 ) -> list[PreviewRow]:
     """Add the new rows to the register, and return the outcome of every row.
 
-    The errors of `lock_round_for_entry` can be raised.
+    `checked` is an earlier result of `check_rows` for these rows, which is used if it still holds. The errors of
+    `lock_round_for_entry` can be raised.
     """
     lock_round_for_entry(uow, round_)
     if isinstance(rows, OpinionFileRows):
         require_answered(rows.interpretation)
-    preview_rows = preview(uow.session, round_, rows)
-    new_rows = [row for row in preview_rows if row.import_outcome is RowOutcome.NEW]
+    if checked is None or checked.version != imports_version(uow.session, round_):
+        checked = check_rows(uow.session, round_, rows)
+    preview_rows, new_rows = checked.rows, checked.new
     if not new_rows:
         return preview_rows
     action = record_action(uow, round_, _IMPORTED, count=len(new_rows))
@@ -174,8 +202,9 @@ def import_opinions(
                 channel=IMPORTED_CHANNEL,
                 about=row.about,
                 once=f"{row.line.known_by}:{action.id}:{secrets.token_hex(8)}",
+                flags=flags,
             )
-            for row in new_rows[start : start + _BATCH_SIZE]
+            for row, flags in new_rows[start : start + _BATCH_SIZE]
         ]
         report_progress(start + len(add_opinions(uow.session, round_, batch)), len(new_rows))
     return preview_rows

@@ -96,22 +96,28 @@ def ensure_open(round_: Round) -> None:
         raise RoundNotOpen(round=round_.key)
 
 
-def _screening_flags(text: str) -> list[str]:
+def screening_flags(text: str) -> list[str]:
     """Return the kinds of sensitive content that a moderator must check before a text is released."""
     return list(dict.fromkeys([*SCREENING.kinds_in(text), *([NAME] if NAME_PLACEHOLDER in text else [])]))
 
 
 def build_new_opinion(
-    uow: UnitOfWork, entry: EnteredOpinion, *, channel: str, about: str | None, once: str | None
+    uow: UnitOfWork,
+    entry: EnteredOpinion,
+    *,
+    channel: str,
+    about: str | None,
+    once: str | None,
+    flags: Sequence[str] | None = None,
 ) -> NewOpinion:
     """Convert an entry into a new opinion.
 
     An official vouches for the entry, so screening flags are only recorded. A threat is still held for moderation.
 
     `channel` says whether the opinion was typed or imported, `about` is the UID of the part of the plan that it
-    concerns, and `once` is its idempotency key.
+    concerns, and `once` is its idempotency key. `flags` are its `screening_flags`, if the caller has them.
     """
-    flags = _screening_flags(entry.text)
+    flags = screening_flags(entry.text) if flags is None else flags
     received_at = moment_of(entry.day, OFFICE_OPENS) if entry.day and entry.day != day_of(uow.now) else uow.now
     return NewOpinion(
         text=entry.text,
