@@ -18,7 +18,7 @@ from saanphaen.engine import SYSTEM, ProcessEngine
 from saanphaen.web.organization.accounts.demo import create_demo_accounts
 from saanphaen.workflows.core.province_table import province_rows
 from saanphaen.workflows.data.imports.applying import compare
-from saanphaen.workflows.data.imports.jobs import ImportRunner, start_import
+from saanphaen.workflows.data.imports.jobs import ImportRunner, prepare_small_import, start_import
 from saanphaen.workflows.data.imports.reading import DataOptions, read_file
 from saanphaen.workflows.data.models import Measure, SeriesValue
 from saanphaen.workflows.data.observations import Observation, ObservationOrigin
@@ -105,7 +105,8 @@ def _time_import(run: BenchmarkRun, engine: ProcessEngine, rows: int) -> Iterato
     preview = seconds_since(run, "data-pages/import/preview", began)
     began = time.perf_counter()
     with engine.unit_of_work() as uow:
-        start_import(uow, uow.session.get_one(StoredImport, import_id), preview_fingerprint="", confirmed=False)
+        stored = uow.session.get_one(StoredImport, import_id)
+        start_import(uow, stored, prepare_small_import(uow, stored, uow.actor), preview_fingerprint="", confirmed=False)
     ImportRunner(engine).run_due()
     job = seconds_since(run, "data-pages/import/job", began)
     with engine.reading() as read:

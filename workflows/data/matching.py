@@ -71,8 +71,7 @@ class SeriesMatcher:
     def __init__(self, session: Session, catalogue: str, observations: Sequence[Observation]) -> None:
         self._session = session
         self._catalogue = catalogue
-        names = select(MeasureName.key, MeasureName.measure_id).where(MeasureName.catalogue == catalogue)
-        self._measure_ids_by_name_key: dict[str, int] = {row.key: row.measure_id for row in session.execute(names)}
+        self._measure_ids_by_name_key = self._load_names()
         self._catalogue_measure_ids = set(self._measure_ids_by_name_key.values())
         self._name_key = cache(name_key)
         self._series_by_id = {
@@ -100,14 +99,17 @@ class SeriesMatcher:
                 target = self._build_target(observation, kind)
                 target = targets_by_key[full_key] = self.series.setdefault(target.identity, target)
             self.targets.append(target)
-        self.measures: dict[int | str, Measure] = {
-            measure.id: measure
-            for ids in chunks(
-                sorted({target.measure for target in self.series.values() if isinstance(target.measure, int)})
-            )
-            for measure in session.scalars(select(Measure).where(Measure.id.in_(ids)).order_by(Measure.id))
-        }
-        self._find_series()
+        self._load_measures_and_series()
+
+    def resume(self, session: Session) -> bool:
+        """Continue in a later transaction, unless the catalogue's names have changed. Return whether that worked."""
+        self._session = session
+        if self._load_names() != self._measure_ids_by_name_key:
+            return False
+        for target in self.series.values():
+            target.id = 0  # A transaction that was rolled back may have created the series.
+        self._load_measures_and_series()
+        return True
 
     def create_missing(self, origin: ObservationOrigin, *, actor: Actor, now: dt.datetime) -> None:
         """Store the new measures and series, and give every target its id."""
@@ -123,6 +125,19 @@ class SeriesMatcher:
         if rows := [self._series_row(target) for target in self.series.values() if not target.id]:
             self._session.connection().execute(insert(Series), rows)
             self._find_series()
+
+    def _load_names(self) -> dict[str, int]:
+        names = select(MeasureName.key, MeasureName.measure_id).where(MeasureName.catalogue == self._catalogue)
+        return {row.key: row.measure_id for row in self._session.execute(names)}
+
+    def _load_measures_and_series(self) -> None:
+        stored = sorted({target.measure for target in self.series.values() if isinstance(target.measure, int)})
+        self.measures: dict[int | str, Measure] = {
+            measure.id: measure
+            for ids in chunks(stored)
+            for measure in self._session.scalars(select(Measure).where(Measure.id.in_(ids)).order_by(Measure.id))
+        }
+        self._find_series()
 
     def _build_target(self, observation: Observation, kind: str) -> TargetSeries:
         """Validate an observation and return the series that it belongs to."""

@@ -9,9 +9,9 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable, Collection, Iterable
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor
@@ -29,6 +29,16 @@ from saanphaen.workflows.data.permissions import DataAccess, access_of
 from saanphaen.workflows.data.versions import SeriesVersionHistory, Version, add_batch, append_versions, lock_catalogue
 
 
+@dataclass(frozen=True, slots=True)
+class ComparedObservations:
+    """Observations that were compared with a catalogue, whose newest batch was then `last_batch`."""
+
+    matching: SeriesMatcher
+    comparison: ObservationComparer
+    origin: ObservationOrigin
+    last_batch: int | None
+
+
 def preview(
     session: Session,
     catalogue: str,
@@ -40,8 +50,40 @@ def preview(
     requested: Collection[int] = (),
 ) -> Changes:
     """Return what `record` would do, without writing. It makes the same checks, but only reports jumps."""
+    compared = compare(session, catalogue, observations, origin, actor=actor, now=now, requested=requested)
+    return compared.comparison.changes
+
+
+def compare(
+    session: Session,
+    catalogue: str,
+    observations: Iterable[Observation],
+    origin: ObservationOrigin,
+    *,
+    actor: Actor,
+    now: dt.datetime,
+    requested: Collection[int] = (),
+) -> ComparedObservations:
+    """Do the slow part of `record`, which needs no lock: match the observations to series, and compare the values."""
     access = access_of(session, actor, now)
-    return _compare(session, catalogue, list(observations), origin, access=access, requested=requested)[1].changes
+    if not requested and not access.may_read(catalogue):
+        access.require_manage(catalogue)
+    if origin.url and not origin.url.lower().startswith(("http://", "https://")):
+        raise InvalidLink(field="url")
+    last_batch = _last_batch(session, catalogue)
+    observations = list(observations)
+    matching = SeriesMatcher(session, catalogue, observations)
+    _require_permission(access, catalogue, matching, requested)
+    stored = [target.id for target in matching.series.values() if target.id]
+    comparison = ObservationComparer(SeriesVersionHistory(session, stored), origin)
+    for observation, target in zip(observations, matching.targets, strict=True):
+        comparison.add(observation, target)
+    changes = comparison.changes
+    changes.new_measures = [(description.name, description.unit) for description, _ in matching.new_measures.values()]
+    changes.series_ids = stored
+    changes.new_series = len(matching.series) - len(stored)
+    changes.measure_ids = [measure.id for measure in matching.measures.values()]
+    return ComparedObservations(matching, comparison, origin, last_batch)
 
 
 def record(
@@ -55,11 +97,13 @@ def record(
     confirmed: bool = False,
     requested: Collection[int] = (),
     progress: Callable[[int, int], object] | None = None,
+    compared: ComparedObservations | None = None,
 ) -> Changes:
     """Append a version for each observation that adds, revises or contradicts a value.
 
     `requested` lists the measures for which a task lets the actor answer without owning them. `progress` receives the
-    number of versions written and their total.
+    number of versions written and their total. `compared` is an earlier result of `compare` for these observations,
+    which is used if the catalogue has not changed since.
 
     Raises:
         NotAuthorized: The actor may not change one of the measures, or may not add one.
@@ -67,9 +111,12 @@ def record(
         UnconfirmedJump: A number differs more than tenfold from a stored one, and `confirmed` is false.
     """
     lock_catalogue(session, catalogue)
-    access = access_of(session, actor, now)
     _ensure_published(session, catalogue, origin.published_on, day_of(now))
-    matching, comparison = _compare(session, catalogue, list(observations), origin, access=access, requested=requested)
+    if compared is not None and _resume(session, catalogue, compared, origin):
+        _require_permission(access_of(session, actor, now), catalogue, compared.matching, requested)
+    else:
+        compared = compare(session, catalogue, observations, origin, actor=actor, now=now, requested=requested)
+    matching, comparison = compared.matching, compared.comparison
     changes = comparison.changes
     if not confirmed and (jumps := changes.jumps):
         first = jumps[0]
@@ -97,36 +144,28 @@ def record(
     return changes
 
 
-def _compare(
-    session: Session,
-    catalogue: str,
-    observations: list[Observation],
-    origin: ObservationOrigin,
-    *,
-    access: DataAccess,
-    requested: Collection[int],
-) -> tuple[SeriesMatcher, ObservationComparer]:
-    """Check the permissions, match the observations to series and compare them with the stored values."""
-    if not requested and not access.may_read(catalogue):
-        access.require_manage(catalogue)
-    if origin.url and not origin.url.lower().startswith(("http://", "https://")):
-        raise InvalidLink(field="url")
-    matching = SeriesMatcher(session, catalogue, observations)
-    if matching.new_measures:
+def _last_batch(session: Session, catalogue: str) -> int | None:
+    """Return the id of a catalogue's newest batch. Every new series and every change of a value adds a batch."""
+    return session.scalar(select(func.max(Batch.id)).where(Batch.catalogue == catalogue))
+
+
+def _resume(session: Session, catalogue: str, compared: ComparedObservations, origin: ObservationOrigin) -> bool:
+    """Take a comparison over into this transaction if it still holds, and return whether it does."""
+    return (
+        replace(compared.origin, reference=origin.reference) == origin
+        and compared.last_batch == _last_batch(session, catalogue)
+        and compared.matching.resume(session)
+    )
+
+
+def _require_permission(
+    access: DataAccess, catalogue: str, matching: SeriesMatcher, requested: Collection[int]
+) -> None:
+    if matching.new_measures or not (requested or access.may_read(catalogue)):
         access.require_manage(catalogue)
     for measure in matching.measures.values():
         if measure.id not in requested:
             access.require_edit(measure)
-    stored = [target.id for target in matching.series.values() if target.id]
-    comparison = ObservationComparer(SeriesVersionHistory(session, stored), origin)
-    for observation, target in zip(observations, matching.targets, strict=True):
-        comparison.add(observation, target)
-    changes = comparison.changes
-    changes.new_measures = [(description.name, description.unit) for description, _ in matching.new_measures.values()]
-    changes.series_ids = stored
-    changes.new_series = len(matching.series) - len(stored)
-    changes.measure_ids = [measure.id for measure in matching.measures.values()]
-    return matching, comparison
 
 
 def _ensure_published(session: Session, catalogue: str, published_on: dt.date | None, today: dt.date) -> None:

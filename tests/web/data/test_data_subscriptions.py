@@ -12,6 +12,7 @@ from saanphaen.engine import NotAuthorized
 from saanphaen.web.data.subscriptions.labels import failure_text
 from saanphaen.web.data.subscriptions.transport import CheckedTransport
 from saanphaen.workflows.data.imports.applying import apply_import
+from saanphaen.workflows.data.imports.jobs import prepare_small_import
 from saanphaen.workflows.data.imports.reading import DataOptions, DataReader
 from saanphaen.workflows.data.models import Batch, Measure, SeriesValue
 from saanphaen.workflows.data.subscriptions import commands, fetching
@@ -84,7 +85,7 @@ class Scenario:
                 reader = DataReader("TH-52", DataOptions.of(store.options_of(stored)))
                 parsed = read_table(uow.session, reader, store.stored_cells_of(stored), choices)
                 store.replace_reading(stored, parsed, revision=stored.revision, now=uow.now)
-            apply_import(uow, stored)
+            apply_import(uow, stored, prepare_small_import(uow, stored, uow.actor))
         self.wait()
 
 

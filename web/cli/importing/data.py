@@ -116,7 +116,8 @@ def _import_file(
     from saanphaen.web.cli.importing.data_reports import FileReport, failure_report
     from saanphaen.workflows.core.errors import DomainError
     from saanphaen.workflows.data.errors import UnconfirmedJump
-    from saanphaen.workflows.data.imports.applying import apply_import, compare
+    from saanphaen.workflows.data.imports.applying import apply_import, compare, prepare_import
+    from saanphaen.workflows.data.imports.table import DataTable
     from saanphaen.workflows.imports.errors import QuestionsOpen, require_answered
     from saanphaen.workflows.imports.models import ImportKind
     from saanphaen.workflows.imports.readers.formats.format_detection import load_file, open_file
@@ -135,9 +136,12 @@ def _import_file(
         try:
             require_answered(parsed.interpretation)
             if not dry_run:
+                with engine.reading() as read:
+                    table = DataTable.load(parsed.content)
+                    prepared = prepare_import(read.session, reader.catalogue, file.name, table, now=read.now)
                 with progress(_("Saving …")) as report_progress, engine.unit_of_work() as uow:
                     stored = begin_import(uow, ImportKind.DATA, reader.catalogue, file, parsed)
-                    applied = apply_import(uow, stored, confirmed=confirmed, progress=report_progress)
+                    applied = apply_import(uow, stored, prepared, confirmed=confirmed, progress=report_progress)
                     if applied.has_changes:
                         uow.session.add(stored)
                         uow.session.flush()

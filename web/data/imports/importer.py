@@ -30,7 +30,7 @@ from saanphaen.web.data.uses import CITING_USES
 from saanphaen.web.imports import flow, pages
 from saanphaen.web.imports.importer import ImportPage, Outlook, TableImporter, current_user_office, open_upload
 from saanphaen.workflows.data.imports.applying import may_import
-from saanphaen.workflows.data.imports.jobs import ImportRunner, job_key, start_import
+from saanphaen.workflows.data.imports.jobs import ImportRunner, job_key, prepare_small_import, start_import
 from saanphaen.workflows.data.imports.reading import DataReader
 from saanphaen.workflows.data.imports.table import DataOptions, DataTable
 from saanphaen.workflows.data.models import Measure, Series, SeriesValue, is_current
@@ -136,6 +136,10 @@ class DataImporter(TableImporter):
         return ImportPage("data/imports/preview.html", context)
 
     @override
+    def prepare(self, read: Reading, stored: StoredImport, /) -> None:
+        self._prepared = prepare_small_import(read, stored, present_user().actor)
+
+    @override
     def lock(self, uow: UnitOfWork, /) -> None:
         lock_catalogue(uow.session, self.scope)
 
@@ -145,6 +149,7 @@ class DataImporter(TableImporter):
         start_import(
             uow,
             stored,
+            self._prepared,
             preview_fingerprint=self.sent_fingerprint(action.fingerprint),
             confirmed=action.accepts_jumps,
             office=current_user_office(),

@@ -59,11 +59,20 @@ class ImportComparison:
             if change.outcome in _CONFLICTING_OUTCOMES or change.jump_from is not None
         ]
 
-    @property
+    @cached_property
     def fingerprint(self) -> str:
         """A hash of `to_review`, or an empty string if the file only adds values."""
         parts = [(*change.observation[:6], *change[1:]) for change in self.to_review]
         return hashlib.sha256(repr(parts).encode()).hexdigest() if parts else ""
+
+
+@dataclass(frozen=True, slots=True)
+class PreparedImport:
+    """All that `apply_import` can work out before the write lock is taken."""
+
+    effect: ImportComparison
+    compared: recording.ComparedObservations
+    rejected: str  # the content that remains after the import
 
 
 def may_import(access: DataAccess, catalogue: str) -> bool:
@@ -83,9 +92,22 @@ def compare(
 
 
 @collector_paused()
+def prepare_import(
+    session: Session, catalogue: str, file_name: str, table: DataTable, *, now: dt.datetime, actor: Actor = SYSTEM
+) -> PreparedImport:
+    """Compare a table with the catalogue for `apply_import`. Raises the same errors as `compare`."""
+    origin = _build_origin(table.options, file_name, now)
+    compared = recording.compare(session, catalogue, table.observations(), origin, actor=actor, now=now)
+    effect = ImportComparison(table, compared.comparison.changes)
+    _ = effect.fingerprint, effect.counts  # They are cached.
+    return PreparedImport(effect, compared, replace(table, series=(), examples=()).dump())
+
+
+@collector_paused()
 def apply_import(
     uow: UnitOfWork,
     stored: StoredImport,
+    prepared: PreparedImport,
     *,
     preview_fingerprint: str | None = None,
     confirmed: bool = False,
@@ -97,19 +119,20 @@ def apply_import(
     differ more than tenfold from the stored ones.
     """
     require_ready(stored)
-    table = DataTable.load(stored.content)
+    table = prepared.effect.table
     origin = replace(_build_origin(table.options, stored.name, uow.now), reference=str(stored.id or ""))
     changes = recording.record(
         uow.session,
         stored.scope,
-        list(table.observations()),
+        table.observations(),
         origin,
         actor=uow.actor,
         now=uow.now,
         confirmed=confirmed,
         progress=progress,
+        compared=prepared.compared,
     )
-    comparison = ImportComparison(table, changes)
+    comparison = prepared.effect if changes is prepared.effect.changes else ImportComparison(table, changes)
     if preview_fingerprint is not None and preview_fingerprint != comparison.fingerprint:
         raise PreviewOutdated(target=True)  # This rolls the values back, which saves comparing them twice.
     written = Counter(change.observation.name for change in changes.items if change.outcome in WRITTEN_OUTCOMES)
@@ -117,7 +140,7 @@ def apply_import(
     mark_applied(
         stored,
         outcome={"counts": comparison.counts, "measures": changes.measure_ids},
-        rejected=replace(table, series=(), examples=()).dump(),
+        rejected=prepared.rejected,
         now=uow.now,
         item_keys=(change.observation.name for change in changes.items if change.outcome is RecordingOutcome.UNCHANGED),
     )

@@ -9,11 +9,12 @@ from typing_extensions import override
 
 from saanphaen.engine import Actor, UnitOfWork
 from saanphaen.workflows.core.jobs.queue import Progress, QueueRunner
-from saanphaen.workflows.data.imports.applying import apply_import
+from saanphaen.workflows.data.imports.applying import PreparedImport, apply_import, prepare_import
 from saanphaen.workflows.data.imports.garbage_collection import collector_paused
 from saanphaen.workflows.data.imports.progress import shared_progress
 from saanphaen.workflows.data.imports.table import DataTable
 from saanphaen.workflows.data.versions import lock_catalogue
+from saanphaen.workflows.imports.errors import PreviewOutdated
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.reading import prepare_remembering
 from saanphaen.workflows.imports.store import find_import, require_preview
@@ -50,15 +51,33 @@ class ImportRunner(QueueRunner[ApplyImport]):
     @override
     @collector_paused()
     def run(self, job: ApplyImport, progress: Progress, /) -> None:
-        with self._engine.unit_of_work(Actor.recorded(job.person_id, job.capacity)) as uow:
-            lock_catalogue(uow.session, job.catalogue)
-            stored = find_import(uow.session, ImportKind.DATA, job.catalogue, job.import_id, lock=True)
-            if stored is None or not stored.is_preview:
+        actor = Actor.recorded(job.person_id, job.capacity)
+        with self._engine.reading() as read:
+            if (previewed := _find_preview(read, job)) is None:
                 return
-            require_preview(stored, job.revision)
-            prepare_remembering(stored, confirms_layout=job.confirms_layout)(uow, job.office)
+            remember = prepare_remembering(previewed, confirms_layout=job.confirms_layout)
+            table = DataTable.load(previewed.content)
+            prepared = prepare_import(read.session, job.catalogue, previewed.name, table, now=read.now, actor=actor)
+        with self._engine.unit_of_work(actor) as uow:
+            lock_catalogue(uow.session, job.catalogue)
+            if (stored := _find_preview(uow, job, lock=True)) is None:
+                return
+            if stored.content != previewed.content:  # An anonymisation changes it without a new revision.
+                raise PreviewOutdated(target=True)
+            remember(uow, job.office)
             with shared_progress(uow.session, job_key(stored), progress) as report:
-                apply_import(uow, stored, preview_fingerprint=job.seen, confirmed=job.confirmed, progress=report)
+                apply_import(
+                    uow, stored, prepared, preview_fingerprint=job.seen, confirmed=job.confirmed, progress=report
+                )
+
+
+def _find_preview(uow: UnitOfWork, job: ApplyImport, *, lock: bool = False) -> StoredImport | None:
+    """Return the job's preview, or None if it has been applied or deleted. Raises `PreviewOutdated`."""
+    stored = find_import(uow.session, ImportKind.DATA, job.catalogue, job.import_id, lock=lock)
+    if stored is None or not stored.is_preview:
+        return None
+    require_preview(stored, job.revision)
+    return stored
 
 
 def job_key(stored: StoredImport) -> str:
@@ -72,9 +91,19 @@ def is_large(stored: StoredImport) -> bool:
     return DataTable.load(stored.content).size > MAX_VALUES_IN_REQUEST
 
 
+@collector_paused()
+def prepare_small_import(read: UnitOfWork, stored: StoredImport, actor: Actor) -> PreparedImport | None:
+    """Prepare a preview for `start_import`, or return None if it `is_large`."""
+    table = DataTable.load(stored.content)
+    if table.size > MAX_VALUES_IN_REQUEST:
+        return None
+    return prepare_import(read.session, stored.scope, stored.name, table, now=read.now, actor=actor)
+
+
 def start_import(
     uow: UnitOfWork,
     stored: StoredImport,
+    prepared: PreparedImport | None,
     *,
     preview_fingerprint: str,
     confirmed: bool,
@@ -85,7 +114,7 @@ def start_import(
 
     A queued import saves the choices with which the file was read for `office`, and its confirmation of the layout.
     """
-    if is_large(stored):
+    if prepared is None:
         actor = uow.actor
         job = ApplyImport(
             catalogue=stored.scope,
@@ -100,4 +129,4 @@ def start_import(
         )
         ImportRunner.enqueue(uow, job, key=job_key(stored))
     else:
-        apply_import(uow, stored, preview_fingerprint=preview_fingerprint, confirmed=confirmed)
+        apply_import(uow, stored, prepared, preview_fingerprint=preview_fingerprint, confirmed=confirmed)

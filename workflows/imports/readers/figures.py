@@ -327,6 +327,7 @@ class RowReader:
         self._interpreter = interpreter
         self._merged_values = dict(filled_down(sheet))
         self._dittos = Dittos() if has_dittos(sheet) else None
+        self._plain_texts: set[str] = set()  # A long table repeats its labels, and each is examined only once.
         self._table: SheetTable | None = None
         self._repeating_columns: dict[int, bool] = {}
         self._repeats_above: dict[int, bool] = {}
@@ -471,13 +472,18 @@ class RowReader:
         )
         if self._dittos and is_ditto(text):  # The mark has no value above it to repeat.
             return None
+        if text in self._plain_texts:
+            return text
         if text in FORMULA_ERRORS:
             self._findings.append(ReaderFinding(code=Code.UNREADABLE, at=cells.at, field=field, text=text))
             return None
         while (number := find_personal_number(text)) is not None:
             self._findings.append(ReaderFinding(code=Code.PERSONAL_DATA, at=cells.at, field=field, kind=number[0]))
             text = _remove_personal_number(text, number[1])
-        return None if is_blank_cell(text) else text
+        if is_blank_cell(text):
+            return None
+        self._plain_texts.add(text)
+        return text
 
 
 def _tidy_lines(text: str) -> str:

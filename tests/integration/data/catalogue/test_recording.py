@@ -9,12 +9,12 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from saanphaen.engine import SYSTEM
+from saanphaen.engine import SYSTEM, Actor, NotAuthorized
 from saanphaen.workflows.data import errors
 from saanphaen.workflows.data.measures import recent_changes
 from saanphaen.workflows.data.models import Batch, Series
 from saanphaen.workflows.data.observations import ObservationOrigin
-from saanphaen.workflows.data.recording import preview
+from saanphaen.workflows.data.recording import compare, preview, record
 from saanphaen.workflows.data.series_breaks import comparable
 from saanphaen.workflows.data.states import Channel
 from tests.support.data.catalogue import NAME, NOW, UNIT, Catalogue, current_numbers, observations, record_values
@@ -37,6 +37,42 @@ def test_a_preview_writes_nothing_and_predicts_the_result(data):
     assert (data.measure, seen.new_measures, seen.new_series) == (None, [(NAME, UNIT)], 2)
     assert data.record(rows, "").items == seen.items
     assert [data.session.get(Batch, one.batch_id).source for one in data.versions] == ["", "กรมการปกครอง"]
+
+
+@pytest.mark.parametrize(
+    ("meanwhile", "outcomes"), [({}, ["revised", "new"]), ({"2022": 11}, ["revised", "unchanged"])]
+)
+def test_an_earlier_comparison_is_used_only_while_the_catalogue_is_unchanged(data, meanwhile, outcomes):
+    data.record({"2021": 9})
+    arguments = (data.session, "TH-52", observations({"2021": 10, "2022": 11}), ObservationOrigin(Channel.IMPORT))
+    compared = compare(*arguments, actor=SYSTEM, now=NOW)
+    data.record(meanwhile, "")
+
+    changes = record(*arguments, actor=SYSTEM, now=NOW, compared=compared)
+
+    assert [item.outcome for item in changes.items] == outcomes
+    assert (changes is compared.comparison.changes) == (not meanwhile)
+    assert data.numbers == {"2021": 10, "2022": 11}
+
+
+def test_an_earlier_comparison_gives_no_permission(data):
+    arguments = (data.session, "TH-52", observations({"2021": 10}), ObservationOrigin(Channel.IMPORT))
+    compared = compare(*arguments, actor=SYSTEM, now=NOW)
+
+    with pytest.raises(NotAuthorized):
+        record(*arguments, actor=Actor("stranger"), now=NOW, compared=compared)
+
+
+def test_an_earlier_comparison_survives_a_rolled_back_attempt(data):
+    arguments = (data.session, "TH-52", observations({"2021": 10}), ObservationOrigin(Channel.IMPORT))
+    compared = compare(*arguments, actor=SYSTEM, now=NOW)
+    attempt = data.session.begin_nested()
+    record(*arguments, actor=SYSTEM, now=NOW, compared=compared)
+    attempt.rollback()
+
+    record(*arguments, actor=SYSTEM, now=NOW, compared=compared)
+
+    assert data.numbers == {"2021": 10}
 
 
 def test_every_digit_is_kept(data):
