@@ -5,9 +5,9 @@ from __future__ import annotations
 import json
 from collections import defaultdict
 from collections.abc import Callable, Sequence
-from typing import Any
+from typing import Final
 
-from sqlalchemy import JSON, Table, UniqueConstraint, select, update
+from sqlalchemy import JSON, Table, UniqueConstraint, bindparam, select, tuple_, update
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.administration.privacy.mentions import Cell, FoundText, Mentions, as_text, passage_scope, texts_in
@@ -17,6 +17,7 @@ from saanphaen.workflows.core.search.indexing import remove_name_from_index
 from saanphaen.workflows.plans.content.storage.change_log import Spared, note_erasure
 
 Progress = Callable[[int, int], None]
+_BATCH_SIZE: Final = 500
 
 
 class Replacement:
@@ -45,11 +46,15 @@ class Replacement:
         texts = self._erased_texts(in_engine) | {name for name in self._mentions.finder.names if " " in name}
         uow.erasure.rewrite(sorted(texts), self._in_string, reason=reason, progress=progress)
         in_logs: dict[int, list[Cell]] = defaultdict(list)
+        in_columns: dict[tuple[str, str], list[Cell]] = defaultdict(list)
         for cell in self._cells:
             if cell.plan_id is not None:
                 in_logs[cell.plan_id].append(cell)
             elif not cell.description.table.startswith("bpm_") and cell.names_the_person(self._answers):
-                self._update(uow, cell)
+                in_columns[cell.description.table, cell.column].append(cell)
+        for (name, column), cells in in_columns.items():
+            for start in range(0, len(cells), _BATCH_SIZE):
+                self._update(uow, table(name), column, cells[start : start + _BATCH_SIZE])
         for plan_id, cells in in_logs.items():
             passages = (passage for cell in cells for passage in cell.passages())
             spared = {_spared(passage) for passage in passages if not passage.is_the_person(self._answers)}
@@ -71,22 +76,26 @@ class Replacement:
                 value = value[:start] + json.dumps(string, ensure_ascii=False) + value[end:]
         return value
 
-    def _update(self, uow: UnitOfWork, cell: Cell) -> None:
-        sql_table = table(cell.description.table)
-        is_row = [sql_table.c[name] == value for name, value in cell.row_key.items()]
-        # A colleague may have saved the row since the search, and that change must stay.
-        stored = uow.session.scalar(select(sql_table.c[cell.column]).where(*is_row).with_for_update(key_share=True))
-        if stored is None:
-            return
-        stored = as_text(stored)
-        record = passage_scope(sql_table.name, cell.row_key)
-        texts = cell.texts if stored == cell.value else texts_in(stored, self._mentions.finder, record)
-        edited = self._in_value(stored, texts)
-        is_parsed = isinstance(sql_table.c[cell.column].type, JSON)
-        values: dict[str, Any] = {cell.column: json.loads(edited) if is_parsed else edited}
+    def _update(self, uow: UnitOfWork, sql_table: Table, column: str, cells: Sequence[Cell]) -> None:
+        """Edit some cells of one column."""
+        keys = list(sql_table.primary_key.columns)
+        by_key = {tuple(cell.row_key[key.name] for key in keys): cell for cell in cells}
+        # A colleague may have saved a row since the search, and that change must stay.
+        query = select(*keys, sql_table.c[column]).where(tuple_(*keys).in_(by_key), sql_table.c[column].is_not(None))
+        is_parsed = isinstance(sql_table.c[column].type, JSON)
+        edits = []
+        for *row_key, value in uow.session.execute(query.order_by(*keys).with_for_update(key_share=True)):
+            cell, stored = by_key[tuple(row_key)], as_text(value)
+            record = passage_scope(sql_table.name, cell.row_key)
+            texts = cell.texts if stored == cell.value else texts_in(stored, self._mentions.finder, record)
+            edited = self._in_value(stored, texts)
+            parameters = {f"old_{key.name}": part for key, part in zip(keys, row_key, strict=True)}
+            edits.append(parameters | {column: json.loads(edited) if is_parsed else edited})
+        statement = update(sql_table).where(*(key == bindparam(f"old_{key.name}") for key in keys))
         if sql_table.name == "content_object":  # A new revision invalidates the copies that processes have cached.
-            values["revision"] = sql_table.c.revision + 1
-        uow.session.execute(update(sql_table).where(*is_row).values(values))
+            statement = statement.values(revision=sql_table.c.revision + 1)
+        if edits:
+            uow.session.execute(statement, edits)
 
     def _erased_texts(self, cells: Sequence[Cell]) -> set[str]:
         return {passage.text for cell in cells for passage in cell.passages() if passage.is_the_person(self._answers)}
