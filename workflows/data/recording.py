@@ -11,7 +11,7 @@ import datetime as dt
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass, replace
 
-from sqlalchemy import func, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor
@@ -26,7 +26,14 @@ from saanphaen.workflows.data.measures import set_archived
 from saanphaen.workflows.data.models import Batch, Measure
 from saanphaen.workflows.data.observations import Changes, Observation, ObservationOrigin
 from saanphaen.workflows.data.permissions import DataAccess, access_of
-from saanphaen.workflows.data.versions import SeriesVersionHistory, Version, add_batch, append_versions, lock_catalogue
+from saanphaen.workflows.data.versions import (
+    SeriesVersionHistory,
+    Version,
+    add_batch,
+    append_versions,
+    last_batch_id,
+    lock_catalogue,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,7 +77,7 @@ def compare(
         access.require_manage(catalogue)
     if origin.url and not origin.url.lower().startswith(("http://", "https://")):
         raise InvalidLink(field="url")
-    last_batch = _last_batch(session, catalogue)
+    last_batch = last_batch_id(session, catalogue)
     observations = list(observations)
     matching = SeriesMatcher(session, catalogue, observations)
     _require_permission(access, catalogue, matching, requested)
@@ -144,16 +151,11 @@ def record(
     return changes
 
 
-def _last_batch(session: Session, catalogue: str) -> int | None:
-    """Return the id of a catalogue's newest batch. Every new series and every change of a value adds a batch."""
-    return session.scalar(select(func.max(Batch.id)).where(Batch.catalogue == catalogue))
-
-
 def _resume(session: Session, catalogue: str, compared: ComparedObservations, origin: ObservationOrigin) -> bool:
     """Take a comparison over into this transaction if it still holds, and return whether it does."""
     return (
         replace(compared.origin, reference=origin.reference) == origin
-        and compared.last_batch == _last_batch(session, catalogue)
+        and compared.last_batch == last_batch_id(session, catalogue)
         and compared.matching.resume(session)
     )
 

@@ -149,6 +149,11 @@ def lock_catalogue(session: Session, catalogue: str) -> None:
         _expire(session, Measure, Series)
 
 
+def last_batch_id(session: Session, catalogue: str) -> int | None:
+    """Return the id of a catalogue's newest batch. Every new series and every change of a value adds a batch."""
+    return session.scalar(select(func.max(Batch.id)).where(Batch.catalogue == catalogue))
+
+
 def add_batch(
     session: Session,
     catalogue: str,

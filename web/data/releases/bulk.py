@@ -84,7 +84,7 @@ def release() -> ResponseReturnValue:
             terms = replace(terms, default_source=form.source_of(measure) or terms.default_source)
             if not was_released(read.session, measure):
                 terms = replace(terms, licence=str(form.values["licence"]))
-            submission.add(read.session, measure, terms, f"_{measure.id}")
+            submission.add(read, measure, terms, f"_{measure.id}")
         if form.errors or form.back:
             return _render_form(listed, form), form.status
         if not form.preview_hashes:

@@ -11,8 +11,8 @@ from typing import Any
 
 from flask import render_template
 from flask_babel import gettext as _
-from sqlalchemy.orm import Session
 
+from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.error_pages.user_messages import user_message
 from saanphaen.web.core.forms.confirm_effects import sent_again
 from saanphaen.web.core.forms.confirmations import confirm_count
@@ -24,12 +24,13 @@ from saanphaen.workflows.data.measures import name_key
 from saanphaen.workflows.data.models import Measure
 from saanphaen.workflows.data.releases.description import ReleaseTerms
 from saanphaen.workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge, RowsAreIndividuals
+from saanphaen.workflows.data.releases.kept_preview import KeptPreview
 from saanphaen.workflows.data.releases.preview import ReleasePreview
 from saanphaen.workflows.data.releases.proposals import ProposedRelease, propose_release, release_all
 
 
 class MeasureSubmission:
-    """The measures of one form. Only one page of each measure's values is kept in memory."""
+    """The measures of one form. Of all but the first, only one page of values is kept in memory."""
 
     def __init__(self, form: TermsForm) -> None:
         self._form = form
@@ -37,17 +38,23 @@ class MeasureSubmission:
         self._proposals: dict[tuple[str, str], ProposedRelease] = {}
         self._previews: list[tuple[ReleasePreview, Page]] = []
         self._hidden_fields = {"seen": ""}
+        self._kept: KeptPreview | None = None
 
-    def add(self, session: Session, measure: Measure, defaults: ReleaseTerms, suffix: str = "") -> None:
+    def add(self, read: Reading, measure: Measure, defaults: ReleaseTerms, suffix: str = "") -> None:
         """Preview the measure whose fields end in `suffix`, or mark the reason for a refusal in the form."""
         typed: dict[str, Any] = dict(self._form.values)
         terms = ReleaseTerms(**{key: typed.get(key + suffix, value) for key, value in asdict(defaults).items()})
         field = f"name{suffix}"
         try:
-            proposal, preview = propose_release(session, measure, typed[field], typed.get(f"unit{suffix}", ""), terms)
+            proposal, preview = propose_release(
+                read.session, measure, typed[field], typed.get(f"unit{suffix}", ""), terms
+            )
         except (InvalidField, MeasureExists, NothingToRelease, ReleaseTooLarge, RowsAreIndividuals) as error:
             self._form.add_error(field, f"{measure.name}: {user_message(error)}")
             return
+        keeps_name = (proposal.name, proposal.unit) == (measure.name, measure.unit)
+        if self._form.preview_hashes and keeps_name and not self._proposals:
+            self._kept = KeptPreview(read.session, measure, proposal.terms, preview, read.now)
         identity = (measure.catalogue, name_key(proposal.name, proposal.unit))
         if self._proposals.setdefault(identity, proposal) != proposal:
             self._form.add_error(field, user_message(MeasureExists))
@@ -78,7 +85,7 @@ class MeasureSubmission:
         """Release the confirmed measures. If that is refused, return False, and the form shows the reason."""
         proposals = list(self._proposals.values())
         preview_hashes = self._form.preview_hashes.split()
-        if not (saved := self._form.submit(lambda uow: release_all(uow, proposals, preview_hashes))):
+        if not (saved := self._form.submit(lambda uow: release_all(uow, proposals, preview_hashes, self._kept))):
             return False
         confirm_count(saved.result, len(proposals), _("The data is released."))
         return True

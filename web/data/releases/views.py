@@ -54,7 +54,7 @@ def release(measure_id: int) -> ResponseReturnValue:
         form = ReleaseForm(read, measure)
         submission = MeasureSubmission(form)
         if form.validate():
-            submission.add(read.session, measure, default_terms(read.session, measure))
+            submission.add(read, measure, default_terms(read.session, measure))
         if form.errors or form.back:
             return _render_form(read, measure, form), form.status
         if not form.preview_hashes:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import Final
 
 from sqlalchemy import insert, select
+from sqlalchemy.orm import make_transient
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
@@ -18,6 +19,7 @@ from saanphaen.workflows.data.models import Measure
 from saanphaen.workflows.data.permissions import access_of, readable_measure
 from saanphaen.workflows.data.releases.description import ReleaseTerms
 from saanphaen.workflows.data.releases.errors import ReleaseOutdated
+from saanphaen.workflows.data.releases.kept_preview import KeptPreview
 from saanphaen.workflows.data.releases.listeners import notify
 from saanphaen.workflows.data.releases.models import Release, ReleasedSeries, ReleasedValue
 from saanphaen.workflows.data.releases.preview import preview_release
@@ -28,14 +30,27 @@ from saanphaen.workflows.organization.positions.acting_orders import lock_rows
 RELEASE_ENTRY: Final = "open_data"
 
 
-def release(uow: UnitOfWork, measure_id: int, terms: ReleaseTerms, *, preview_hash: str | None = None) -> Release:
+def release(
+    uow: UnitOfWork,
+    measure_id: int,
+    terms: ReleaseTerms,
+    *,
+    preview_hash: str | None = None,
+    kept: KeptPreview | None = None,
+) -> Release:
     """Publish a copy of the current values. Later changes stay private until the next release.
 
-    `preview_hash` identifies the preview that the owner confirmed. Repeating a release changes nothing.
+    `preview_hash` identifies the preview that the owner confirmed. Repeating a release changes nothing. A `kept`
+    preview is used if it still holds.
     """
     session = uow.session
     measure = _lock_measure(uow, measure_id)
-    preview = preview_release(session, measure, terms)
+    session.flush()
+    preview = (
+        kept.preview
+        if kept and kept.holds(session, measure, terms, uow.now)
+        else preview_release(session, measure, terms)
+    )
     if preview_hash is not None and preview_hash != preview.sha256:
         raise ReleaseOutdated
     current = find_release(session, measure_id)
@@ -46,6 +61,7 @@ def release(uow: UnitOfWork, measure_id: int, terms: ReleaseTerms, *, preview_ha
         uow, measure, withdrawn=False, title=description.title, body=dump(description), sha256=preview.sha256, reason=""
     )
     for series in dict.fromkeys(value.series for value in preview.values):
+        make_transient(series)  # An attempt that was rolled back may have stored this object of a kept preview.
         series.release_id = row.id
         session.add(series)
     sources = {source: index for index, source in enumerate(description.sources)}

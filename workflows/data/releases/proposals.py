@@ -24,6 +24,7 @@ from saanphaen.workflows.data.models import Measure
 from saanphaen.workflows.data.releases.commands import release
 from saanphaen.workflows.data.releases.description import ReleaseTerms
 from saanphaen.workflows.data.releases.errors import ReleaseOutdated
+from saanphaen.workflows.data.releases.kept_preview import KeptPreview
 from saanphaen.workflows.data.releases.preview import ReleasePreview, counts_people, keyword_of, preview_release
 from saanphaen.workflows.data.releases.queries import find_release
 
@@ -60,10 +61,16 @@ def propose_release(
     return ProposedRelease(measure.id, renamed.name, renamed.unit, terms), preview
 
 
-def release_all(uow: UnitOfWork, proposals: Sequence[ProposedRelease], preview_hashes: Sequence[str]) -> int:
+def release_all(
+    uow: UnitOfWork,
+    proposals: Sequence[ProposedRelease],
+    preview_hashes: Sequence[str],
+    kept: KeptPreview | None = None,
+) -> int:
     """Rename and release all the measures or none. `preview_hashes` identify the confirmed previews.
 
-    Return how many were released. A measure whose release has the same content is skipped.
+    Return how many were released. A measure whose release has the same content is skipped. `kept` is the preview of the
+    first measure.
     """
     if len(preview_hashes) != len(proposals):
         raise ReleaseOutdated
@@ -74,5 +81,5 @@ def release_all(uow: UnitOfWork, proposals: Sequence[ProposedRelease], preview_h
         edit_measure(uow.session, measure.id, description, actor=uow.actor, now=uow.now)
         uow.session.flush()
         earlier = find_release(uow.session, measure.id)
-        released_count += release(uow, measure.id, proposal.terms, preview_hash=sha256) is not earlier
+        released_count += release(uow, measure.id, proposal.terms, preview_hash=sha256, kept=kept) is not earlier
     return released_count
