@@ -21,8 +21,8 @@ from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
 from saanphaen.workflows.organization.staff_import import matcher
 from saanphaen.workflows.organization.staffing import preview
-from saanphaen.workflows.organization.staffing.register_version import RegisterVersion
 from saanphaen.workflows.organization.structure.offices import add_office
+from saanphaen.workflows.organization.structure.register_version import RegisterVersion
 from tests.support.imports.list_files import HEADS, workbook
 from tests.support.imports.undo import FIRST, SECOND
 from tests.support.organization.staff_list_pages import officers

@@ -12,7 +12,7 @@ from saanphaen.workflows.data.releases.description import ReleaseTerms
 from saanphaen.workflows.data.releases.models import Release
 from saanphaen.workflows.data.releases.preview import ReleasePreview
 from saanphaen.workflows.data.versions import last_batch_id
-from saanphaen.workflows.organization.staffing.register_version import RegisterVersion
+from saanphaen.workflows.organization.structure.register_version import RegisterVersion
 
 
 class KeptPreview:

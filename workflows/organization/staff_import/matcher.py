@@ -22,7 +22,7 @@ from saanphaen.workflows.organization.staff_import.preview import (
 from saanphaen.workflows.organization.staff_import.reader import StaffList
 from saanphaen.workflows.organization.staff_import.register_loading import load_register_snapshot, work_in
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm
-from saanphaen.workflows.organization.staffing.register_version import RegisterVersion
+from saanphaen.workflows.organization.structure.register_version import RegisterVersion
 
 
 @dataclass(frozen=True, slots=True)

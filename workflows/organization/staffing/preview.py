@@ -33,7 +33,7 @@ from saanphaen.workflows.organization.search_index import postponed_indexing
 from saanphaen.workflows.organization.staffing.accounts import connected_accounts, without_terms
 from saanphaen.workflows.organization.staffing.judgement import RegisterRow, StaffChange, Term, judge
 from saanphaen.workflows.organization.staffing.notices import STAFF_NOTIFIER
-from saanphaen.workflows.organization.staffing.register_version import RegisterVersion
+from saanphaen.workflows.organization.structure.register_version import RegisterVersion
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork

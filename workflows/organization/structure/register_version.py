@@ -6,7 +6,7 @@ import datetime as dt
 from dataclasses import dataclass
 from typing import Final
 
-from sqlalchemy import func, or_, select
+from sqlalchemy import Executable, func, or_, select
 from sqlalchemy.orm import Session
 from sqlalchemy.sql.expression import type_coerce
 from sqlalchemy.types import NULLTYPE
@@ -40,7 +40,7 @@ class RegisterVersion:
         """Return the version that a transaction sees. Only the process that made it can compare it."""
         session.flush()
         # The values are only hashed, so they are not converted.
-        queries = [
+        queries: list[Executable] = [
             select(*(type_coerce(column, NULLTYPE) for column in table.__table__.c)) for table in _CHANGING_TABLES
         ]
         queries += [select(func.count(), func.max(log.id)) for log in _LOGS]
