@@ -7,8 +7,8 @@ import pytest
 from sqlalchemy import select
 
 from saanphaen.engine import NotAuthorized
-from saanphaen.web.plans.projects.importing.store import PreparedText, apply_text
 from saanphaen.web.participation.opinions.import_store import OpinionReader, apply_opinions, prepare_opinions
+from saanphaen.web.plans.projects.importing.store import PreparedText, apply_text
 from saanphaen.workflows.imports.models import ImportKind
 from saanphaen.workflows.imports.pairing import DIFFERENT
 from saanphaen.workflows.imports.readers.formats.docx.passages import Passage, PassageKind, Text, TextFragment
