@@ -192,7 +192,7 @@ def _is_requesters(
     return _follows_return(session, task.instance_id, at) if earlier is None else bool(earlier)
 
 
-def _holders_so_far(session: Session, request: Request) -> Iterable[str]:
+def _holders_so_far(session: Session, request: Request) -> Collection[str]:
     query = select(RequestReader.person_id).filter_by(request_id=int(request.id), position="")
     return session.connection().scalars(query).all()
 

@@ -31,7 +31,8 @@ def order_forms(uow: UnitOfWork, file: PlanFile) -> None:
     """Order the forms as the content is now. The caller has checked that the actor may read it."""
     session = uow.session
     # The lock serialises concurrent requests.
-    if (locked := session.get(PlanFile, file.id, with_for_update=True)) is None or session.get(Printing, file.id):
+    locked = session.get(PlanFile, file.id, with_for_update=True)
+    if locked is None or session.get(Printing, file.id) is not None:
         return
     job = session.get(RequestedForms, file.id, with_for_update=True)
     if job is not None and job.state == PrintState.WAITING:

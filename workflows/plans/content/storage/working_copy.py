@@ -459,7 +459,7 @@ class WorkingCopy:
         detached = ContentObject(document_id=self.document.id, **stored._asdict())
         make_transient_to_detached(detached)
         session = self._uow.session
-        if inspect(detached).key in session.identity_map:
+        if session.identity_key(instance=detached) in session.identity_map:
             detached = session.merge(detached, load=False)
         session.add(detached)
         self._rows[row.uid] = detached
