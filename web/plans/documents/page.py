@@ -159,7 +159,7 @@ class RequestedFormsView:
 def load_requested_forms(session: Session, document: Document, file: PlanFile) -> RequestedFormsView:
     """Return the forms that were printed on request from a content file."""
     job = session.get(RequestedForms, file.id)
-    is_old = job is not None and is_outdated(session, job, file)
+    is_old = job is not None and bool(job.formats) and is_outdated(session, job, file)
     printed = job.formats.split() if job and not is_old else []
     names = {
         form: file_name(document.level, form, annual=document.is_action_plan) for form in FORMATS if form in printed

@@ -61,7 +61,7 @@ from saanphaen.workflows.plans.documents.queries import read_stored_form
 from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer, retry_forms
 from saanphaen.workflows.plans.documents.render_job import FormRenderer
 from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
-from saanphaen.workflows.plans.documents.requested_forms import order_forms, read_requested_form
+from saanphaen.workflows.plans.documents.requested_forms import RequestedFormRenderer, order_forms, read_requested_form
 from saanphaen.workflows.plans.editions.lifecycle import latest_edition_status
 from saanphaen.workflows.plans.models import Document, Edition, PlanFile
 
@@ -241,11 +241,14 @@ def mend(cycle: str, unit: str, file_id: int) -> Response:
 @signed_in
 @describe_route(_l("Print the forms"), expect.EDITION_READERS)
 def ask_forms(cycle: str, unit: str, file_id: int) -> Response:
-    """Queue the forms of a working copy for printing."""
+    """Queue the forms of a working copy for printing, or print them in this request if no worker picks them up."""
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
         return_url = load_generated_documents(read.session, cycle, unit, file_id).url(_anchor="forms")
-    transact(lambda uow: order_forms(uow, file))
+    if PrintAction().act == "now":
+        RequestedFormRenderer(composition().engine, site=composition().settings.printed_site_url).print_due(file_id)
+    else:
+        transact(lambda uow: order_forms(uow, file))
     return redirect(return_url, code=303)
 
 

@@ -141,7 +141,7 @@ class RequestedForms(RenderingJob):
         ForeignKey("plan_file.id", ondelete="CASCADE"), primary_key=True, autoincrement=False
     )
     of_draft: Mapped[bool]
-    content_sha256: Mapped[Txt]
+    content_sha256: Mapped[Txt]  # also covers the version of the forms and their digits
     formats: Mapped[Txt]  # those that were printed, separated by spaces
     # Each `Format` has the column of its name.
     pdf: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)

@@ -5,6 +5,7 @@ The same job serves an edition that was sealed without printing its forms. Its f
 
 from __future__ import annotations
 
+import hashlib
 from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
@@ -12,12 +13,14 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from saanphaen.workflows.core.jobs.leases import Lease
+from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
 from saanphaen.workflows.plans.documents.errors import NotPrinted
+from saanphaen.workflows.plans.documents.form_versions import styles_for, with_chosen_digits
 from saanphaen.workflows.plans.documents.forms import Format
 from saanphaen.workflows.plans.documents.models import Printing, PrintState, RequestedForms
 from saanphaen.workflows.plans.documents.print_data import FailureCallback, load_manuscript
 from saanphaen.workflows.plans.documents.render_job import DocumentRenderer
-from saanphaen.workflows.plans.models import Edition, PlanFile
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
 from saanphaen.workflows.plans.states import EditionState
 
 if TYPE_CHECKING:
@@ -50,26 +53,35 @@ def order_forms(uow: UnitOfWork, file: PlanFile) -> None:
         version="",
         troubles="[]",
         formats="",
-        **_source(session, locked),
+        of_draft=False,  # The runner stores what it has read.
+        content_sha256="",
         **_NO_FILES,
     )
     session.merge(waiting)
 
 
 def is_outdated(session: Session, job: RequestedForms, file: PlanFile) -> bool:
-    """Return whether the content has been changed or sealed since a job read it."""
+    """Return whether the content or its layout has changed, or the edition was sealed, since a job read them."""
     return any(getattr(job, name) != value for name, value in _source(session, file).items())
 
 
 def read_requested_form(session: Session, file: PlanFile, form: Format) -> bytes | None:
     """Return a form that shows the present content, or None if it has to be printed first."""
     job = session.get(RequestedForms, file.id)
-    return None if job is None or is_outdated(session, job, file) else getattr(job, _COLUMNS[form]) or None
+    if job is None or form not in job.formats.split() or is_outdated(session, job, file):
+        return None
+    body: bytes = getattr(job, _COLUMNS[form])
+    return body
 
 
 def _source(session: Session, file: PlanFile) -> dict[str, object]:
-    is_draft = session.get_one(Edition, file.edition_id).state == EditionState.DRAFT
-    return {"of_draft": is_draft, "content_sha256": file.sha256}
+    edition = session.get_one(Edition, file.edition_id)
+    is_draft = edition.state == EditionState.DRAFT
+    # A draft's stored hash follows its edits, but neither an erased name nor a changed rule of an action plan.
+    content = hashlib.sha256(read_content_bytes(session, file)).hexdigest() if is_draft else file.sha256
+    style = with_chosen_digits(session, edition, styles_for(session, session.get_one(Document, file.document_id)))[0]
+    fingerprint = hashlib.sha256(f"{content} {style.version} {style.digits}".encode()).hexdigest()
+    return {"of_draft": is_draft, "content_sha256": fingerprint}
 
 
 class RequestedFormRenderer(DocumentRenderer):

@@ -10,10 +10,11 @@ from urllib.parse import quote
 
 import pytest
 from lxml import html
-from sqlalchemy import select
+from sqlalchemy import func, select, update
 
 from saanphaen.web.core.composition import EXTENSION
 from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.models import ContentObject
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.documents import print_data
 from saanphaen.workflows.plans.documents.errors import NotPrinted, PrintProblem
@@ -104,7 +105,8 @@ def test_the_forms_of_a_working_copy_are_printed_by_the_worker_and_never_served_
     def render(form, file, *_style):
         if form == "pdf":
             raise NotPrinted(PrintProblem.MEMORY, "")
-        progress.extend(shown("//progress/@value"))
+        if len(progress) < 3:
+            progress.extend(shown("//progress/@value"))
         return f"{form} {'ถนน' in file.decode()}".encode()
 
     def shown(path):
@@ -135,6 +137,21 @@ def test_the_forms_of_a_working_copy_are_printed_by_the_worker_and_never_served_
     worker.print_due()
     with planner.get(f"{papers}/docx") as draft:
         assert draft.data == b"docx True"
+
+    # An anonymisation rewrites the rows, and leaves the draft's hash as it is.
+    erased = update(ContentObject).values(body=func.replace(ContentObject.body, "ถนน", "…"))
+    with drafting.engine.unit_of_work() as uow:
+        uow.session.execute(erased)
+    assert planner.get(f"{papers}/docx").status_code == 303
+    press_the_button()
+    assert shown("//button/@value") == ["now"]
+    planner.post(f"{papers}/forms", {"act": "now"})
+    with planner.get(f"{papers}/docx") as draft:
+        assert draft.data == b"docx False"
+
+    (settings,) = html.fromstring(planner.get(papers).text).xpath("//a[@data-digits]/@href")
+    OpenForm(planner, settings.partition("#")[0], "book_digits").send({"book_digits": "arabic"})
+    assert planner.get(f"{papers}/docx").status_code == 303
 
     drafting.act(PLAN, "draft", {"edition": 1})
     planner.post(f"{papers}/forms", {})
