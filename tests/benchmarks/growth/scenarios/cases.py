@@ -2,6 +2,7 @@
 
 import datetime as dt
 import re
+import tempfile
 from types import SimpleNamespace
 
 from sqlalchemy import func, select, update
@@ -184,8 +185,8 @@ def _audit(trial):
         assert auditor.send(form).data.startswith(b"PK")
     with trial.measure("Verify the audit log", through="command"):
         trial.command("audit", "verify")
-    with trial.measure("Back up", through="command"):
-        trial.command("backup", trial.folder.parent / f"cases-{trial.random.getrandbits(32)}-{trial.scale}.backup")
+    with tempfile.TemporaryDirectory() as folder, trial.measure("Back up", through="command"):
+        trial.command("backup", f"{folder}/cases.backup")
     with trial.measure("Check the installation", through="command"):
         report = trial.command("doctor", exit_code=1)
     assert re.search("worker", report, re.IGNORECASE), "The copy has no worker, which the report must say."
