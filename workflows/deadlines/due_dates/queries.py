@@ -249,7 +249,7 @@ def _history_entry(row: Row[Any]) -> DeadlineHistoryEntry:
 
 
 @once_per_key
-def deadline_rows(session: Session, deadline_ids: Collection[Any]) -> dict[int, Row[Any]]:
+def deadline_rows(session: Session, deadline_ids: Collection[Any]) -> dict[Any, Row[Any]]:
     """Return the stored rows of deadlines by ID."""
     rows = session.execute(select(TaskDeadline.__table__).where(TaskDeadline.id.in_(deadline_ids)))
     return {row.id: row for row in rows}
