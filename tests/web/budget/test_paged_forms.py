@@ -74,6 +74,18 @@ def test_the_year_end_records_the_changes_of_all_pages(office, monkeypatch):
     assert money[3].returned == 500
 
 
+def test_a_reason_on_another_page_keeps_the_amount_that_it_explains(office, monkeypatch):
+    large_year(office, 3, 2569)
+    monkeypatch.setattr(list_form, "_PAGE_SIZE", 2)
+    first = office.client.get("/budget/1/year-end")
+    assert found(first, "(//form[@id='year-end']//button)[1]/@disabled")
+
+    second = press(office, first, "seen", "page", {"reason-1": "ตรวจแล้ว"})
+
+    assert found(second, "//input[@name='carry-1']/@value") == found(first, "//input[@name='carry-1']/@value")
+    assert not found(second, "//input[@name='carry-2']")
+
+
 def test_the_progress_form_records_the_answers_of_all_pages(office):
     large_year(office, 52, 2570)
     field = "v:progress:1:seen"
@@ -81,6 +93,7 @@ def test_the_progress_form_records_the_answers_of_all_pages(office):
     second = press(office, first, field, "report_page", update(1, "many") | {"v:progress:2:note": "ยังไม่ส่ง"})
     assert (len(found(first, "//fieldset[legend/a]")), len(found(second, "//fieldset[legend/a]"))) == (50, 2)
     assert not found(second, "//*[@name='v:progress:3:seen']")
+    assert not found(second, "(//form[@id='report-form']//button)[1]/@name")  # Enter saves.
     assert not percentages(office)
 
     refused = OpenForm(office.client, second, field).send(update(52, "20"))
@@ -88,6 +101,26 @@ def test_the_progress_form_records_the_answers_of_all_pages(office):
     assert found(refused, "//textarea[@name='v:progress:2:note']/text()") == ["ยังไม่ส่ง"]
     assert OpenForm(office.client, refused, field).send({"v:progress:1:percent": "10"}).status_code == 303
     assert percentages(office) == {1: 10, 52: 20}
+
+
+@pytest.mark.parametrize(
+    ("path", "field", "button", "typed"),
+    [
+        ("year-end", "seen", "page", "reason-1"),
+        ("progress/report", "v:progress:1:seen", "report_page", "v:progress:1:note"),
+    ],
+)
+def test_reloading_a_later_page_keeps_the_answers_of_the_earlier_ones(
+    office, monkeypatch, *, path, field, button, typed
+):
+    large_year(office, 52, 2569)
+    monkeypatch.setattr(list_form, "_PAGE_SIZE", 2)
+    first = office.client.get(f"/budget/1/{path}")
+    office.client.client.environ_base["HTTP_SEC_FETCH_MODE"] = "navigate"
+
+    turned = press(office, first, field, button, {typed: "ตรวจแล้ว"})
+
+    assert found(office.client.get(turned.location), f"//input[@name='{typed}']/@value") == ["ตรวจแล้ว"]
 
 
 def test_a_report_task_leads_to_the_page_that_lacks_answers(office):
@@ -134,3 +167,16 @@ def test_a_preview_keeps_the_choices_of_all_pages_and_finds_any_project(office, 
 
     money = ledger(office).activities
     assert (money[37].paid, money[38].paid) == (400_000_00, 400_021_00)
+
+
+def test_turning_a_previews_page_drops_no_answer_silently(office):
+    large_year(office, 2, 2569)
+    rows = [[None, f"งานอื่นลำดับ {number}", "", 1_000_000, 600_000, 400_000] for number in range(22)]
+    first = office.client.get(upload(office, sheet(2, *rows)))
+
+    mistyped = press(office, first, "shown", "unmatched", {"v:as_of:day": "45"})
+    assert (mistyped.status_code, found(mistyped, "//input[@name='v:as_of:day']/@value")) == (422, ["45"])
+
+    outdated = press(office, first, "shown", "unmatched", {"revision": "99"})
+    with office.client.client.session_transaction() as session:
+        assert (outdated.status_code, session["_flashes"][-1][0]) == (303, "due")

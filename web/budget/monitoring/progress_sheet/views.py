@@ -12,8 +12,9 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any, ClassVar, Final, Self
 
-from flask import Blueprint, abort, redirect, request, url_for
+from flask import Blueprint, abort, flash, redirect, request, url_for
 from flask_babel import LazyString
+from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -123,6 +124,11 @@ class SheetForm(Form):
         answers = [("budgets", self.budgets), ("confirmed", self.confirmed)]
         answers += [(_ROW_PREFIX + key, choice) for key, choice in self.rows.items()]
         return {name[:40]: answer[:40] for name, answer in answers[:100]}
+
+    def has_mistyped_date(self) -> bool:
+        """Return whether the planner has typed a date that a draft cannot keep."""
+        self.validate()
+        return bool(self.errors and request.form.get("v:as_of:day", "").strip())
 
 
 class SheetImporter(TableImporter):
@@ -362,9 +368,11 @@ def apply(import_id: int) -> Response | tuple[str, int]:
         if not isinstance(importer, SheetImporter):
             abort(404)
     answer_account(importer, import_id)
-    if (url := _url_to_browse(import_id)) and not importer.answered.errors:
-        with suppress(PreviewOutdated):
+    if (url := _url_to_browse(import_id)) and not (importer.answered.errors or SheetForm().has_mistyped_date()):
+        try:
             flow.save_draft(importer, import_id, flow.seen_revision(importer))
+        except PreviewOutdated:
+            flash(_("The preview has changed, so your last choices were not kept. Check them again."), "due")
         return redirect(url, 303)
     with reading() as read:
         stored = importer.find(read, import_id)

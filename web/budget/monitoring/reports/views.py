@@ -34,6 +34,7 @@ from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
 from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
 from saanphaen.web.core.forms.confirmations import confirm_count, confirm_edit
 from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.web.core.http.post_redirect_get import keep_page
 from saanphaen.web.core.http.request_limits import takes_long_form
 from saanphaen.web.core.inputs import Action, Code, Query
 from saanphaen.web.core.pagination import int_cursor, offset_page
@@ -222,6 +223,7 @@ def record(year_id: int) -> Response | tuple[str, int]:
             raise
         state = WidgetState(widget, inputs)
         if widget.turn_page(state, inputs):
+            keep_page()  # Only this page holds the answers of the others.
             return _render_report_form(frame, widget, state, [FormError(LIST_ID, state.notice, filled=True)]), 200
         reply = widget.read(state)
         if page := _render_objections(frame, widget, state, reply):

@@ -31,7 +31,7 @@ class YearEndForm(Action):
     Inputs are named after the activity's id, as in `carry-7`, `returned-7` and `reason-7`. The id 0 is used for the
     money outside activities. A project's line has its first activity's id, and the further input `returner-7`.
 
-    The changed inputs of other pages are sent along as hidden ones, and the whole list is recorded at once.
+    The changed rows of other pages are sent along as hidden inputs, and the whole list is recorded at once.
     """
 
     seen = Code()
@@ -58,7 +58,9 @@ class YearEndForm(Action):
             # In an outdated list, only the rows with a reason keep the user's input.
             if is_current or request.form.get(f"reason-{key}"):
                 self.values |= {name: request.form.get(name, value) for name, value in defaults.items()}
-                self._changed_names += [name for name, value in defaults.items() if self.values[name] != value]
+                # A reason is about the amounts that the user saw, even if other ones are suggested by now.
+                if any(self.values[name] != value for name, value in defaults.items()):
+                    self._changed_names += [name for name in defaults if name in request.form]
                 self._read_row(row)
         if self.turns_page:
             self.problems.clear()

@@ -25,6 +25,7 @@ from saanphaen.web.budget.project_sections import ProjectLink, ProjectSection, a
 from saanphaen.web.core.composition import Reading, current_access, reading, transact
 from saanphaen.web.core.error_pages.refusals import redirect_if_refused
 from saanphaen.web.core.forms.confirmations import confirm_edit, confirm_outcome
+from saanphaen.web.core.http.post_redirect_get import keep_page
 from saanphaen.web.core.http.request_limits import takes_long_form
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -74,6 +75,7 @@ def settle(year_id: int) -> ResponseReturnValue:
         frame = load_writable_year(read, year_id)
         form = YearEndForm(Settlement(read.session, frame.year, day_of(read.now)))
         if form.turns_page:
+            keep_page()  # Only this page holds the answers of the others.
             return _render_year_end(read, frame, form)
     if not form.problems:
         try:
