@@ -19,7 +19,7 @@ from saanphaen.workflows.organization.models import Person, SearchableText, Seco
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
-from saanphaen.workflows.organization.staff_import import matcher
+from saanphaen.workflows.organization.staff_import import applying
 from saanphaen.workflows.organization.staffing import preview
 from saanphaen.workflows.organization.structure.offices import add_office
 from saanphaen.workflows.organization.structure.register_version import RegisterVersion
@@ -68,7 +68,7 @@ def approve(engine, request, prepared=None, actor=SECOND):
 
 def test_the_statements_do_not_grow_with_the_list(engine):
     def count(numbers, **values):
-        with sent_statements() as statements:
+        with sent_statements(engine) as statements:
             if request := submit(engine, numbers, **values):
                 approve(engine, request)
         return len(statements)
@@ -88,7 +88,7 @@ def test_an_approval_neither_matches_nor_tries_a_prepared_list_again(engine, clo
     request = submit(engine, range(3))
     prepared = prepare(engine, request)
     clock.advance(seconds=2)
-    monkeypatch.setattr(matcher, "propose", Mock(side_effect=AssertionError))
+    monkeypatch.setattr(applying, "propose", Mock(side_effect=AssertionError))
     monkeypatch.setattr(preview, "try_change", Mock(side_effect=AssertionError))
 
     with pytest.raises(SecondPersonNeeded):

@@ -41,7 +41,7 @@ def test_the_statements_do_not_grow_with_the_stakeholders(product):
             lines = imports.stored_stakeholder_file(stored).lines
             review = StakeholderImportReview("TH-52", imports.registers_of(uow, "TH-52"), lines)
             assert review.counts["new"] + review.counts["changed"] == len(numbers)
-            with sent_statements() as statements:
+            with sent_statements(product.engine) as statements:
                 imports.apply_list(uow, stored, shown=review.fingerprint, default_sector="")
         return len(statements)
 
@@ -51,7 +51,7 @@ def test_the_statements_do_not_grow_with_the_stakeholders(product):
 
 def test_the_statements_do_not_grow_with_the_opinions(product):
     def count(numbers):
-        with round_transaction(product) as (uow, round_), sent_statements() as statements:
+        with round_transaction(product) as (uow, round_), sent_statements(product.engine) as statements:
             import_opinions(uow, round_, opinions(numbers))
         return len(statements)
 

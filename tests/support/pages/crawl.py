@@ -10,7 +10,7 @@ from typing import NamedTuple
 from unittest.mock import patch
 from urllib.parse import parse_qs, urlsplit
 
-from sqlalchemy import Engine, event
+from sqlalchemy import event
 from werkzeug.exceptions import HTTPException
 
 from saanphaen.engine.store import database
@@ -47,18 +47,19 @@ def traced_statements():
 
 
 @contextmanager
-def sent_statements():
-    """Yield the list to which SQLAlchemy adds each statement that it sends. A batch counts once."""
+def sent_statements(engine):
+    """Yield the list to which SQLAlchemy adds each statement that it sends for an engine. A batch counts once."""
     statements = []
 
     def collect(_connection, _cursor, statement, *_rest):
         statements.append(statement)
 
-    event.listen(Engine, "before_cursor_execute", collect)
+    sql_engine = engine._database.engine
+    event.listen(sql_engine, "before_cursor_execute", collect)
     try:
         yield statements
     finally:
-        event.remove(Engine, "before_cursor_execute", collect)
+        event.remove(sql_engine, "before_cursor_execute", collect)
 
 
 class Visitor:

@@ -131,8 +131,7 @@ def _import_staff(
     from saanphaen.web.organization.staffing.staff_import.store import earlier_choice, finish_import, load_staff
     from saanphaen.workflows.imports.models import ImportKind
     from saanphaen.workflows.organization.positions.term_history import record_import_operator
-    from saanphaen.workflows.organization.staff_import.applying import import_staff_list
-    from saanphaen.workflows.organization.staff_import.matcher import StaffMatcher
+    from saanphaen.workflows.organization.staff_import.applying import StaffMatcher, import_staff_list
     from saanphaen.workflows.organization.staffing.accounts import connect_accounts
     from saanphaen.workflows.organization.staffing.undo_record import recording_staff
     from saanphaen.workflows.organization.structure.office_listener import announce_offices

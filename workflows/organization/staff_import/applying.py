@@ -35,12 +35,12 @@ from saanphaen.workflows.organization.positions.appointments import (
 )
 from saanphaen.workflows.organization.positions.corrections import log_correction, stage_corrections
 from saanphaen.workflows.organization.positions.endings import end_term
+from saanphaen.workflows.organization.positions.recorded_work import WorkPeriod
 from saanphaen.workflows.organization.positions.reversals import move_handover
 from saanphaen.workflows.organization.positions.term_history import TermChangeKind, logging_term_change
 from saanphaen.workflows.organization.roles import group, split_group
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from saanphaen.workflows.organization.search_index import postponed_indexing
-from saanphaen.workflows.organization.staff_import.matcher import StaffMatcher
 from saanphaen.workflows.organization.staff_import.people_matching import differing_fields
 from saanphaen.workflows.organization.staff_import.preview import (
     MayStaff,
@@ -50,7 +50,8 @@ from saanphaen.workflows.organization.staff_import.preview import (
 )
 from saanphaen.workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm
 from saanphaen.workflows.organization.staff_import.reader import StaffList
-from saanphaen.workflows.organization.staff_import.register_loading import load_register_snapshot
+from saanphaen.workflows.organization.staff_import.register_loading import load_register_snapshot, work_in
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm
 from saanphaen.workflows.organization.structure.offices import (
     KINDS_OWING_DATA,
     OfficeCorrection,
@@ -58,9 +59,10 @@ from saanphaen.workflows.organization.structure.offices import (
     add_offices,
     correct_offices,
 )
+from saanphaen.workflows.organization.structure.register_version import RegisterVersion
 from saanphaen.workflows.organization.structure.undone_imports import is_undone_term, undone_people
 
-__all__ = ["ListChanged", "StaffImportResult", "import_staff_list", "preview_staff_import"]
+__all__ = ["ListChanged", "StaffImportResult", "StaffMatcher", "import_staff_list", "preview_staff_import"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,6 +153,63 @@ class StaffImportResult:
     """The ids of the people whose email address changed."""
     renamed: Sequence[str] = ()
     """The ids of the people whose name changed."""
+
+
+@dataclass(frozen=True, slots=True)
+class _Match:
+    """A proposal, with the version of the register and the answers to all that `propose` asked on the way."""
+
+    proposal: StaffImportProposal
+    choice: StaffImportChoices
+    version: RegisterVersion
+    permissions: Mapping[str, bool]
+    work: Sequence[tuple[Sequence[KnownTerm], Mapping[int, WorkPeriod]]]
+
+
+class StaffMatcher:
+    """Proposes the changes of one list, and keeps each proposal for as long as it holds.
+
+    A command matches the list before it takes the write lock. Its dry run and its real run then only check that
+    everything from which the proposal was made is still the same.
+    """
+
+    def __init__(self, staff_list: StaffList, province: str) -> None:
+        self.staff_list = staff_list
+        self._province = province
+        self._matches: list[_Match] = []
+
+    def propose(
+        self, session: Session, choice: StaffImportChoices, *, may_staff: MayStaff, now: dt.datetime
+    ) -> StaffImportProposal:
+        """Return what importing the list would change now. The caller must not modify the result."""
+        for match in reversed(self._matches):
+            if (
+                match.choice == choice
+                and match.version.holds(session, now)
+                and all(may_staff(position) == answer for position, answer in match.permissions.items())
+                and all(work_in(session, terms) == work for terms, work in match.work)
+            ):
+                return match.proposal
+        self._matches.append(self._match(session, choice, may_staff, now))
+        return self._matches[-1].proposal
+
+    def _match(self, session: Session, choice: StaffImportChoices, may_staff: MayStaff, now: dt.datetime) -> _Match:
+        permissions: dict[str, bool] = {}
+        work: list[tuple[Sequence[KnownTerm], Mapping[int, WorkPeriod]]] = []
+
+        def noting_permission(position: str) -> bool:
+            permissions[position] = may_staff(position)
+            return permissions[position]
+
+        def noting_work(terms: Sequence[KnownTerm]) -> Mapping[int, WorkPeriod]:
+            work.append((terms, periods := work_in(session, terms)))
+            return periods
+
+        version = RegisterVersion.of(session, now)  # It is read first, so that it is never newer than the snapshot.
+        register = load_register_snapshot(session, self._province, self.staff_list.emails, now)
+        register.work_in = noting_work
+        proposal = propose(self.staff_list, register, choice, may_staff=noting_permission)
+        return _Match(proposal, choice, version, permissions, work)
 
 
 def preview_staff_import(

@@ -18,7 +18,7 @@ def test_the_mentions_in_one_column_are_replaced_together(driver):
         rows = [shared | {"key": str(n), "facts": f'{{"by": "{leaver.name}", "n": {n}}}'} for n in range(30)]
         uow.session.execute(insert(Notification), rows)
 
-        with sent_statements() as statements:
+        with sent_statements(driver.engine) as statements:
             reference = anonymise(uow, find_subject(uow.session, leaver.id), reason="คำขอ").reference
 
         assert sum(statement.startswith("UPDATE note_notification") for statement in statements) == 1

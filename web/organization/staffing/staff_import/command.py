@@ -21,7 +21,7 @@ from saanphaen.workflows.organization.staffing.undo_record import recording_staf
 from saanphaen.workflows.organization.structure.office_listener import announce_offices
 
 if TYPE_CHECKING:
-    from saanphaen.workflows.organization.staff_import.matcher import StaffMatcher
+    from saanphaen.workflows.organization.staff_import.applying import StaffMatcher
     from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices
 
 
@@ -133,7 +133,7 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
 
     def _matcher_of(self, stored: StoredImport) -> StaffMatcher:
         from saanphaen.web.organization.staffing.staff_import.store import load_staff
-        from saanphaen.workflows.organization.staff_import.matcher import StaffMatcher
+        from saanphaen.workflows.organization.staff_import.applying import StaffMatcher
 
         if stored.content not in self._matchers:
             self._matchers[stored.content] = StaffMatcher(load_staff(stored.content), self.province)
