@@ -277,6 +277,15 @@ def test_rows_that_go_on_belong_to_their_project() -> None:
     assert odd(found) == ["joined 3 2", "joined 5 4", "joined 7 6", "joined 8 6"]
 
 
+def test_a_failed_formula_is_reported_whatever_an_earlier_cell_held() -> None:
+    offices = ("#N/A 080-000-0001", "#N/A")
+    rows = [(*row[:3], office, *row[4:]) for row, office in zip(PROJECTS, offices, strict=True)]
+
+    found = read(workbook(HEADS, *rows))
+
+    assert (Code.UNREADABLE, 3) in [(finding.code, finding.at.row) for finding in found.findings if finding.at]
+
+
 def test_nothing_is_left_out_in_silence() -> None:
     found = read(
         workbook(

@@ -472,11 +472,11 @@ class RowReader:
         )
         if self._dittos and is_ditto(text):  # The mark has no value above it to repeat.
             return None
-        if text in self._plain_texts:
-            return text
         if text in FORMULA_ERRORS:
             self._findings.append(ReaderFinding(code=Code.UNREADABLE, at=cells.at, field=field, text=text))
             return None
+        if text in self._plain_texts:
+            return text
         while (number := find_personal_number(text)) is not None:
             self._findings.append(ReaderFinding(code=Code.PERSONAL_DATA, at=cells.at, field=field, kind=number[0]))
             text = _remove_personal_number(text, number[1])
