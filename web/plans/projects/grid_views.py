@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, cast
 
-from flask import flash, redirect, render_template, request
+from flask import flash, redirect, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -20,6 +20,7 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import reading, transact
 from saanphaen.web.core.forms.confirm_questions import amount_question, require_confirmation
 from saanphaen.web.core.http.request_limits import takes_long_form
+from saanphaen.web.core.inputs import Action, Code
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -138,6 +139,12 @@ def _redirect_to_grid(saved: SavedStep | None) -> Response:
     return redirect(grid_url("projects.index", **(saved._asdict() if saved else {})), code=HTTPStatus.SEE_OTHER)
 
 
+class _PreviewPager(Action):
+    """The number of the page of changed projects that the user asked for."""
+
+    rows = Code()
+
+
 def bulk_preview_context(preview: BulkChangePreview, change: Change) -> dict[str, Any]:
     """Return the variables of the preview's template."""
     from saanphaen.workflows.plans.content.projects.bulk_changes import ScaleAmounts, Shift
@@ -161,7 +168,7 @@ def bulk_preview_context(preview: BulkChangePreview, change: Change) -> dict[str
         for uid in unchanged
         if isinstance(change, ScaleAmounts | Shift)
     )
-    page = offset_page("rows", len(preview.changed), values=request.form)
+    page = offset_page("rows", len(preview.changed), values={"rows": _PreviewPager().rows})
     return {
         "page": page,
         "unfunded": unfunded,
