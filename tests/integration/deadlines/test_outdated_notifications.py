@@ -6,7 +6,7 @@ from contextlib import closing, contextmanager
 import pytest
 from sqlalchemy import select, update
 
-from saanphaen.engine import SYSTEM
+from saanphaen.engine import SYSTEM, RepairAct, RepairPlan, RepairStep, TimeChoice
 from saanphaen.web.core.text.notifications import describe_delivery_failure
 from saanphaen.web.notifications.delivery.transports import Refused
 from saanphaen.web.notifications.delivery.worker import Courier
@@ -170,8 +170,15 @@ def complete_and_take_back(outbox):
         uow.reopenings.reopen(outbox.task.id, reason="Wrong figure")
 
 
+def complete_and_repeat_by_repair(outbox):
+    engine, task = outbox.product.engine, outbox.task
+    engine.complete(task.id, {}, outbox.product.holder(AGENCY).actor)
+    step = RepairStep(RepairAct.REPEAT, tuple(token.id for token in engine.tokens(task.instance_id)), task.element_id)
+    engine.repair(RepairPlan(task.instance_id, (step,), {task.element_id: TimeChoice("keep")}), reason="Wrong figure")
+
+
 @pytest.mark.both_databases
-@pytest.mark.parametrize("change_and_undo", [move_and_move_back, complete_and_take_back])
+@pytest.mark.parametrize("change_and_undo", [move_and_move_back, complete_and_take_back, complete_and_repeat_by_repair])
 def test_a_dropped_escalation_is_sent_once_if_it_holds_again(outbox, change_and_undo):
     outbox.run(LATE)
 

@@ -103,7 +103,9 @@ _TRANSFER: Final = Prepared(
     update(TaskDeadline)
     .where(_DEADLINE.task_id == bindparam("was"))
     .values(task_id=bindparam("task"), assignee=bindparam("person"))
-    .returning(_DEADLINE.id, _DEADLINE.due, _DEADLINE.ended_at, _DEADLINE.paused_on)
+    .returning(
+        _DEADLINE.id, _DEADLINE.due, _DEADLINE.ended_at, _DEADLINE.paused_on, HAS_NOTIFICATIONS.label("was_told")
+    )
 )
 _REVIVE: Final = Prepared(
     update(TaskDeadline)
@@ -265,6 +267,7 @@ class DeadlineListener:
             session, deadline["id"], event, DeadlineEventKind.BEGUN_AGAIN, now, old_due=deadline["due"], due=due
         )
         self._update_step(session, event, now)
+        settle_before_commit(session, [deadline])
 
     def _update_step(
         self, session: Session, event: engine.events.TaskMigrated | engine.events.TaskCreated, now: dt.datetime
