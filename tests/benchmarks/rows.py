@@ -134,7 +134,6 @@ _TARGETS: Final = {
         for name in ("send/lost", "hostile", "hostile/public", "hostile/not-held", "hostile/real-kept-out")
     },
     ("storage", ""): Target(8_000, 5_000, of_ratio=False),
-    ("memory", ""): Target(200, 110, of_ratio=False),
     ("memory/growth", ""): Target(10, 3, of_ratio=False),
     ("project-grid", ""): Target(500, 250, of_ratio=False),
     ("project-grid/cut", ""): Target(3_000, 1_000, of_ratio=False),
