@@ -105,5 +105,5 @@ def test_each_line_is_compared_with_few_of_many_similar_activities(monkeypatch):
 
 
 def test_a_recall_is_not_prefilled_with_the_shares_of_its_whole_line():
-    recall = replace(line(1, SERVICES, -30, meaning="activity"), previous={1: 100, 2: 200})
+    recall = line(1, SERVICES, -30, meaning="activity")._replace(previous={1: 100, 2: 200})
     assert proposed_shares(recall, [recall], [target(1, "อบรม", 100), target(2, "ตลาด", 200)]) == {}

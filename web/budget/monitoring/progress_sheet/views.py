@@ -118,6 +118,7 @@ class SheetForm(Form):
     confirmed = Parameter(str, default="")
     shown = Parameter(str, default="")
     rows = ByKey(_ROW_PREFIX)
+    typed_day = Parameter(str, default="", name="v:as_of:day")
 
     def answers(self) -> dict[str, str]:
         """Return the answers that a draft keeps, by the names of their inputs."""
@@ -128,7 +129,7 @@ class SheetForm(Form):
     def has_mistyped_date(self) -> bool:
         """Return whether the planner has typed a date that a draft cannot keep."""
         self.validate()
-        return bool(self.errors and request.form.get("v:as_of:day", "").strip())
+        return bool(self.errors and self.typed_day.strip())
 
 
 class SheetImporter(TableImporter):
