@@ -118,7 +118,7 @@ class SheetForm(Form):
     confirmed = Parameter(str, default="")
     shown = Parameter(str, default="")
     rows = ByKey(_ROW_PREFIX)
-    typed_day = Parameter(str, default="", name="v:as_of:day")
+    typed_day = Parameter(str, default="", name=f"{name_prefix}as_of:day")
 
     def answers(self) -> dict[str, str]:
         """Return the answers that a draft keeps, by the names of their inputs."""
