@@ -38,6 +38,8 @@ from saanphaen.workflows.budget.project_changes.queries import is_paper_decision
 from saanphaen.workflows.core.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
 from saanphaen.workflows.core.job_types import RESERVED_PREFIX, is_built_in
 from saanphaen.workflows.core.ordering import Ordered, in_order
+from saanphaen.workflows.core.places.calendar_areas import areas_of
+from saanphaen.workflows.core.places.geography import NATION, areas_or_nation
 from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.core.search.indexing import Indexer
 from saanphaen.workflows.core.search.terms import Translate
@@ -51,12 +53,10 @@ from saanphaen.workflows.organization.approvals.undo import UndoImport
 from saanphaen.workflows.organization.area import AREA as ORGANIZATION
 from saanphaen.workflows.organization.custom_cases import why_not_start
 from saanphaen.workflows.organization.declarations import AreaDeclarations
-from saanphaen.workflows.organization.geography import NATION, areas_or_nation
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.positions.capacities import Directory
 from saanphaen.workflows.organization.roles import ROLES
 from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.organization.units import seed_units
 from saanphaen.workflows.participation.area import AREA as PARTICIPATION
 from saanphaen.workflows.plans.access.masked_variables import masked_history

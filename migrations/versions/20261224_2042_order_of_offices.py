@@ -29,6 +29,6 @@ def downgrade() -> None:
 
 def _name_order(name: str) -> str:
     # The keys must match the running release. The import is late because a host may have its own `workflows`.
-    from saanphaen.workflows.organization.name_order import name_order
+    from saanphaen.workflows.core.names.name_order import name_order
 
     return name_order(name)

@@ -16,7 +16,8 @@ from sqlalchemy import func, select
 
 from saanphaen.engine import SYSTEM, ProcessEngine
 from saanphaen.web.organization.accounts.demo import create_demo_accounts
-from saanphaen.workflows.core.province_table import province_rows
+from saanphaen.workflows.core.places.geography import NATION, clusters, provinces, regions
+from saanphaen.workflows.core.places.province_table import province_rows
 from saanphaen.workflows.data.imports.applying import compare
 from saanphaen.workflows.data.imports.jobs import ImportRunner, prepare_small_import, start_import
 from saanphaen.workflows.data.imports.reading import DataOptions, read_file
@@ -26,7 +27,6 @@ from saanphaen.workflows.data.recording import record
 from saanphaen.workflows.data.states import Channel
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.store import add_import, outcome_of
-from saanphaen.workflows.organization.geography import NATION, clusters, provinces, regions
 from tests.benchmarks.insight import NOW, load_demo
 from tests.benchmarks.measuring import (
     as_in_production,

@@ -17,7 +17,7 @@ from typing import Any
 from sqlalchemy import Connection, Table, func, insert, select, text
 
 from saanphaen.engine import Base, ProcessEngine
-from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.simulation.demo import build
 from saanphaen.workflows.simulation.replay import fy2570
 from saanphaen.workflows.simulation.replay.people import NU1, PROVINCES

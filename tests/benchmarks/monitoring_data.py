@@ -23,7 +23,7 @@ from saanphaen.workflows.budget.monitoring.national.figures import SpendingFigur
 from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.fiscal_years import fiscal_month_end, fiscal_year
-from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from tests.support.budget.ledger import MILLION
 
 ALL_UNITS = (*provinces(), *clusters())

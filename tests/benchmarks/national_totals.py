@@ -25,7 +25,7 @@ import psutil
 from lxml import etree, html
 
 from saanphaen.web.cli.serve.processes import tune_collector
-from saanphaen.workflows.organization.geography import cluster_of
+from saanphaen.workflows.core.places.geography import cluster_of
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Issue, Project
 from saanphaen.workflows.plans.content.objects.tree import Item, ObjectOrigin
 from saanphaen.workflows.plans.content.objects.values import Alignment, Kind, Link, Money, Party, Place

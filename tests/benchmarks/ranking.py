@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from contextlib import closing
 from typing import Any
 
-from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,

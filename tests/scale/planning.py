@@ -10,8 +10,8 @@ from saanphaen.engine import SYSTEM, ProcessEngine
 from saanphaen.web.organization.accounts import service
 from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.install import open_engine, search_indexer, units_for_cycle
-from saanphaen.workflows.organization.geography import provinces
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from saanphaen.workflows.organization.positions.capacities import holders_of
 from saanphaen.workflows.organization.roles import group

@@ -13,8 +13,8 @@ from saanphaen.workflows.core.calendar import Unit
 from saanphaen.workflows.core.calendar.due_dates import DueDates
 from saanphaen.workflows.core.calendar.shipped_holidays import shipped_holidays
 from saanphaen.workflows.core.fiscal_years import buddhist_year, fiscal_year
+from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.install import open_engine
-from saanphaen.workflows.organization.geography import areas_or_nation
 from tests.soak.harness.diagrams import alarm
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
 from tests.soak.harness.workspace import SoakWorkspace

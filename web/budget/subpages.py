@@ -35,7 +35,7 @@ from saanphaen.workflows.budget.ledger.models import BudgetYear
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.fiscal_years import fiscal_year
-from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.plans.states import is_action_key
 
 

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import DatabaseUnavailable, has_only_engine_tables, open_database
 from saanphaen.web.conversions import steps
 from saanphaen.workflows.core.models import DataConversion
-from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.models import Unit
 
 if TYPE_CHECKING:

@@ -20,13 +20,14 @@ from saanphaen.web.core.text.formatting import long_date, quantity
 from saanphaen.web.core.text.periods import period_label as period_label  # noqa: PLC0414 (re-exported)
 from saanphaen.web.core.text.template_texts import language
 from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE, thai_area_name
+from saanphaen.workflows.core.places.geography import CAPITAL, NATION
+from saanphaen.workflows.core.typed_values.missing_values import Missing
 from saanphaen.workflows.data.calculations.formulas import Formula, Result
 from saanphaen.workflows.data.models import Batch, Series
 from saanphaen.workflows.data.periods import PeriodKind
 from saanphaen.workflows.data.queries.series import dimensions_label as dimensions_label  # noqa: PLC0414 (re-exported)
-from saanphaen.workflows.data.states import Aggregation, Channel, Missing, Status
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
-from saanphaen.workflows.organization.geography import CAPITAL, NATION
+from saanphaen.workflows.data.states import Aggregation, Channel, Status
 
 STATUSES: Final[Mapping[str, object]] = {
     Status.FINAL: _l("Final figure"),

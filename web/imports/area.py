@@ -8,7 +8,7 @@ from flask import Flask
 
 from saanphaen.web.core.declarations.web_area import WebArea
 from saanphaen.web.imports.views import blueprint as imports_blueprint
-from saanphaen.workflows.plans.content.diff.word_diff import redline
+from saanphaen.workflows.core.richtext.word_diff import redline
 
 
 def _add_template_globals(app: Flask) -> None:

@@ -18,13 +18,13 @@ from saanphaen.web.core.text.areas import find_area
 from saanphaen.web.imports.sheet import SheetPreview
 from saanphaen.web.imports.sheet_fields import CHOICE_FIELD_PREFIX, ChoiceField, SubmittedChoices
 from saanphaen.web.imports.sheet_window import WINDOW_PARAMETERS, Window
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.cells.corrections import find_cell
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, choice_key, split_key
 from saanphaen.workflows.imports.readers.pipeline.validation import NONE, InvalidChoice, normalize, parse_rows
 from saanphaen.workflows.imports.readers.sheets import Sheet
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup, province_code
-from saanphaen.workflows.organization.geography import provinces_overlapping
 
 _NONE_IN_THAI: Final = "ไม่มี"
 

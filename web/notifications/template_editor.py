@@ -40,6 +40,7 @@ from saanphaen.web.notifications.messages.template_language import MessageTempla
 from saanphaen.web.notifications.template_form import StoredTemplate, TemplateForm
 from saanphaen.workflows.core.calendar import day_of, read_calendar
 from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.notifications.channels import Channel
 from saanphaen.workflows.notifications.kinds import (
     ACCOUNT_MESSAGE_KINDS,
@@ -58,7 +59,6 @@ from saanphaen.workflows.notifications.templates import (
     newest_wording,
     wording_versions,
 )
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.roles import ADMIN, ADMINISTRATOR
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from saanphaen.web.core.permissions.installation_scope import own_unit
 from saanphaen.web.core.search.sources import SearchRequest
 from saanphaen.web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages, view
 from saanphaen.web.core.text.areas import area_name
-from saanphaen.workflows.organization.geography import NATION, provinces
+from saanphaen.workflows.core.places.geography import NATION, provinces
 
 _IMPORT_KEYWORDS: Final = "upload staff list users Excel CSV อัปโหลด เจ้าหน้าที่ ผู้ใช้"
 

@@ -26,6 +26,7 @@ from saanphaen.web.participation.opinions.labels import STATES as OPINION_STATES
 from saanphaen.web.participation.partnerships.labels import STATES as AGREEMENT_STATES
 from saanphaen.web.plans.search import searched_plans
 from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.core.search.models import SearchEntry
 from saanphaen.workflows.core.search.queries import ReadableEntries, SearchHit, find_entries, load_entries
 from saanphaen.workflows.core.search.terms import MAX_LENGTH, Rank, SearchTerms, normalised
@@ -37,7 +38,6 @@ from saanphaen.workflows.organization.directory.search_scope import (
     readable_units,
     similar_unit_names,
 )
-from saanphaen.workflows.organization.geography import provinces
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
 from saanphaen.workflows.participation.committees.models import Meeting, MeetingStage

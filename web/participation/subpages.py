@@ -17,7 +17,7 @@ from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.participation.opinions.labels import QUEUES, RELEASES
 from saanphaen.web.plans.subpages import own_plans
 from saanphaen.web.plans.working_copy import plan_url_arguments
-from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.plans.models import Consultation
 
 

@@ -34,7 +34,6 @@ from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import ROLE
 from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from saanphaen.workflows.organization.directory.vacancies import units_with_too_few_people, units_with_vacant_role
-from saanphaen.workflows.organization.positions.lane_roles import role_named
 from saanphaen.workflows.organization.positions.role_names import (
     UNIT_PLACEHOLDER,
     RoleNameTaken,
@@ -49,6 +48,7 @@ from saanphaen.workflows.organization.safeguards.last_administrator import lock_
 from saanphaen.workflows.organization.staffing.added_roles import MAX_ROLE_NAME, RoleInvalid, add_role
 from saanphaen.workflows.organization.units import unit_names
 from saanphaen.workflows.processes.deploy_rules.added_roles import roles_of
+from saanphaen.workflows.processes.lane_roles import role_named
 
 MAX_SHOWN: Final = 50
 LEVELS: Final = {

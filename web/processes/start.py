@@ -28,6 +28,7 @@ from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.organization.accounts.unattended_tasks import BATCH_SIZE, unattended_among
 from saanphaen.web.processes.blueprint import blueprint
 from saanphaen.web.processes.text.choices import MAX_CHOICES
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.organization.custom_cases import (
     MAX_SUBJECT_LENGTH,
@@ -38,7 +39,6 @@ from saanphaen.workflows.organization.custom_cases import (
     start_case,
     starters_area,
 )
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.requests.readers import may_cancel_request
 from saanphaen.workflows.organization.translations.catalogue import is_generated_subject
 from saanphaen.workflows.processes.requests.listing import own_requests

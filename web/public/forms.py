@@ -11,8 +11,9 @@ from saanphaen.web.core.inputs import Action, Button, Code, Parameter
 from saanphaen.web.core.text.formatting import number
 from saanphaen.web.core.text.labels import SECTORS
 from saanphaen.web.core.text.typed_text import normalize_line_endings
-from saanphaen.workflows.imports.readers.values.areas import AreaLookup, names_within
-from saanphaen.workflows.imports.readers.values.emails import read_typed_addresses
+from saanphaen.workflows.core.places.area_names import names_within
+from saanphaen.workflows.core.typed_values.email_lists import read_typed_addresses
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 
 _MIN_TEXT_LENGTH = 4
 _MAX_TEXT_LENGTH = 4_000

@@ -24,14 +24,14 @@ from saanphaen.web.plans.editions.baselines import baseline_period
 from saanphaen.web.public.labels import format_public_amount
 from saanphaen.web.public.search_words import searchable, spellings, without_tones
 from saanphaen.workflows.core.personal_data.masking import PUBLIC_OUTPUT
+from saanphaen.workflows.core.places.area_names import DISTRICT
 from saanphaen.workflows.core.richtext.blocks import TEXT_KINDS
 from saanphaen.workflows.core.richtext.walk import run_text
+from saanphaen.workflows.core.richtext.word_diff import split_into_tokens
 from saanphaen.workflows.core.thai import shortened
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT
 from saanphaen.workflows.participation.opinions.public_queries import format_places
 from saanphaen.workflows.plans.content.checks.alignment import load_reference_trees
 from saanphaen.workflows.plans.content.diff.block_text import block_lines
-from saanphaen.workflows.plans.content.diff.word_diff import split_into_tokens
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
 from saanphaen.workflows.plans.content.objects.kinds import (
     Activity,

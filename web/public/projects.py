@@ -21,7 +21,7 @@ from saanphaen.web.public.outline import OutlineEntry, outline_of
 from saanphaen.web.public.paging import ListQuery, paginate_by_length
 from saanphaen.web.public.support.queries import supported_uids
 from saanphaen.workflows.budget.monitoring.releases.plan_progress import released_progress
-from saanphaen.workflows.imports.readers.values.areas import PROVINCE, thai_area_name
+from saanphaen.workflows.core.places.area_names import PROVINCE, thai_area_name
 from saanphaen.workflows.participation.opinions import public_queries
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.states import PlanLevel

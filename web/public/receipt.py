@@ -25,7 +25,7 @@ from saanphaen.web.public.forms import OpinionForm
 from saanphaen.web.public.opinion_form import find_entry, form_page
 from saanphaen.workflows.budget.monitoring.releases.queries import released_promises
 from saanphaen.workflows.core.personal_data.masking import PUBLIC
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.participation.opinions import contacts, public_queries
 from saanphaen.workflows.participation.opinions.answers.report import answers_to_opinions
 from saanphaen.workflows.participation.opinions.errors import RoundNotOpen

@@ -6,8 +6,8 @@ import re
 from typing import Final
 
 from saanphaen.engine import fold, sought_words
+from saanphaen.workflows.core.names.abbreviations import expand_abbreviations
 from saanphaen.workflows.core.personal_data.masking import PUBLIC_OUTPUT
-from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
 
 # The word for the kind of place is dropped, except where it distinguishes one kind of office from another.
 _KIND_OF_PLACE: Final = re.compile(

@@ -11,11 +11,11 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.core.search.keywords import common_era_years
 from saanphaen.workflows.core.search.models import SearchEntry
 from saanphaen.workflows.core.search.queries import ReadableEntries
 from saanphaen.workflows.core.search.sources import Changes, IndexableEntry, IndexSource
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.organization.directory.search_scope import unit_keywords
 
 if TYPE_CHECKING:

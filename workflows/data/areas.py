@@ -9,9 +9,9 @@ import datetime as dt
 import re
 from typing import Final, NamedTuple
 
+from saanphaen.workflows.core.places.geography import NATION, clusters, provinces, regions
 from saanphaen.workflows.data.errors import UnknownArea
 from saanphaen.workflows.data.states import AreaLevel
-from saanphaen.workflows.organization.geography import NATION, clusters, provinces, regions
 
 
 class Split(NamedTuple):

@@ -15,6 +15,7 @@ from decimal import Decimal
 from operator import itemgetter
 from typing import Final
 
+from saanphaen.workflows.core.typed_values.missing_values import Missing
 from saanphaen.workflows.data.areas import ESTABLISHED
 from saanphaen.workflows.data.errors import InvalidField, InvalidNumber
 from saanphaen.workflows.data.matching import TargetSeries
@@ -27,7 +28,7 @@ from saanphaen.workflows.data.observations import (
     RecordingOutcome,
 )
 from saanphaen.workflows.data.periods import first_day
-from saanphaen.workflows.data.states import Channel, Missing, Status, VersionKind
+from saanphaen.workflows.data.states import Channel, Status, VersionKind
 from saanphaen.workflows.data.versions import (
     BatchFacts,
     SeriesVersionHistory,

@@ -20,6 +20,7 @@ from saanphaen.engine import Actor
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
 from saanphaen.workflows.core.database.handler_context import ActorContext
 from saanphaen.workflows.core.errors import NothingToChange
+from saanphaen.workflows.core.typed_values.missing_values import Missing
 from saanphaen.workflows.data import expiry
 from saanphaen.workflows.data.errors import DataChanged, MeasureNotFound
 from saanphaen.workflows.data.measures import lock_measure, set_archived
@@ -27,7 +28,7 @@ from saanphaen.workflows.data.models import Batch, Measure, Series, SeriesValue,
 from saanphaen.workflows.data.observations import ObservationOrigin
 from saanphaen.workflows.data.permissions import access_of
 from saanphaen.workflows.data.queries.series import get_series
-from saanphaen.workflows.data.states import Channel, Missing, VersionKind
+from saanphaen.workflows.data.states import Channel, VersionKind
 from saanphaen.workflows.data.versions import (
     SeriesVersionHistory,
     Version,

@@ -17,11 +17,11 @@ from typing import Final, NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.places.geography import provinces_overlapping
+from saanphaen.workflows.core.typed_values.missing_values import Missing
 from saanphaen.workflows.data.models import Measure, Series, SeriesValue, is_current
 from saanphaen.workflows.data.periods import PeriodKind, last_day, ordinal, shift_period
-from saanphaen.workflows.data.states import Missing
 from saanphaen.workflows.data.versions import chunks
-from saanphaen.workflows.organization.geography import provinces_overlapping
 
 DEFAULT_DELAY_DAYS: Final[dict[str, int]] = {
     PeriodKind.YEAR: 180,

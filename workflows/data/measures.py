@@ -15,6 +15,7 @@ from sqlalchemy import insert, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor
+from saanphaen.workflows.core.places.geography import provinces, provinces_overlapping
 from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.data import expiry
 from saanphaen.workflows.data.errors import InvalidField, MeasureExists
@@ -23,7 +24,6 @@ from saanphaen.workflows.data.periods import PeriodKind
 from saanphaen.workflows.data.permissions import access_of, readable_measure
 from saanphaen.workflows.data.states import Aggregation, Direction
 from saanphaen.workflows.data.versions import lock_catalogue, storable_text, text_key
-from saanphaen.workflows.organization.geography import provinces, provinces_overlapping
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.permissions import OWNER_ROLES
 from saanphaen.workflows.organization.roles import group

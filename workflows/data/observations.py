@@ -15,7 +15,8 @@ from enum import StrEnum
 from types import MappingProxyType
 from typing import NamedTuple
 
-from saanphaen.workflows.data.states import Channel, Missing, Status
+from saanphaen.workflows.core.typed_values.missing_values import Missing
+from saanphaen.workflows.data.states import Channel, Status
 
 
 class Observation(NamedTuple):

@@ -12,10 +12,10 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor, NotAuthorized
 from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.core.places.geography import cluster_of, clusters, province_of, provinces
 from saanphaen.workflows.data.errors import MeasureNotFound
 from saanphaen.workflows.data.models import Measure
 from saanphaen.workflows.organization.authority import administers, is_auditor
-from saanphaen.workflows.organization.geography import cluster_of, clusters, province_of, provinces
 from saanphaen.workflows.organization.permissions import Access
 from saanphaen.workflows.organization.roles import split_group
 

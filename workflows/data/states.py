@@ -45,15 +45,6 @@ class Status(StrEnum):
     ESTIMATE = "estimate"
 
 
-class Missing(StrEnum):
-    """Why a period has no number."""
-
-    NO_DATA = "no_data"
-    NOT_COLLECTED = "not_collected"
-    PENDING = "pending"
-    EXPECTED = "expected"
-
-
 class Channel(StrEnum):
     """How a batch reached the catalogue."""
 

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from saanphaen.workflows.core.calendar.commands import CALENDAR_GUARD
 from saanphaen.workflows.core.ordering import Ordered
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.conversation.listener import close_unanswered_notes
 from saanphaen.workflows.deadlines.conversation.return_requests import pass_on_return_requests
 from saanphaen.workflows.deadlines.due_dates import DeadlineListener, EscalationActionJob, EscalationJob
@@ -23,7 +24,6 @@ from saanphaen.workflows.deadlines.recalculation.reissues import update_reschedu
 from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.organization.declarations import AreaDeclarations
 from saanphaen.workflows.organization.directory.position_holders import OrganizationPositions
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.plans.process.completion import AFTER_COMPLETION
 from saanphaen.workflows.plans.queries.provenance import finished_at
 from saanphaen.workflows.plans.schedule.rescheduling import DATE_REISSUED

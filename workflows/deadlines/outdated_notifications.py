@@ -21,6 +21,7 @@ from sqlalchemy import Row, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.conversation.models import AWAITS_ANSWER, CaseNote, NoteKind, is_unanswered
 from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from saanphaen.workflows.deadlines.due_dates.escalation_recipients import find_recipients, ownership_of
@@ -43,7 +44,6 @@ from saanphaen.workflows.notifications.new_tasks.blocked_task_notices import che
 from saanphaen.workflows.notifications.new_tasks.recipients import task_recipients
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 if TYPE_CHECKING:
     from saanphaen.engine import Task, UnitOfWork

@@ -17,6 +17,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM, Actor, Instance, NotAuthorized, Process, Task, TaskAlreadyClaimed
 from saanphaen.workflows.core.errors import N_
+from saanphaen.workflows.core.places.geography import areas_or_nation, cluster_of, province_of
 from saanphaen.workflows.organization.assignees import (
     CYCLE_PROCESSES,
     choosing_positions,
@@ -24,7 +25,6 @@ from saanphaen.workflows.organization.assignees import (
     is_standalone,
     may_have_role,
 )
-from saanphaen.workflows.organization.geography import areas_or_nation, cluster_of, province_of
 from saanphaen.workflows.organization.positions.capacities import Directory, capacities_of, is_active
 from saanphaen.workflows.organization.requests.exclusions import excluded_people
 from saanphaen.workflows.organization.requests.readers import is_hidden_from, positions_for_choice

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.core.places.geography import NATION, clusters, province_of, provinces, regions
 from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.organization.assignees import (
     OFFICE_VARIABLE,
@@ -21,7 +22,6 @@ from saanphaen.workflows.organization.assignees import (
 )
 from saanphaen.workflows.organization.authority import may_start
 from saanphaen.workflows.organization.errors import CaseNotRunning, SubjectRefused, UnitNotSuitable
-from saanphaen.workflows.organization.geography import NATION, clusters, province_of, provinces, regions
 from saanphaen.workflows.organization.instance_trees import cancel_tree, lock_active_tree
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.positions.capacities import Directory

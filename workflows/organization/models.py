@@ -14,7 +14,7 @@ from sqlalchemy.orm import Mapped, mapped_column, validates
 from saanphaen.engine import Base
 from saanphaen.workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
 from saanphaen.workflows.core.database.running_command import FromRequest, running_request
-from saanphaen.workflows.organization.name_order import name_order
+from saanphaen.workflows.core.names.name_order import name_order
 
 # These conditions are literal SQL, because a partial index is used only by a query with the same text.
 END_NOT_PROCESSED = text("settled_at IS NULL AND valid_to IS NOT NULL")

@@ -38,9 +38,9 @@ from sqlalchemy import (
 from sqlalchemy.orm import Session, aliased
 
 from saanphaen.engine import Prepared, PreparedOfSome, UtcDateTime, fold, mended
+from saanphaen.workflows.core.places.geography import province_of
 from saanphaen.workflows.core.search.statements import has_similar_word, like_pattern
 from saanphaen.workflows.core.search.typing_errors import TypedWord
-from saanphaen.workflows.organization.geography import province_of
 from saanphaen.workflows.organization.models import (
     ActingOrder,
     Person,

@@ -10,7 +10,7 @@ from typing import Final, Self
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM, Actor, NotAuthorized
-from saanphaen.workflows.organization.geography import containing_units
+from saanphaen.workflows.core.places.geography import containing_units
 from saanphaen.workflows.organization.positions.capacities import Directory
 from saanphaen.workflows.organization.roles import UnitKind, split_group
 from saanphaen.workflows.organization.structure.installation_scope import planner_of

@@ -17,8 +17,8 @@ from enum import StrEnum
 from typing import Final
 
 from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.places.geography import NATION, areas_of_code, cluster_of, province_of
 from saanphaen.workflows.organization.errors import UnknownRole
-from saanphaen.workflows.organization.geography import NATION, areas_of_code, cluster_of, province_of
 
 
 class UnitKind(StrEnum):

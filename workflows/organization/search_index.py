@@ -19,8 +19,8 @@ from sqlalchemy.orm import InstrumentedAttribute, Session, UOWTransaction
 from sqlalchemy.orm.attributes import get_history
 
 from saanphaen.engine import fold
-from saanphaen.workflows.imports.readers.values.name_titles import split_title
-from saanphaen.workflows.organization.geography import province_of
+from saanphaen.workflows.core.names.name_titles import split_title
+from saanphaen.workflows.core.places.geography import province_of
 from saanphaen.workflows.organization.models import (
     ActingOrder,
     Person,

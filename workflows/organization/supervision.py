@@ -12,7 +12,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Task
-from saanphaen.workflows.organization.geography import clusters, province_of
+from saanphaen.workflows.core.places.geography import clusters, province_of
 from saanphaen.workflows.organization.positions.capacities import capacities_of_any
 from saanphaen.workflows.organization.roles import group, is_custom_role, office_manager_of, split_group, superiors_of
 

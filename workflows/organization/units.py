@@ -12,8 +12,9 @@ from sqlalchemy import Engine, func, select, update
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import PreparedOfSome
-from saanphaen.workflows.organization import geography
-from saanphaen.workflows.organization.errors import GroupingFixed, PeriodRefused, UnknownUnit
+from saanphaen.workflows.core.places import geography
+from saanphaen.workflows.core.places.errors import UnknownUnit
+from saanphaen.workflows.organization.errors import GroupingFixed, PeriodRefused
 from saanphaen.workflows.organization.models import ClusterMembership, Position, Unit, covers
 from saanphaen.workflows.organization.roles import ROLES, UnitKind, group
 

@@ -22,8 +22,8 @@ from saanphaen.workflows.core.files.kinds import KIND_OF_TYPE
 from saanphaen.workflows.core.files.names import clean_name
 from saanphaen.workflows.core.files.store import StoredFile
 from saanphaen.workflows.core.form_values import as_day
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.assignees import ACTION_CYCLE
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.positions.capacities import holders_of
 from saanphaen.workflows.organization.roles import CYCLE_MANAGER, group
 from saanphaen.workflows.organization.structure.installation_scope import planner_of, served_unit_code

@@ -19,10 +19,10 @@ from saanphaen.workflows.core.calendar import (
     day_of,
     read_calendar,
 )
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.due_dates import DeadlineListener, DeadlineView, find_deadline
 from saanphaen.workflows.deadlines.recalculation import announce
 from saanphaen.workflows.install import prepare, recounting
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.plans.commands import reissue_due
 from saanphaen.workflows.plans.schedule.cycles import find_cycle_due, get_cycle
 from tests.acceptance.conftest import begun_story

@@ -8,10 +8,10 @@ import re
 from sqlalchemy import select, update
 
 from saanphaen.engine import SYSTEM
+from saanphaen.workflows.core.places import geography
 from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import NotificationMessage
-from saanphaen.workflows.organization import geography
 from saanphaen.workflows.plans.models import CycleDue, PlanStep
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.pages.inbox_rows import duplicate_inbox_rows, inbox_row_texts, strip_markup

@@ -22,11 +22,11 @@ from saanphaen.workflows.budget.action_plans.rules.envelope import envelope_rang
 from saanphaen.workflows.budget.monitoring.releases.queries import released_promises
 from saanphaen.workflows.core.calendar import day_of, read_calendar
 from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.data.models import Batch, Measure
 from saanphaen.workflows.data.releases.queries import find_release
 from saanphaen.workflows.deadlines import analytics
 from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.positions.capacities import capacities_of_any
 from saanphaen.workflows.participation.opinions.intake.public_submission import get_by_receipt
 from saanphaen.workflows.participation.opinions.intake.receipts import find_opinion

@@ -21,8 +21,8 @@ from dataclasses import replace
 from functools import partial
 from typing import Final
 
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.install import open_engine
-from saanphaen.workflows.organization.geography import provinces
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.values import Kind
 from tests.benchmarks.application.content_jobs import measure_duplicate_search, measure_jobs

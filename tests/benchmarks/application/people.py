@@ -20,8 +20,8 @@ from typing import Final
 from sqlalchemy import Connection, insert
 
 from saanphaen.engine import SYSTEM, SystemClock
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.install import open_engine
-from saanphaen.workflows.organization.geography import provinces
 from saanphaen.workflows.organization.models import Person, PositionAppointment
 from saanphaen.workflows.organization.roles import ADMIN, group
 from saanphaen.workflows.organization.search_index import write_words

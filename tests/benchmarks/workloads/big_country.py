@@ -20,8 +20,8 @@ from sqlalchemy import Connection, insert, text
 
 from saanphaen.engine import describe_subjects
 from saanphaen.web.core.display.diagrams import steps_of
+from saanphaen.workflows.core.places.geography import clusters, provinces, regions
 from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from saanphaen.workflows.organization.geography import clusters, provinces, regions
 from saanphaen.workflows.plans.models import Cycle, CycleDue, CycleUnit, Document
 from saanphaen.workflows.plans.states import CycleKind, CycleState, DocumentState, PlanLevel, ReviewStage
 from saanphaen.workflows.processes.calendar_steps import CALENDAR

@@ -8,7 +8,8 @@ from decimal import Decimal
 from functools import cache
 from typing import Final
 
-from saanphaen.workflows.imports.readers.values.areas import AreaLookup, names_within
+from saanphaen.workflows.core.places.area_names import names_within
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 from saanphaen.workflows.plans.content.objects.kinds import (
     Activity,
     Body,

@@ -11,7 +11,7 @@ from sqlalchemy import Connection, insert
 from saanphaen.engine import SYSTEM
 from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
 from saanphaen.web.organization.accounts.models import Account
-from saanphaen.workflows.organization.geography import NATION, Province, clusters, provinces, regions
+from saanphaen.workflows.core.places.geography import NATION, Province, clusters, provinces, regions
 from saanphaen.workflows.organization.models import Person, Position, PositionAppointment, Unit
 from saanphaen.workflows.organization.roles import UnitKind, group
 from saanphaen.workflows.organization.search_index import write_words

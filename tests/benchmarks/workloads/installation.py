@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import insert
 
 from saanphaen.engine import SYSTEM, Actor, SystemClock
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.install import open_engine
-from saanphaen.workflows.organization.geography import provinces
 from saanphaen.workflows.organization.models import Person, PositionAppointment
 from saanphaen.workflows.organization.roles import group
 

@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 
 from saanphaen.workflows.budget.monitoring.national.commands import record_report
 from saanphaen.workflows.budget.monitoring.national.figures import SpendingFigures
-from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.core.places.geography import provinces
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.signals import SignalOffice
 from tests.support.pages.browser import flaws, served

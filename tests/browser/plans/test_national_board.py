@@ -10,8 +10,8 @@ from playwright.sync_api import Page, expect
 
 from saanphaen.web.plans.cycles import stage_board
 from saanphaen.workflows.core.money import MILLION_BAHT
-from saanphaen.workflows.organization import geography
-from saanphaen.workflows.plans.content.objects.funders import Funder
+from saanphaen.workflows.core.places import geography
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from tests.support.pages.browser import assert_accessible, flaws, sign_in
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product

@@ -23,7 +23,7 @@ from saanphaen.workflows.budget.monitoring.signals.queries import warning_rule_s
 from saanphaen.workflows.budget.monitoring.signals.recompute import RecomputeSignals, recompute_signals
 from saanphaen.workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
 from saanphaen.workflows.core.calendar import day_of
-from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.plans.models import Consultation, Document, Effect, Opinion, OpinionGroup
 from tests.support.budget.ledger import MILLION, PROJECTS
 from tests.support.budget.progress import report

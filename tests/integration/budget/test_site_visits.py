@@ -25,8 +25,8 @@ from saanphaen.workflows.budget.monitoring.visits.errors import CheckNotOpen, In
 from saanphaen.workflows.budget.monitoring.visits.models import Photo
 from saanphaen.workflows.budget.monitoring.visits.queries import approved_photo, approved_photos
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.places.calendar_areas import proposed_due_day
 from saanphaen.workflows.notifications.models import Notification
-from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.rows import file_of_items, load_plan_frame
 from saanphaen.workflows.plans.content.objects.tree import Item

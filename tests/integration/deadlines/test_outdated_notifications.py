@@ -11,6 +11,7 @@ from saanphaen.web.core.text.notifications import describe_delivery_failure
 from saanphaen.web.notifications.delivery.transports import Refused
 from saanphaen.web.notifications.delivery.worker import Courier
 from saanphaen.workflows.core.calendar import day_of, end_of
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.conversation.time_requests import extend_by_order, grant_time, request_time
 from saanphaen.workflows.deadlines.due_dates import notifications
 from saanphaen.workflows.deadlines.due_dates.extensions import Order, Orders
@@ -23,7 +24,6 @@ from saanphaen.workflows.notifications.preference_commands import add_address, s
 from saanphaen.workflows.notifications.preferences import NotificationPreferences
 from saanphaen.workflows.organization.models import Person, PositionAppointment
 from saanphaen.workflows.organization.positions.appointments import end_appointment
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from tests.support.deadlines.conversation import AGENCY, GOVERNOR, HEAD, NESDC, act, give_task, migrate_to
 from tests.support.product import Product
 

@@ -9,14 +9,9 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import ProcessEngine
 from saanphaen.workflows import install
+from saanphaen.workflows.core.places.errors import UnknownUnit
 from saanphaen.workflows.organization.directory.staff import OfficeFilter, offices_below
-from saanphaen.workflows.organization.errors import (
-    OfficeExists,
-    OfficeRefused,
-    PeriodRefused,
-    PositionTaken,
-    UnknownUnit,
-)
+from saanphaen.workflows.organization.errors import OfficeExists, OfficeRefused, PeriodRefused, PositionTaken
 from saanphaen.workflows.organization.models import Position
 from saanphaen.workflows.organization.positions.appointments import appoint, correct_person, get_person, register_person
 from saanphaen.workflows.organization.positions.capacities import capacities_of, holders_of

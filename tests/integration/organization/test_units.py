@@ -12,8 +12,9 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import ProcessEngine
 from saanphaen.workflows import install
-from saanphaen.workflows.organization import geography
-from saanphaen.workflows.organization.errors import GroupingFixed, PeriodRefused, UnknownUnit
+from saanphaen.workflows.core.places import geography
+from saanphaen.workflows.core.places.errors import UnknownUnit
+from saanphaen.workflows.organization.errors import GroupingFixed, PeriodRefused
 from saanphaen.workflows.organization.models import ClusterMembership, Position, Unit
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.units import (

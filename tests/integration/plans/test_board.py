@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import end_of
 from saanphaen.workflows.core.form_values import as_day
-from saanphaen.workflows.organization import geography
+from saanphaen.workflows.core.places import geography
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
 from saanphaen.workflows.plans.access.visibility import Sight, seen_plans, sees_plan
 from saanphaen.workflows.plans.consultation.consultations import invite

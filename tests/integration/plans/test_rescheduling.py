@@ -19,7 +19,7 @@ from saanphaen.workflows.core.calendar import (
     read_calendar,
 )
 from saanphaen.workflows.core.form_values import as_day
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.plans.errors import CalendarRefused
 from saanphaen.workflows.plans.models import Cycle, CycleDue, Document, PlanStep
 from saanphaen.workflows.plans.schedule.cycles import find_cycle_due, reschedule_step

@@ -10,8 +10,8 @@ import pytest
 
 from saanphaen.engine import DeploymentRejected, InstanceState
 from saanphaen.workflows.core.calendar import OFFICE_OPENS, end_of, moment_of, read_calendar
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.install import known_work
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.simulation.test_runs.environment import environment_for_draft
 from saanphaen.workflows.simulation.test_runs.reminders import reminders
 from saanphaen.workflows.simulation.test_runs.runner import RefusalReason, Trial, play_script

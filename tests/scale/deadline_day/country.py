@@ -22,7 +22,7 @@ from saanphaen.web.plans.seals.office_seal import office_seal
 from saanphaen.workflows import install
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.files.store import DirectoryStore
-from saanphaen.workflows.organization.geography import clusters, provinces, regions
+from saanphaen.workflows.core.places.geography import clusters, provinces, regions
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from saanphaen.workflows.plans import commands
 from saanphaen.workflows.plans.content.objects.kinds import Project

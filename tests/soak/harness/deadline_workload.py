@@ -11,13 +11,13 @@ from sqlalchemy import func, insert, select
 from saanphaen.engine import SYSTEM, ProcessEngine
 from saanphaen.workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday
 from saanphaen.workflows.core.calendar.models import Holiday
+from saanphaen.workflows.core.places.calendar_areas import areas_of
+from saanphaen.workflows.core.places.geography import areas_of_code, clusters, provinces
 from saanphaen.workflows.deadlines.due_dates.extensions import Order, Orders
 from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
 from saanphaen.workflows.deadlines.recalculation import announce
-from saanphaen.workflows.organization.geography import areas_of_code, clusters, provinces
 from saanphaen.workflows.organization.models import Person, PositionAppointment
 from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from tests.soak.harness.diagrams import plain
 from tests.soak.harness.expected_reminders import ModelDeadline, Office, ReminderModel
 from tests.soak.harness.staff import GOVERNOR, GOVERNORS, PLANNER, PLANNERS

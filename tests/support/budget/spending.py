@@ -8,7 +8,7 @@ from decimal import Decimal
 from lxml import html
 
 from saanphaen.workflows.budget.monitoring.national.imports import read_report
-from saanphaen.workflows.core.province_table import province_rows
+from saanphaen.workflows.core.places.province_table import province_rows
 from saanphaen.workflows.imports.models import ImportKind
 from saanphaen.workflows.imports.store import add_import
 from saanphaen.workflows.plans.content.objects.kinds import Guideline, Indicator, Issue

@@ -15,7 +15,7 @@ from saanphaen.workflows.budget.project_changes import commands
 from saanphaen.workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.fiscal_years import fiscal_year
-from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.plans.content.objects.kinds import Indicator
 from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.objects.values import YearValue

@@ -20,8 +20,8 @@ from saanphaen.workflows.core.charts import (
     Progress,
     Sparkline,
 )
-from saanphaen.workflows.organization.geography import provinces
-from saanphaen.workflows.organization.structure.districts import districts_of
+from saanphaen.workflows.core.places.districts import districts_of
+from saanphaen.workflows.core.places.geography import provinces
 
 LONG_NAME = "โครงการพัฒนาและส่งเสริมการท่องเที่ยวเชิงวัฒนธรรมและเชิงสุขภาพเพื่อยกระดับรายได้ของประชาชนในพื้นที่อย่างยั่งยืน"
 

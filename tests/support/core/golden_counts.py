@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from saanphaen.workflows.core.calendar.shipped_holidays import shipped_holidays
-from saanphaen.workflows.organization.geography import areas_of_code
+from saanphaen.workflows.core.places.geography import areas_of_code
 from tests.support.core.reference_calendar import DAY, slow_count
 
 TABLE = Path(__file__).resolve().parents[2] / "unit" / "core" / "golden_counts.csv"

@@ -8,8 +8,8 @@ from typing import Any
 
 from saanphaen.engine import EngineConfig, Ports, ProcessEngine
 from saanphaen.workflows.core.calendar import BANGKOK, DueDates, seed_holidays
+from saanphaen.workflows.core.places.geography import areas_of_code
 from saanphaen.workflows.deadlines.due_dates import explain
-from saanphaen.workflows.organization.geography import areas_of_code
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import Builder, process
 

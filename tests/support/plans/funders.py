@@ -1,7 +1,7 @@
 """Confirms the proposed funders of a draft, for tests that are about something else."""
 
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.editing.funder_choices import confirm_funders
-from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.queries import working_copy
 from saanphaen.workflows.plans.content.storage.funder_answers import FundersUnconfirmed, unconfirmed_sources
 

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from saanphaen.workflows.budget.readers.budget.reader import BudgetLine, read_budget
-from saanphaen.workflows.core.province_table import province_rows
+from saanphaen.workflows.core.places.province_table import province_rows
 from saanphaen.workflows.imports.readers.budget_names import units_named
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.pipeline.driver import Reading

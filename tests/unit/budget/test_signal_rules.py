@@ -12,7 +12,7 @@ from saanphaen.workflows.budget.monitoring.reports.status import ReportedStatus
 from saanphaen.workflows.budget.monitoring.signals import rules
 from saanphaen.workflows.budget.monitoring.signals.facts import ProjectFacts, YearFacts
 from saanphaen.workflows.budget.monitoring.signals.rules import UnflaggedReason, WarningFinding
-from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.core.places.geography import provinces
 from tests.support.budget.ledger import MILLION
 
 JULY = dt.date(2026, 7, 3)

@@ -40,7 +40,7 @@ from saanphaen.workflows.core.charts.numbers import class_ranges, label_text
 from saanphaen.workflows.core.charts.svg import PRINT_COLOURS
 from saanphaen.workflows.core.charts.texts import THAI
 from saanphaen.workflows.core.numbers import format_trimmed as number_text
-from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.core.places.geography import provinces
 from tests.support.core.charts import LONG_NAME, district_map, line_of, line_runs, map_classes, number, samples, yearly
 
 SAMPLES = samples()

@@ -23,7 +23,7 @@ from saanphaen.workflows.core.calendar import (
 )
 from saanphaen.workflows.core.calendar.counting import MAX_PERIOD_DAYS
 from saanphaen.workflows.core.calendar.errors import PeriodTooLong
-from saanphaen.workflows.organization.geography import areas_of_code
+from saanphaen.workflows.core.places.geography import areas_of_code
 from tests.support.core.golden_counts import TABLE
 from tests.support.core.reference_calendar import slow_count, slow_is_working
 

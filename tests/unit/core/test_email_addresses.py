@@ -11,8 +11,8 @@ from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.core.outbound.smtp import MailRefused, compose_email
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.typed_values.email_addresses import is_email_address, with_ascii_domain
+from saanphaen.workflows.core.typed_values.email_lists import find_addresses, mentions_address, read_typed_addresses
 from saanphaen.workflows.data.releases.description import ReleaseTerms
-from saanphaen.workflows.imports.readers.values.emails import find_addresses, mentions_address, read_typed_addresses
 from saanphaen.workflows.organization.staffing.people import validate_email
 from saanphaen.workflows.participation.stakeholders.register import validate
 from tests.support.servers.scripted_smtp import scripted_smtp_server

@@ -6,9 +6,9 @@ import datetime as dt
 
 import pytest
 
+from saanphaen.workflows.core.places.errors import UnknownUnit
 from saanphaen.workflows.deadlines.due_dates import explain
 from saanphaen.workflows.deadlines.due_dates.errors import UnitRefused
-from saanphaen.workflows.organization.errors import UnknownUnit
 
 START = dt.date(2027, 4, 1)
 

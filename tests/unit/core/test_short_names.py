@@ -5,7 +5,7 @@ import re
 from hypothesis import given
 from hypothesis import strategies as st
 
-from saanphaen.workflows.core.short_names import short_names
+from saanphaen.workflows.core.names.short_names import short_names
 
 PIPE = "ก่อสร้างท่อส่งน้ำและอาคารประกอบระบบส่งน้ำอ่างเก็บน้ำห้วยน้ำรี อันเนื่องมาจากพระราชดำริ"
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from saanphaen.workflows.imports.readers.values.emails import find_addresses
+from saanphaen.workflows.core.typed_values.email_lists import find_addresses
 
 
 @pytest.mark.parametrize(

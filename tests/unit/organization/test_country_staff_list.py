@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.staff_import.national_bodies import find_national_body, may_be_national
 from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices, propose

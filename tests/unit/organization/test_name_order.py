@@ -7,7 +7,7 @@ import re
 from hypothesis import given
 from hypothesis import strategies as st
 
-from saanphaen.workflows.organization.name_order import name_order
+from saanphaen.workflows.core.names.name_order import name_order
 
 SORTED = (
     "Mr. John Smith",

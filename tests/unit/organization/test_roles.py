@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from saanphaen.workflows.organization.errors import UnknownRole, UnknownUnit
-from saanphaen.workflows.organization.geography import (
+from saanphaen.workflows.core.places.errors import UnknownUnit
+from saanphaen.workflows.core.places.geography import (
     areas_of_code,
     areas_or_nation,
     cluster_of,
@@ -18,6 +18,7 @@ from saanphaen.workflows.organization.geography import (
     provinces,
     regions,
 )
+from saanphaen.workflows.organization.errors import UnknownRole
 from saanphaen.workflows.organization.roles import ROLES, UnitKind, group, split_group, superior_of
 from tests.support.security.identities import HOME
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from saanphaen.workflows.imports.readers.values.name_titles import split_title
+from saanphaen.workflows.core.names.name_titles import split_title
 
 
 @pytest.mark.parametrize(

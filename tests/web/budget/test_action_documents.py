@@ -21,7 +21,7 @@ from saanphaen.workflows.budget.project_changes.models import ProjectChange
 from saanphaen.workflows.budget.project_changes.proposals import ProjectEdit
 from saanphaen.workflows.core.charts import Bar, BarChart
 from saanphaen.workflows.core.money import to_fixed_baht
-from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.plans.content.objects.annual_values import Evidence
 from saanphaen.workflows.plans.content.objects.rule_facts import Facts, Works
 from saanphaen.workflows.plans.documents.models import GeneratedDocument, Printing

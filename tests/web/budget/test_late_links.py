@@ -14,12 +14,12 @@ from saanphaen.workflows.budget.ledger.corrections import ProjectDetails, correc
 from saanphaen.workflows.budget.ledger.models import YearEvent, YearProject
 from saanphaen.workflows.budget.ledger.states import LedgerAction
 from saanphaen.workflows.budget.ledger.years import ProjectRow, open_year
+from saanphaen.workflows.core.places.geography import cluster_of
 from saanphaen.workflows.imports.models import ImportKind
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.imports.reading import read_table
 from saanphaen.workflows.imports.store import add_import
 from saanphaen.workflows.organization.approvals import changes
-from saanphaen.workflows.organization.geography import cluster_of
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.structure.office_listener import announce_offices
 from saanphaen.workflows.organization.structure.offices import add_office

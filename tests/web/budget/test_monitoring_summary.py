@@ -12,7 +12,7 @@ from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
 from saanphaen.workflows.budget.monitoring.public_commitments import promises_of_group, promises_of_year
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.fiscal_years import fiscal_year
-from saanphaen.workflows.organization.geography import cluster_of
+from saanphaen.workflows.core.places.geography import cluster_of
 from saanphaen.workflows.plans.models import Consultation
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import MILLION, funded_year

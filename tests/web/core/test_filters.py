@@ -15,11 +15,11 @@ from sqlalchemy import select
 from werkzeug.exceptions import HTTPException
 
 from saanphaen.engine import SYSTEM
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import Notice, notify
 from saanphaen.workflows.notifications.models import Delivery
 from saanphaen.workflows.notifications.states import DeliveryState
-from saanphaen.workflows.organization.geography import clusters, provinces
 from saanphaen.workflows.organization.models import Person
 from saanphaen.workflows.plans.queries import listing
 from tests.support.product import Product

@@ -11,13 +11,13 @@ from lxml import etree, html
 
 from saanphaen.engine import NotAuthorized
 from saanphaen.web.public.data import dcat
+from saanphaen.workflows.core.names.name_titles import split_title
 from saanphaen.workflows.data.calculations.formulas import Formula
 from saanphaen.workflows.data.calculations.queries import calculate_figures
 from saanphaen.workflows.data.errors import MeasureNotFound
 from saanphaen.workflows.data.observations import ObservationOrigin
 from saanphaen.workflows.data.releases import commands, preview
 from saanphaen.workflows.data.states import Channel
-from saanphaen.workflows.imports.readers.values.name_titles import split_title
 from saanphaen.workflows.organization.models import Person
 from saanphaen.workflows.plans.content.baselines.catalogue import calculated_values, released_calculations
 from tests.support.data.catalogue import NAME, SOURCE, Catalogue, months, observations, record_values

@@ -17,6 +17,7 @@ from lxml import html
 from saanphaen.engine import SYSTEM
 from saanphaen.web.notifications.preferences import LINE_CODE_LIFETIME
 from saanphaen.workflows.core.calendar import day_of, end_of_business
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.due_dates.extensions import Order, Orders
 from saanphaen.workflows.notifications.channels import Channel
 from saanphaen.workflows.notifications.kinds import MessageKind
@@ -26,7 +27,6 @@ from saanphaen.workflows.notifications.preference_commands import (
     addresses_of,
     get_preferences,
 )
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from tests.support.pages.flashed import assert_confirms_once
 from tests.support.product import Product
 from tests.support.security.addresses import ADDRESSES

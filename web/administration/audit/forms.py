@@ -19,7 +19,7 @@ from saanphaen.web.core.record_forms import Choice, FilterForm, PastDay, Planned
 from saanphaen.web.core.text.template_texts import language
 from saanphaen.workflows.core.calendar import moment_of
 from saanphaen.workflows.core.form_values import day, text
-from saanphaen.workflows.organization.name_order import name_order
+from saanphaen.workflows.core.names.name_order import name_order
 from saanphaen.workflows.organization.positions.titles import unit_name
 from saanphaen.workflows.organization.units import unit_names
 from saanphaen.workflows.plans.models import Cycle, Document

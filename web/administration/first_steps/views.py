@@ -50,9 +50,9 @@ from saanphaen.web.organization.staffing.forms import staffing_field_error
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.gaps import holidays_known_until, new_shipped_holidays, runs_out_soon
 from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.places.geography import NATION, provinces
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
 from saanphaen.workflows.organization.authority import AUDITOR
-from saanphaen.workflows.organization.geography import NATION, provinces
 from saanphaen.workflows.organization.models import Person, Unit
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from saanphaen.workflows.organization.positions.capacities import holders_of

@@ -50,6 +50,7 @@ from saanphaen.web.core.task_forms import told
 from saanphaen.workflows.core.database.ids import is_valid_id
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.richtext.word_diff import DiffSegment, redline
 from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.organization.approvals import changes
 from saanphaen.workflows.organization.approvals.change_queries import find_changes, get_change
@@ -62,7 +63,6 @@ from saanphaen.workflows.organization.authority import administers
 from saanphaen.workflows.organization.positions.capacities import split_capacity
 from saanphaen.workflows.organization.roles import ADMIN
 from saanphaen.workflows.organization.search_index import MAX_QUERY_LENGTH
-from saanphaen.workflows.plans.content.diff.word_diff import DiffSegment, redline
 
 ROWS_PER_PAGE: Final = 500
 _MAX_OPEN_ROUTINE_ROWS: Final = 5

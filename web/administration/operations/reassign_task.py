@@ -24,10 +24,10 @@ from saanphaen.web.core.record_forms import Form, LongText, Search
 from saanphaen.web.organization.accounts.unattended_tasks import UnattendedTask, unattended_in
 from saanphaen.web.processes.repairs.page import instance_title
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.places.geography import NATION, cluster_of
 from saanphaen.workflows.notifications.new_tasks.unassignable import people_named_by_task
 from saanphaen.workflows.organization.assignees import UNIT_VARIABLE
 from saanphaen.workflows.organization.delegation.coverage_gaps import find_tasks_of_absent_people
-from saanphaen.workflows.organization.geography import NATION, cluster_of
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 from saanphaen.workflows.plans.signing.decision_steps import ReservedDecisionSteps
 from saanphaen.workflows.processes.deploy_rules.required_steps import legally_protected_steps

@@ -27,8 +27,8 @@ from saanphaen.web.administration.privacy.restore_copies import restore_copies
 from saanphaen.web.administration.privacy.table_descriptions import TableDescription, Treatment
 from saanphaen.workflows.core.errors import N_, REASON_FIELDS, DomainError
 from saanphaen.workflows.core.files.erasure import erase_files
+from saanphaen.workflows.core.names.name_order import name_order
 from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment, overlaps
-from saanphaen.workflows.organization.name_order import name_order
 from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
 from saanphaen.workflows.organization.staffing.undo_record import erase_records
 from saanphaen.workflows.plans.documents.public_book_recall import recall_public_books

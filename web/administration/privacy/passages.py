@@ -14,7 +14,7 @@ from dataclasses import dataclass, replace
 from typing import Final, TypeAlias
 
 from saanphaen.web.administration.privacy.person import ADDRESS, REMARK, DataSubject, bare_name
-from saanphaen.workflows.imports.readers.values.name_titles import FORMS_OF_ADDRESS, split_title
+from saanphaen.workflows.core.names.name_titles import FORMS_OF_ADDRESS, split_title
 
 Answers: TypeAlias = Mapping[str, bool]
 """For the key of each doubtful passage, whether it is about the person."""

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.web.administration.privacy.tables import table
 from saanphaen.workflows.core.errors import DomainError
-from saanphaen.workflows.imports.readers.values.name_titles import split_title
+from saanphaen.workflows.core.names.name_titles import split_title
 from saanphaen.workflows.organization.models import Person, RegisterCorrection
 from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
 

@@ -45,8 +45,8 @@ from saanphaen.workflows.administration.service_accounts.commands import (
 )
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.places.geography import NATION, clusters, provinces, regions
 from saanphaen.workflows.organization.approvals.commands import InvalidChange
-from saanphaen.workflows.organization.geography import NATION, clusters, provinces, regions
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 

@@ -16,7 +16,7 @@ from saanphaen.workflows.budget.evaluation import commands
 from saanphaen.workflows.budget.evaluation.figures import OVERALL
 from saanphaen.workflows.budget.evaluation.models import EvaluationNote
 from saanphaen.workflows.budget.ledger.command_support import MAX_TEXT
-from saanphaen.workflows.core.short_names import short_names
+from saanphaen.workflows.core.names.short_names import short_names
 
 
 class NoteForm(EditForm[EvaluationNote | None]):

@@ -14,8 +14,8 @@ from saanphaen.web.core.text.plan_content import SCHEMES
 from saanphaen.workflows.budget.ledger.command_support import writable_year
 from saanphaen.workflows.budget.ledger.corrections import ProjectDetails, issue_uids_by_name, possible_districts
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.data.measures import possible_owners
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 
 class ProjectForm(EditForm[YearProject]):

@@ -41,7 +41,7 @@ from saanphaen.workflows.budget.monitoring.reports.status import accepts_reports
 from saanphaen.workflows.budget.monitoring.schedule import suggested_predecessor
 from saanphaen.workflows.budget.monitoring.signals.queries import project_warning
 from saanphaen.workflows.core.calendar import day_of
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.core.places.area_names import thai_area_name
 
 
 class ProjectQuery(Query):

@@ -38,8 +38,8 @@ from saanphaen.workflows.budget.monitoring.signals.queries import open_signals, 
 from saanphaen.workflows.budget.project_changes.proposals import why_not_request_change
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.core.spreadsheets import ExportSheet, Value
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 
 def add_routes(blueprint: Blueprint) -> None:

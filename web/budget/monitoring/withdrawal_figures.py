@@ -18,7 +18,7 @@ from saanphaen.workflows.budget.ledger.balances import BudgetPosition, load_year
 from saanphaen.workflows.budget.ledger.spans import LinkedYear
 from saanphaen.workflows.budget.monitoring.national.figures import latest_report
 from saanphaen.workflows.budget.monitoring.reports.queries import all_progress
-from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.core.places.geography import NATION
 
 _COMPARED_AMOUNTS: Final = (
     "bill",

@@ -45,7 +45,7 @@ from saanphaen.workflows.budget.project_changes.values import Brief, ProjectChan
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH, text
 from saanphaen.workflows.core.money import format_baht
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.core.places.area_names import thai_area_name
 
 KeyedField = tuple[str, FormField[Any]]
 NEW_PROJECT = "new"

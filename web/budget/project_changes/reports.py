@@ -38,8 +38,8 @@ from saanphaen.workflows.budget.project_changes.values import (
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.fiscal_years import fiscal_quarter, fiscal_year_end, fiscal_year_start, to_buddhist_year
 from saanphaen.workflows.core.money import format_fixed_baht, to_fixed_baht
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.core.thai import MONTHS
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.plans.documents.reports.model import (
     Block,

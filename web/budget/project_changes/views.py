@@ -45,7 +45,7 @@ from saanphaen.workflows.budget.project_changes.proposals import (
 from saanphaen.workflows.budget.project_changes.values import ChangeState, digest
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import DomainError
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.plans.paper_records.recording import task_request_subject
 
 blueprint = Blueprint("project_changes", __name__)

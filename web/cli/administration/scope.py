@@ -46,7 +46,7 @@ def read_scope(text: str) -> str:
     from flask_babel import gettext as _
 
     from saanphaen.web.core.text.areas import find_area
-    from saanphaen.workflows.organization.geography import regions
+    from saanphaen.workflows.core.places.geography import regions
 
     unit = find_area(text)
     if unit is None or unit in regions():

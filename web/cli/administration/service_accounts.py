@@ -47,7 +47,7 @@ def add(*, name: str, unit: str, responsible: str, days: int, as_json: bool, **l
         split_names,
     )
     from saanphaen.workflows.core.calendar import day_of
-    from saanphaen.workflows.organization.geography import NATION
+    from saanphaen.workflows.core.places.geography import NATION
 
     with open_installation() as engine, engine.unit_of_work() as uow:
         new_account = AddServiceAccount(

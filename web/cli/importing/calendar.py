@@ -161,12 +161,12 @@ def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note
     from saanphaen.web.core.text.areas import find_area
     from saanphaen.web.core.text.imports.causes import file_notices
     from saanphaen.workflows.core.calendar import CalendarChange, day_of
+    from saanphaen.workflows.core.places.geography import areas_of_code
     from saanphaen.workflows.deadlines.holidays.imports import HolidayProblem, open_holidays
     from saanphaen.workflows.deadlines.holidays.stored_imports import HolidayReader, close_import, load_holidays
     from saanphaen.workflows.imports.models import ImportKind
     from saanphaen.workflows.imports.readers.formats.format_detection import load_file
     from saanphaen.workflows.imports.readers.interpretation.choices import reads_hidden
-    from saanphaen.workflows.organization.geography import areas_of_code
 
     # Raises an error for an unknown area.
     areas_of_code(area)
@@ -237,8 +237,8 @@ def _apply_change(
     """Change the calendar and recalculate the open due dates. A dry run only prints the dates that would move."""
     from saanphaen.web.cli.context import open_installation
     from saanphaen.workflows.core.calendar import day_of
+    from saanphaen.workflows.core.places.calendar_areas import areas_of
     from saanphaen.workflows.deadlines.recalculation import announce, preview
-    from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
     with open_installation() as engine:
         if dry_run:
@@ -290,7 +290,7 @@ def _read_year(year: int, area: str, *, fiscal: bool) -> list[StoredHoliday]:
     from saanphaen.web.cli.context import open_installation
     from saanphaen.workflows.core.calendar import year_date_range
     from saanphaen.workflows.core.calendar.queries import holidays_between
-    from saanphaen.workflows.organization.geography import areas_of_place
+    from saanphaen.workflows.core.places.geography import areas_of_place
 
     first, last = year_date_range(year, fiscal=fiscal)
     with open_installation() as engine, engine.reading() as read:

@@ -19,9 +19,9 @@ from saanphaen.web.plans.checks.comparison.substance_changes import assess_subst
 from saanphaen.web.plans.checks.comparison.summaries import summarize_changes
 from saanphaen.web.plans.editions.object_descriptions import name_of
 from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.richtext.word_diff import Edit
 from saanphaen.workflows.plans.content.diff.comparison import ObjectChange, requested_satang
 from saanphaen.workflows.plans.content.diff.file_comparison import ContentComparison, compare_content_files
-from saanphaen.workflows.plans.content.diff.word_diff import Edit
 from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
 from saanphaen.workflows.plans.content.queries import EditionContent
 from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction

@@ -191,9 +191,9 @@ def _read_staff_file(
 ) -> ParsedFile:
     from saanphaen.web.cli.importing.common import read_rows, report_unreadable
     from saanphaen.web.organization.staffing.staff_import.store import StaffReader
+    from saanphaen.workflows.core.places.geography import NATION, clusters, provinces
     from saanphaen.workflows.imports.readers.formats.format_detection import load_file, open_file
     from saanphaen.workflows.imports.readers.interpretation.choices import reads_hidden
-    from saanphaen.workflows.organization.geography import NATION, clusters, provinces
 
     if province not in {None, NATION, *provinces(), *clusters()}:
         raise click.UsageError(f"Expected the code of a province, such as TH-52, but got {province!r}.")

@@ -13,8 +13,8 @@ from saanphaen.web.organization.staffing.staff_import.labels import (
     describe_question,
     describe_rejected_line,
 )
+from saanphaen.workflows.core.names.name_keys import name_key
 from saanphaen.workflows.organization.staff_import.answers import choice_from_keys, line_keys
-from saanphaen.workflows.organization.staff_import.names import name_key
 from saanphaen.workflows.organization.staff_import.office_matching import RENAME
 from saanphaen.workflows.organization.staff_import.preview import LineState, StaffImportChoices, StaffImportProposal
 from saanphaen.workflows.organization.staff_import.questions import (

@@ -151,8 +151,8 @@ def register(
 def _confirmed_funders(session: Session, lists: Lists, options: tuple[str, ...]) -> tuple[tuple[str, str], ...]:
     """Return each source with the funder that an option names. Stop if a source that needs an answer has none."""
     from saanphaen.workflows.core.money import format_baht
+    from saanphaen.workflows.core.typed_values.funding_sources import Funder
     from saanphaen.workflows.plans.content.objects.funder_proposals import source_key
-    from saanphaen.workflows.plans.content.objects.funders import Funder
     from saanphaen.workflows.plans.content.objects.rows import read_file
     from saanphaen.workflows.plans.content.storage.funder_answers import FundersUnconfirmed, funding_sources
 

@@ -71,7 +71,7 @@ def staff(*, file: Path, province: str, **options: Any) -> None:
 @_list_command
 def projects(*, file: Path, province: str, **options: Any) -> None:
     """Preview a project list with its yearly budgets."""
-    from saanphaen.workflows.organization.geography import provinces_overlapping
+    from saanphaen.workflows.core.places.geography import provinces_overlapping
     from saanphaen.workflows.plans.content.project_reader import read_projects
 
     def read(content: bytes, choices: Choices) -> ProjectList:
@@ -114,10 +114,10 @@ def progress(*, file: Path, province: str, **options: Any) -> None:
 def indicators(*, file: Path, province: str, **options: Any) -> None:
     """Preview indicator values by area and year."""
     from saanphaen.web.core.text.imports.data_imports import example_sentence
+    from saanphaen.workflows.core.places.geography import provinces_overlapping
     from saanphaen.workflows.data.imports.measure_choices import with_measure_choices
     from saanphaen.workflows.data.imports.reader import read_indicators
     from saanphaen.workflows.data.imports.reader.examples import pick_table_examples
-    from saanphaen.workflows.organization.geography import provinces_overlapping
 
     def read(content: bytes, choices: Choices) -> IndicatorList:
         parsed = read_indicators(content, province=province, members=provinces_overlapping(province), choices=choices)
@@ -270,9 +270,9 @@ def _preview_list(
     """Read a list and print it. `fields` converts a row to JSON, and `show` prints the rows as a table."""
     from saanphaen.web.cli.importing.read_interpretation import show_interpretation
     from saanphaen.web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
+    from saanphaen.workflows.core.places.geography import areas_of_code
     from saanphaen.workflows.imports.readers.errors import FileUnreadable
     from saanphaen.workflows.imports.readers.formats.format_detection import load_file
-    from saanphaen.workflows.organization.geography import areas_of_code
 
     if province is not None:
         # Raises an error for an unknown province.

@@ -61,10 +61,10 @@ def import_(
     from saanphaen.web.cli.language import use_language
     from saanphaen.web.cli.output import print_line
     from saanphaen.web.core.text.imports.causes import notices
+    from saanphaen.workflows.core.places.geography import NATION
     from saanphaen.workflows.imports.models import ImportKind
     from saanphaen.workflows.imports.readers.formats.format_detection import load_file, open_file
     from saanphaen.workflows.imports.readers.interpretation.choices import reads_hidden
-    from saanphaen.workflows.organization.geography import NATION
     from saanphaen.workflows.plans.references.importing import TreeHeading, check_heading
     from saanphaen.workflows.plans.references.stored_imports import TreeReader, apply_tree, load_tree
 

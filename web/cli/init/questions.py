@@ -22,9 +22,9 @@ from saanphaen.web.core.config.databases import is_persistent, sqlite_file
 from saanphaen.web.core.config.settings import read_setting
 from saanphaen.web.core.outbound.host_resolution import is_this_machine
 from saanphaen.web.organization.accounts.service import clean_login
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.core.thai import canonical, tidy
-from saanphaen.workflows.imports.readers.values.emails import read_typed_addresses
-from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.core.typed_values.email_lists import read_typed_addresses
 
 _DATABASE_KINDS: Final = ("sqlite", "postgresql")
 _MAX_NAME_LENGTH: Final = 200

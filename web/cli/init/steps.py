@@ -48,8 +48,8 @@ from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.organization.accounts.account_log import operator_name
 from saanphaen.web.organization.accounts.credentials.one_time_links import one_time_link_url
 from saanphaen.web.plans.seals.office_seal import office_seal
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.install import deploy_missing
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.plans.seals.sealing import OfficeSeal
 from saanphaen.workflows.processes.shipped.commands import customised_versions
 

@@ -52,8 +52,8 @@ def explain(*, start: dt.date, number: int, unit: str, area: str, as_json: bool)
     from saanphaen.workflows.core.calendar.breakdown import break_down_period
     from saanphaen.workflows.core.calendar.errors import PeriodTooLong
     from saanphaen.workflows.core.calendar.shipped_holidays import FIRST_YEAR
+    from saanphaen.workflows.core.places.errors import UnknownUnit
     from saanphaen.workflows.deadlines.due_dates import explain as explain_due_date
-    from saanphaen.workflows.organization.errors import UnknownUnit
 
     area = area.upper()
     try:

@@ -69,7 +69,7 @@ def working_day_functions() -> Iterator[Mapping[str, Callable[..., Any]]]:
     from saanphaen.engine import ADD_WORKING_DAYS, WORKING_DAYS_BETWEEN
     from saanphaen.web.cli.processes.clocks import installed_calendar
     from saanphaen.workflows.core.calendar import UnitCalendar
-    from saanphaen.workflows.organization.geography import areas_or_nation
+    from saanphaen.workflows.core.places.geography import areas_or_nation
 
     calendar = UnitCalendar(areas_or_nation)
     with ExitStack() as stack:

@@ -50,9 +50,9 @@ def command(*, process: str, subject: str, unit: str, office: str, variables: di
 
 def _check_options(uow: UnitOfWork, case: NewCase) -> None:
     """Refuse a process that people do not start, an option that it does not use, and a missing office."""
+    from saanphaen.workflows.core.places.geography import NATION
     from saanphaen.workflows.organization.assignees import UNIT_VARIABLE, is_standalone, unit_kinds_of
     from saanphaen.workflows.organization.custom_cases import offices_for
-    from saanphaen.workflows.organization.geography import NATION
     from saanphaen.workflows.organization.roles import ADMIN
 
     process = uow.deployments.process(uow.deployments.latest(case.process_id).id)

@@ -8,8 +8,9 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from saanphaen.web.conversions.conversion import Conversion, Installation
+from saanphaen.workflows.core.typed_values.funding_sources import funder_of
 from saanphaen.workflows.plans.content.models import ProposalTask
-from saanphaen.workflows.plans.content.objects.funders import funded_amounts, funder_of
+from saanphaen.workflows.plans.content.objects.funders import funded_amounts
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.offers.queries import offers_in_projects
 from saanphaen.workflows.plans.content.storage.cache import get_working_content

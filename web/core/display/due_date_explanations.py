@@ -17,10 +17,10 @@ from saanphaen.web.core.text import labels
 from saanphaen.web.core.text.labels import describe_cycle_date
 from saanphaen.workflows.core.calendar import SAME_DAY
 from saanphaen.workflows.core.calendar.breakdown import break_down_period
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.due_dates import DeadlineView, Explanation, explain_deadline, find_deadline
 from saanphaen.workflows.deadlines.due_dates.extensions import GRANT_AUTHORITY
 from saanphaen.workflows.organization.authority import may_read_all_deadlines
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.processes.cycle_dates import CycleDate, read_cycle_date
 
 DEADLINE_CHANGE_KINDS = frozenset({"moved", "extended", "paused", "resumed"})

@@ -32,9 +32,9 @@ from saanphaen.web.core.users.directory_port import (
 from saanphaen.web.core.users.former_names import HistoricalNames
 from saanphaen.workflows.administration.service_accounts.names import account_names
 from saanphaen.workflows.core.calendar import DaysOff, WorkingDaysBetween, day_of, read_calendar
+from saanphaen.workflows.core.places.geography import NATION, areas_or_nation, province_of
 from saanphaen.workflows.organization import people_search
 from saanphaen.workflows.organization.delegation.absences import absent_holders_by_order
-from saanphaen.workflows.organization.geography import NATION, areas_or_nation, province_of
 from saanphaen.workflows.organization.models import ActingOrder
 from saanphaen.workflows.organization.people_search import Among, SelectablePerson
 from saanphaen.workflows.organization.positions import capacities

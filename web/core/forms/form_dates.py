@@ -22,7 +22,7 @@ from saanphaen.web.core.text.formatting import bangkok_date, weekday_date
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.workflows.budget.project_changes.decisions import earliest_decision_day
 from saanphaen.workflows.core.calendar import read_calendar
-from saanphaen.workflows.organization.geography import NATION, areas_or_nation
+from saanphaen.workflows.core.places.geography import NATION, areas_or_nation
 from saanphaen.workflows.organization.roles import unit_of
 from saanphaen.workflows.plans.schedule.reference_dates import PLAN_DAY, PlanDay, TaskMilestones
 from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES

@@ -33,10 +33,10 @@ from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.text.typed_text import clean_text
 from saanphaen.web.core.users.directory_port import Colleague
+from saanphaen.workflows.core.places.geography import NATION, clusters, province_of, provinces
 from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.organization.directory.office_search import find_offices
 from saanphaen.workflows.organization.directory.position_search import search_positions
-from saanphaen.workflows.organization.geography import NATION, clusters, province_of, provinces
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.people_search import SHOWN, Among, Others
 from saanphaen.workflows.organization.positions.capacities import Directory

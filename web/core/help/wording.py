@@ -12,8 +12,8 @@ from typing import Final
 
 from saanphaen.engine import mended
 from saanphaen.web.core.help.questions import is_filler, question_subject
+from saanphaen.workflows.core.richtext.word_diff import split_into_tokens
 from saanphaen.workflows.core.search.terms import ACRONYMS, Rank, SearchTerms, normalised
-from saanphaen.workflows.plans.content.diff.word_diff import split_into_tokens
 
 _MIN_PREFIX_LENGTH: Final = 4
 _WORD: Final = re.compile(r"[ก-๎][ก-๎.\d]*|[^\W_ก-๎]+")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from saanphaen.web.core.composition import current_or_new_reading
 from saanphaen.web.core.text.areas import area_choices
-from saanphaen.workflows.organization.geography import NATION, areas_of_code, provinces
+from saanphaen.workflows.core.places.geography import NATION, areas_of_code, provinces
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code, staffed_units
 
 

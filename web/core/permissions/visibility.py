@@ -15,8 +15,8 @@ from sqlalchemy import select
 from saanphaen.engine import PART_LIMIT, HistoryFilter, InboxFilter, Task, TaskList, TaskNotFound, Withheld
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.users.current_user import Capacity, SignedIn
+from saanphaen.workflows.core.places.geography import province_of
 from saanphaen.workflows.notifications.new_tasks.unsignable import is_barred_from_signing
-from saanphaen.workflows.organization.geography import province_of
 from saanphaen.workflows.organization.requests.readers import HIDDEN_TASKS, request_of_task, takes_part
 from saanphaen.workflows.organization.roles import IN_PROVINCES, find_role
 from saanphaen.workflows.organization.safeguards.barred_signers import includes_signer

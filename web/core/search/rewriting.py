@@ -10,9 +10,9 @@ from typing import Final
 
 from saanphaen.web.core.help.questions import is_filler, is_question, question_subject
 from saanphaen.web.core.search.spelling import Speller
+from saanphaen.workflows.core.names.abbreviations import expand_abbreviations
+from saanphaen.workflows.core.richtext.word_diff import split_into_tokens
 from saanphaen.workflows.core.search.terms import MAX_LENGTH, SearchTerms, in_other_layout
-from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
-from saanphaen.workflows.plans.content.diff.word_diff import split_into_tokens
 
 _LONG_WORD: Final = 5
 _THAI_PHRASE: Final = re.compile("[ก-๎]{10,}")

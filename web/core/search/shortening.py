@@ -12,9 +12,9 @@ from typing import Any, Final
 from saanphaen.engine import mended
 from saanphaen.web.core.help.questions import is_filler
 from saanphaen.web.core.search.sources import SearchRequest, SearchSource
+from saanphaen.workflows.core.richtext.word_diff import split_into_tokens
 from saanphaen.workflows.core.search.queries import titles_with_any_word
 from saanphaen.workflows.core.search.terms import TRIGRAM_LENGTH, SearchTerms, normalised
-from saanphaen.workflows.plans.content.diff.word_diff import split_into_tokens
 
 _MIN_LETTERS: Final = 4
 _THAI: Final = re.compile("[ก-๎]+")

@@ -14,10 +14,10 @@ from typing import Any, Final
 
 from saanphaen.web.core.help.wording import has_synonyms
 from saanphaen.web.core.search.sources import SearchRequest, SearchSource
+from saanphaen.workflows.core.richtext.word_diff import split_into_tokens
 from saanphaen.workflows.core.search.queries import similar_texts
 from saanphaen.workflows.core.search.terms import TRIGRAM_LENGTH, SearchTerms
 from saanphaen.workflows.core.search.typing_errors import TypedWord
-from saanphaen.workflows.plans.content.diff.word_diff import split_into_tokens
 
 _MAX_ATTEMPTS: Final = 3
 _MAX_ERRORS: Final = 2  # misspelt words in one search

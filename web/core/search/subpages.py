@@ -21,8 +21,8 @@ from saanphaen.web.core.search.page_words import SearchablePageText, page_routes
 from saanphaen.web.core.search.pages import is_navigation_match
 from saanphaen.web.core.search.sources import Result, SearchRequest, SearchSource
 from saanphaen.web.core.text.areas import area_name, find_area
+from saanphaen.workflows.core.places.geography import NATION, clusters, provinces
 from saanphaen.workflows.core.search.terms import Rank, normalised_name
-from saanphaen.workflows.organization.geography import NATION, clusters, provinces
 from saanphaen.workflows.organization.roles import split_group
 
 # The access table describes a province's records. These roles do the same work in a cluster.

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from saanphaen.workflows.core.form_values import mapping, rows, text
-from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
+from saanphaen.workflows.core.typed_values.meeting_numbers import meeting_number
 
 SURE: Final = "sure"
 """The name of the input with which the user confirms the questioned answers."""

@@ -7,8 +7,8 @@ from functools import cache
 from flask_babel import gettext as _
 
 from saanphaen.web.core.text.template_texts import language
-from saanphaen.workflows.organization.geography import NATION, GeographicArea, clusters, province_of, provinces, regions
-from saanphaen.workflows.organization.name_order import name_order
+from saanphaen.workflows.core.names.name_order import name_order
+from saanphaen.workflows.core.places.geography import NATION, GeographicArea, clusters, province_of, provinces, regions
 
 
 def region_name(code: str) -> str:

@@ -27,9 +27,9 @@ from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
     Until,
 )
 from saanphaen.workflows.notifications.kinds import Audience
-from saanphaen.workflows.organization.positions.lane_roles import current_lane_name, with_current_lane_names
 from saanphaen.workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames, role_names
 from saanphaen.workflows.organization.translations.sources import translate_diagram
+from saanphaen.workflows.processes.lane_roles import current_lane_name, with_current_lane_names
 
 AUDIENCES: Final[dict[str, LazyString]] = {
     Audience.OWNER: _l("the assignee (all candidates if unclaimed)"),

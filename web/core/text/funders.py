@@ -8,7 +8,7 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from saanphaen.workflows.plans.content.objects.funders import Funder
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 
 FUNDER_LABELS: Final[Mapping[Funder, LazyString]] = {
     Funder.PROVINCE: _l("Province"),

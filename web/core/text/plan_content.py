@@ -19,8 +19,8 @@ from saanphaen.web.core.text.imports.spreadsheets import import_field_label
 from saanphaen.web.core.text.years import uses_common_era
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.imports.readers.findings import Code
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.plans.content.checks.finding_types import CITATION_GAPS
 from saanphaen.workflows.plans.content.checks.findings import ContentFinding, Gap
 from saanphaen.workflows.plans.content.imports.lines import (

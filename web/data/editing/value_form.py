@@ -20,6 +20,7 @@ from saanphaen.web.core.record_forms import Choice, Form, Hidden, PastDay, Plann
 from saanphaen.web.core.task_forms.checks import read_confirmed_marks
 from saanphaen.web.core.text.formatting import display_year
 from saanphaen.web.data import labels
+from saanphaen.workflows.core.typed_values.missing_values import Missing
 from saanphaen.workflows.core.typed_values.numbers import parse_figure
 from saanphaen.workflows.data.errors import InvalidPeriod
 from saanphaen.workflows.data.manual_entry import (
@@ -31,7 +32,7 @@ from saanphaen.workflows.data.manual_entry import (
 from saanphaen.workflows.data.models import Batch, Measure
 from saanphaen.workflows.data.observations import Observation, ObservationChange, ObservationOrigin
 from saanphaen.workflows.data.periods import is_fiscal, period_containing, period_kind_of, shift_period
-from saanphaen.workflows.data.states import Channel, Missing, Status
+from saanphaen.workflows.data.states import Channel, Status
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 

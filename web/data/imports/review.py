@@ -20,10 +20,11 @@ from saanphaen.web.imports.sheet import SheetPreview
 from saanphaen.web.imports.sheet_fields import ChoiceField
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.data.imports.applying import ImportComparison, compare
-from saanphaen.workflows.data.imports.table import DataTable, TableExamples
+from saanphaen.workflows.data.imports.table import DataTable
 from saanphaen.workflows.data.observations import ObservationChange
 from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, split_key
+from saanphaen.workflows.imports.readers.values.examples import TableExamples
 
 _FIELD_ORDER: Final = (Aspect.SUBJECT, Aspect.CONTEXT, Aspect.AREA, Aspect.PERIOD, Aspect.UNIT)
 

@@ -13,11 +13,11 @@ from saanphaen.web.core.inputs import Code, Flag, Parameter, Query
 from saanphaen.web.core.pagination import int_cursor
 from saanphaen.web.data import labels
 from saanphaen.web.data.pages.sentences import LEVELS
+from saanphaen.workflows.core.names.name_order import name_order
 from saanphaen.workflows.data.errors import InvalidPeriod, PeriodMismatch
 from saanphaen.workflows.data.models import Measure, Series
 from saanphaen.workflows.data.periods import require_period_kind
 from saanphaen.workflows.data.queries.series import area_choices, counterpart_series, default_series, get_series
-from saanphaen.workflows.organization.name_order import name_order
 
 Options = list[tuple[int, str]]
 

@@ -26,6 +26,7 @@ from saanphaen.web.data.pages import sentences
 from saanphaen.web.data.pages.selection import MeasureQuery, selected_period, selected_series, series_options
 from saanphaen.web.data.uses import MEASURE_USES
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.names.name_order import name_order
 from saanphaen.workflows.data.decisions import open_disagreements
 from saanphaen.workflows.data.expiry import is_expired
 from saanphaen.workflows.data.permissions import DataAccess
@@ -36,7 +37,6 @@ from saanphaen.workflows.data.queries.summaries import MeasureWithSeries, summar
 from saanphaen.workflows.data.queries.values import batches_of
 from saanphaen.workflows.data.releases.queries import outdated_measures
 from saanphaen.workflows.organization.models import Unit
-from saanphaen.workflows.organization.name_order import name_order
 
 blueprint = Blueprint("data", __name__, url_prefix="/data")
 set_access_heading(blueprint, "data")

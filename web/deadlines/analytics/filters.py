@@ -20,10 +20,10 @@ from saanphaen.web.core.permissions.route_guards import may_open
 from saanphaen.web.core.permissions.visibility import sight
 from saanphaen.web.core.text.areas import area_name, region_name
 from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.core.names.name_order import name_order
+from saanphaen.workflows.core.places.geography import clusters
 from saanphaen.workflows.deadlines.analytics import Selection, filter_choices, visible_processes
 from saanphaen.workflows.deadlines.impact.diagrams import definitions
-from saanphaen.workflows.organization.geography import clusters
-from saanphaen.workflows.organization.name_order import name_order
 
 _FILTERS: Final = ("version", "cycle", "region", "unit")
 

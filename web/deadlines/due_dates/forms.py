@@ -28,11 +28,11 @@ from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.deadlines.due_dates.labels import ORDERS
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.conversation.time_requests import extend_by_order
 from saanphaen.workflows.deadlines.due_dates import DeadlineState, DeadlineView, find_deadline
 from saanphaen.workflows.deadlines.due_dates.errors import OrderRefused
 from saanphaen.workflows.deadlines.due_dates.extensions import MAX_EXTENSION, Order, OrderKind, Orders
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 _ORDERS_BY_STATE: Final = {
     DeadlineState.RUNNING: (OrderKind.EXTEND, OrderKind.PAUSE),

@@ -24,12 +24,12 @@ from saanphaen.web.deadlines.conversation.thread import TaskThread
 from saanphaen.web.deadlines.due_dates.forms import OrderForm
 from saanphaen.web.deadlines.due_dates.labels import STATES
 from saanphaen.workflows.core.calendar import late_from
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.conversation.queries import find_delay
 from saanphaen.workflows.deadlines.due_dates import DeadlineView, find_deadline, upcoming_escalations
 from saanphaen.workflows.organization.authority import Authority, may_read_all_deadlines
 from saanphaen.workflows.organization.positions.capacities import Directory
 from saanphaen.workflows.organization.requests.readers import is_hidden_from
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 _POLICY: Final = Authority(Directory())
 blueprint = Blueprint("clocks", __name__, url_prefix="/clocks")

@@ -18,8 +18,8 @@ from saanphaen.web.core.text.escalation import describe_audience, describe_timin
 from saanphaen.web.core.text.formatting import bangkok_date
 from saanphaen.web.deadlines.escalation.views import blueprint
 from saanphaen.workflows.core.calendar import read_calendar
+from saanphaen.workflows.core.places.geography import NATION, areas_or_nation
 from saanphaen.workflows.deadlines.due_dates import OrganizationPositions
-from saanphaen.workflows.organization.geography import NATION, areas_or_nation
 from saanphaen.workflows.organization.units import unit_names
 
 DAYS_AHEAD: Final = 11

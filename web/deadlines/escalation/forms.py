@@ -41,6 +41,7 @@ from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.deadlines.escalation.page import NEW, step_titles
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.deadlines.due_dates import read_escalation_policies
 from saanphaen.workflows.deadlines.due_dates.errors import LadderRefused
 from saanphaen.workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
@@ -58,7 +59,6 @@ from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
 from saanphaen.workflows.deadlines.due_dates.escalation_policy_changes import HIGHEST_PRIORITY
 from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import EscalationPolicies, PolicyTarget
 from saanphaen.workflows.notifications.kinds import Audience
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.roles import READ_ONLY_ROLES
 from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
 

@@ -20,13 +20,13 @@ from saanphaen.web.deadlines.holidays.moved_due_dates import recalculate_briefly
 from saanphaen.web.deadlines.holidays.views import blueprint
 from saanphaen.workflows.core.calendar import read_calendar
 from saanphaen.workflows.core.calendar.queries import Revision, holidays_changed_in, revisions
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.deadlines.recalculation.queries import (
     find_recalculation,
     list_moved_deadlines,
     moved_units,
     recalculations_by_revision,
 )
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 REVISIONS_PER_PAGE = 20

@@ -22,8 +22,8 @@ from saanphaen.web.core.text.labels import HOLIDAY_KINDS
 from saanphaen.workflows.core.calendar import DEFAULT_HOURS, CalendarChange, HolidayKind, Hours, SeedHoliday
 from saanphaen.workflows.core.calendar.commands import announced_until_now
 from saanphaen.workflows.core.calendar.queries import StoredHoliday, holidays_between
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
 
 MAX_TEXT_LENGTH: Final = 200

@@ -41,6 +41,7 @@ from saanphaen.workflows.core.calendar import CalendarChange, SeedHoliday, day_o
 from saanphaen.workflows.core.calendar.errors import HolidayRefused
 from saanphaen.workflows.core.calendar.gaps import new_shipped_holidays
 from saanphaen.workflows.core.calendar.queries import holidays_between
+from saanphaen.workflows.core.places.geography import NATION, areas_of_code
 from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
 from saanphaen.workflows.deadlines.holidays.exports import as_csv
 from saanphaen.workflows.deadlines.holidays.imports import HolidayLine, HolidayProblem, decode, open_holidays
@@ -56,7 +57,6 @@ from saanphaen.workflows.imports.reading import read_table
 from saanphaen.workflows.imports.store import ParsedFile, choices_of, options_of, outcome_of, require_preview
 from saanphaen.workflows.organization.approvals.commands import ChangeCommand
 from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
-from saanphaen.workflows.organization.geography import NATION, areas_of_code
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 from saanphaen.workflows.organization.structure.installation_scope import served_holiday_areas
 

@@ -21,13 +21,13 @@ from saanphaen.web.core.text.labels import HOLIDAY_KINDS
 from saanphaen.web.core.text.template_texts import language
 from saanphaen.web.imports.undo import present_undo
 from saanphaen.workflows.core.calendar import CalendarChange
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar, newest_revision
 from saanphaen.workflows.deadlines.holidays.undo import UndoHolidayImport
 from saanphaen.workflows.deadlines.recalculation import MovedDeadline, preview
 from saanphaen.workflows.install import recounting
 from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
 from saanphaen.workflows.organization.positions.titles import unit_name
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.organization.units import unit_names
 from saanphaen.workflows.plans.process.action_preview import Effect, Effects, SideEffectKind
 from saanphaen.workflows.plans.schedule.rescheduling import cycle_deadlines_on_days

@@ -24,8 +24,8 @@ from saanphaen.workflows.core.calendar.gaps import new_shipped_holidays
 from saanphaen.workflows.core.calendar.queries import StoredHoliday, holidays_between
 from saanphaen.workflows.core.calendar.shipped_holidays import FIRST_YEAR
 from saanphaen.workflows.core.fiscal_years import fiscal_year, to_buddhist_year
+from saanphaen.workflows.core.places.geography import NATION, areas_or_nation
 from saanphaen.workflows.deadlines.holidays.exports import as_csv, as_icalendar
-from saanphaen.workflows.organization.geography import NATION, areas_or_nation
 from saanphaen.workflows.organization.structure.installation_scope import served_holiday_areas
 
 YEARS_AHEAD = 6

@@ -28,7 +28,7 @@ from saanphaen.web.deadlines.holidays.moved_due_dates import (
 from saanphaen.web.deadlines.holidays.views import blueprint
 from saanphaen.workflows.core.calendar import DEFAULT_HOURS
 from saanphaen.workflows.core.calendar.queries import working_hours_in_force
-from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.organization.positions.titles import unit_name
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 from saanphaen.workflows.organization.units import unit_names, units_below

@@ -22,10 +22,10 @@ from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.deadlines.overview.filters import DeadlineFilters, current_visible_units, unit_holidays_lookup
 from saanphaen.web.deadlines.overview.views import area_filter_choices, blueprint
 from saanphaen.workflows.core.calendar import DaysOff, day_of
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.deadlines.due_dates.states import DeadlineState
 from saanphaen.workflows.deadlines.overview import DueDay, DueStep, due_days, month_after, steps_due
 from saanphaen.workflows.deadlines.overview.month import MAX_LISTED_STEPS
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.positions.titles import unit_name
 from saanphaen.workflows.organization.units import unit_names
 

@@ -15,10 +15,10 @@ from saanphaen.web.core.pagination import page_number
 from saanphaen.web.core.permissions.visibility import sight
 from saanphaen.web.core.text.areas import is_within
 from saanphaen.workflows.core.calendar import DaysOff, read_calendar
+from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.deadlines.overview import COLUMNS, Lateness, VisibleUnits, find_visible_units
 from saanphaen.workflows.deadlines.overview.board import NonWorkingDaysLookup
 from saanphaen.workflows.organization.authority import may_act_for_unit
-from saanphaen.workflows.organization.geography import areas_or_nation
 from saanphaen.workflows.organization.positions.capacities import Directory
 
 MAX_COLLAPSED_GROUPS = 60

@@ -15,10 +15,10 @@ from saanphaen.web.core.permissions.partner_masking import hidden_office_label, 
 from saanphaen.web.core.text import labels
 from saanphaen.web.core.text.formatting import short_date
 from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.deadlines.impact.results import SafeDate
 from saanphaen.workflows.deadlines.impact.safe_dates import task_safe_dates
 from saanphaen.workflows.deadlines.overview import Outlook, WorkItem, forecast_steps
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.positions.titles import unit_name
 from saanphaen.workflows.organization.units import unit_names
 

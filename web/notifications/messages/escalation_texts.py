@@ -29,6 +29,8 @@ from saanphaen.web.notifications.messages.template_language import TemplatePart
 from saanphaen.workflows.core.calendar import read_calendar, was_overdue_on_arrival
 from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.core.form_values import number, text
+from saanphaen.workflows.core.places.calendar_areas import areas_of
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.deadlines.conversation.models import CaseNote
 from saanphaen.workflows.deadlines.conversation.permissions import participant_in
 from saanphaen.workflows.deadlines.conversation.queries import find_delay
@@ -42,9 +44,7 @@ from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import NotificationMessage
 from saanphaen.workflows.organization.custom_cases import is_custom_case
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.roles import unit_of
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.organization.supervision import first_positions_of
 from saanphaen.workflows.organization.units import unit_names
 

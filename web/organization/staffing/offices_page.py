@@ -16,6 +16,8 @@ from saanphaen.web.core.pagination import PAGE_SIZE, Page, offset_page
 from saanphaen.web.core.text.escalation import current_role_names
 from saanphaen.web.organization.staffing.substitutes import SubstitutionNotice, list_substitutions
 from saanphaen.web.organization.staffing.terms import CorrectionView, describe_corrections
+from saanphaen.workflows.core.places.districts import districts_of
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.approvals.authors import STAFFING_ACTIONS, RecordOrigin
 from saanphaen.workflows.organization.directory.staff import (
     OfficeFilter,
@@ -32,12 +34,10 @@ from saanphaen.workflows.organization.directory.vacancies import (
     filter_vacant_positions,
     units_in_area,
 )
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.models import Position, Unit
 from saanphaen.workflows.organization.positions.corrections import corrections_of
 from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind, role_of, split_group
 from saanphaen.workflows.organization.staffing.rules import POLICY
-from saanphaen.workflows.organization.structure.districts import districts_of
 from saanphaen.workflows.organization.structure.installation_scope import is_external, offered_positions
 
 _MAX_QUERY_LENGTH: Final = 100

@@ -39,8 +39,8 @@ from saanphaen.web.organization.staffing.permissions import (
     staffs_province,
 )
 from saanphaen.web.organization.staffing.terms import Term, as_terms
+from saanphaen.workflows.core.places.geography import NATION, province_of
 from saanphaen.workflows.organization.directory.staff import count_terms, current_terms_in, terms_in_position
-from saanphaen.workflows.organization.geography import NATION, province_of
 from saanphaen.workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
 from saanphaen.workflows.organization.positions.substitutes import holders_at
 from saanphaen.workflows.organization.roles import IN_PROVINCES, role_of, split_group

@@ -32,7 +32,7 @@ from saanphaen.web.core.record_forms import (
 )
 from saanphaen.web.participation.committees.labels import SECTIONS, SHARES, SWITCHES
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
-from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
+from saanphaen.workflows.core.places.calendar_areas import proposed_due_day
 from saanphaen.workflows.participation.committees.agenda import MAX_TEXT
 from saanphaen.workflows.participation.committees.meetings import Schedule, next_number
 from saanphaen.workflows.participation.committees.models import (

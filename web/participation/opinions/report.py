@@ -19,11 +19,11 @@ from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
 from saanphaen.web.participation.opinions.current_round import load_round_for_editing, load_round_page
 from saanphaen.web.participation.opinions.report_files import REPORT_FILE_RULE, load_report_content, report_download
 from saanphaen.workflows.core.personal_data.masking import SCREENING
+from saanphaen.workflows.core.richtext.word_diff import inline_diff
 from saanphaen.workflows.participation.opinions.answers.report import answer_row_index, answer_rows
 from saanphaen.workflows.participation.opinions.process.closing import publish_later
 from saanphaen.workflows.participation.opinions.process.unanswered_check import tally_opinions
 from saanphaen.workflows.participation.opinions.public_queries import as_public
-from saanphaen.workflows.plans.content.diff.word_diff import inline_diff
 from saanphaen.workflows.plans.models import OpinionGroup
 
 blueprint.add_app_template_global(inline_diff, "redline_of")

@@ -23,9 +23,9 @@ from saanphaen.web.core.permissions.installation_scope import served_area_choice
 from saanphaen.web.core.permissions.route_guards import requires_role, signed_in
 from saanphaen.web.participation.stakeholders import editing, imports, invitees, labels
 from saanphaen.web.participation.stakeholders.layout import add_tab, unit_frame
+from saanphaen.workflows.core.names.abbreviations import expand_abbreviations
 from saanphaen.workflows.core.spreadsheets import ExportSheet
 from saanphaen.workflows.organization.roles import split_group
-from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
 from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess
 from saanphaen.workflows.participation.stakeholders.queries import Stakeholder, list_stakeholders, provinces_of
 from saanphaen.workflows.participation.stakeholders.register import CONTACT_FIELDS

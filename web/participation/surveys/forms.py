@@ -29,8 +29,8 @@ from saanphaen.web.core.record_forms import (
     WholeNumber,
 )
 from saanphaen.web.participation.surveys.labels import KINDS
+from saanphaen.workflows.core.places.calendar_areas import proposed_due_day
 from saanphaen.workflows.core.thai import tidy
-from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
 from saanphaen.workflows.participation.surveys.commands import GROUP_SIZES, MAX_TITLE, lock_survey
 from saanphaen.workflows.participation.surveys.errors import QuestionRemoved
 from saanphaen.workflows.participation.surveys.models import Survey

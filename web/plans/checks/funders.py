@@ -22,8 +22,8 @@ from saanphaen.web.core.text.funders import funder_label
 from saanphaen.web.plans.checks.blueprint import blueprint
 from saanphaen.web.plans.plan_page.page import may_draft
 from saanphaen.web.plans.working_copy import load_workspace, plan_to_write
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.editing.funder_choices import FunderChanged, confirm_funders
-from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
 from saanphaen.workflows.plans.content.storage.funder_answers import funding_sources, unconfirmed_sources
 from saanphaen.workflows.plans.editions.lifecycle import get_document, latest_edition_status

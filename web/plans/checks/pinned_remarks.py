@@ -37,10 +37,10 @@ from saanphaen.web.plans.checks.comparison.changes import remarks_until
 from saanphaen.web.plans.checks.display import build_finding_views
 from saanphaen.web.plans.editions.object_descriptions import describe_object, name_of
 from saanphaen.web.plans.panels.review_dossiers import deciding_body
+from saanphaen.workflows.core.places.area_names import DISTRICT, thai_area_name
 from saanphaen.workflows.core.thai import canonical, shortened
 from saanphaen.workflows.core.typed_values.numbers import parse_baht
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, thai_area_name
 from saanphaen.workflows.plans.access.read_log import FileAccessMethod
 from saanphaen.workflows.plans.content.checks.blocking_rules import check_content_file
 from saanphaen.workflows.plans.content.diff.comparison import requested_satang

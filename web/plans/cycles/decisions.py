@@ -23,12 +23,12 @@ from saanphaen.web.core.permissions.visibility import sight
 from saanphaen.web.plans.cycles.remarks import read_open_remarks
 from saanphaen.web.plans.cycles.views import blueprint, cycle_header_context, read_board
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.typed_values.meeting_numbers import meeting_number
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
 from saanphaen.workflows.plans.queries.rejection_answers import answer_to_rejection
 from saanphaen.workflows.plans.queries.review.circulars import circular_number_for_decision, circulars_to
 from saanphaen.workflows.plans.queries.review.meetings import ListedDecision, decided_in_cycle
 from saanphaen.workflows.plans.queries.review.open_remarks import remark_statuses_by_decision
-from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
 from saanphaen.workflows.plans.schedule.cycles import get_cycle, plan_key
 
 DECISIONS_PER_PAGE: Final = 100

@@ -23,7 +23,7 @@ from saanphaen.web.core.text import labels
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
-from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 from saanphaen.workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
 from saanphaen.workflows.plans.schedule.cycles import CABINET_VERBS, ENDING_BODIES

@@ -37,9 +37,9 @@ from saanphaen.web.plans.cycles.unit_picker import UNITS_ID, Country, no_units_e
 from saanphaen.web.plans.cycles.vacancies import provinces_without_data_offices, vacant_by_cluster
 from saanphaen.web.plans.cycles.views import blueprint
 from saanphaen.web.processes.tasks.assignees import MAX_NAMED, describe_candidate_positions, join_with_remaining_count
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.install import units_for_cycle
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
 from saanphaen.workflows.organization.roles import CYCLE_MANAGER
 from saanphaen.workflows.organization.structure.installation_scope import plans_for_served_unit

@@ -21,7 +21,7 @@ from saanphaen.web.core.text.funders import FUNDER_LABELS
 from saanphaen.web.plans.cycles.board import MAX_COLLAPSED_GROUPS, ClusterGroup
 from saanphaen.web.plans.cycles.board_status import describe_group, describe_unit
 from saanphaen.web.plans.cycles.views import blueprint, board_context, read_board
-from saanphaen.workflows.plans.content.objects.funders import Funder
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.projects.project_search import get_search_scope, money_by_unit
 from saanphaen.workflows.plans.queries.stage_board import UnitPosition, board_columns, unit_position
 

@@ -12,8 +12,8 @@ from saanphaen.web.core.composition import Reading, directory
 from saanphaen.web.core.permissions.installation_scope import own_unit
 from saanphaen.web.core.text.areas import area_name
 from saanphaen.web.plans.cycles.unit_picker import Country
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.directory.vacancies import count_vacancies, vacancies
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.units import count_offices_owing_data
 
 MAX_NAMED_POSITIONS: Final = 6

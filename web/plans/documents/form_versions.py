@@ -36,11 +36,11 @@ from saanphaen.web.plans.documents.previews import LETTERS, SAMPLES, plans_to_pr
 from saanphaen.web.plans.documents.views import blueprint
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.core.typed_values.years import parse_year
 from saanphaen.workflows.organization.approvals.change_queries import get_change
 from saanphaen.workflows.organization.approvals.commands import command_of
-from saanphaen.workflows.organization.geography import clusters, provinces
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 from saanphaen.workflows.plans.documents import form_versions
 from saanphaen.workflows.plans.documents.errors import LAYOUT_ERROR_PREFIXES, FontRefused, FormsChanged, NotPrinted

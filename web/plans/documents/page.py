@@ -21,7 +21,7 @@ from saanphaen.engine import Task
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.workflows.core.database.read_cache import once_per_reading
-from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.core.places.geography import clusters
 from saanphaen.workflows.plans.content.storage.sealing import find_content_file
 from saanphaen.workflows.plans.documents.errors import LAYOUT_ERROR_PREFIXES, PrintProblem
 from saanphaen.workflows.plans.documents.forms import BookFormat, Format

@@ -27,8 +27,8 @@ from saanphaen.web.core.text.years import year_label
 from saanphaen.web.plans.editions.baselines import baseline_period
 from saanphaen.web.plans.editions.block_labels import readable_lines
 from saanphaen.workflows.core.money import format_baht, to_baht
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
-from saanphaen.workflows.organization.geography import province_of
+from saanphaen.workflows.core.places.area_names import thai_area_name
+from saanphaen.workflows.core.places.geography import province_of
 from saanphaen.workflows.plans.content.annual.requests import request_of
 from saanphaen.workflows.plans.content.objects.annual_values import Evidence
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label, without_number

@@ -13,10 +13,10 @@ from saanphaen.engine import Task
 from saanphaen.web.core.composition import Reading, directory
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.core.names.name_order import name_order
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.organization.authority import Authority
-from saanphaen.workflows.organization.name_order import name_order
 from saanphaen.workflows.organization.positions.capacities import Directory
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
 from saanphaen.workflows.plans.consultation.organization_parties import KnownParties
 from saanphaen.workflows.plans.editions.lifecycle import find_document

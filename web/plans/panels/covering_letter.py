@@ -7,7 +7,7 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.display.correction_notes import describe_corrections_for_staff
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.web.core.text.dispatch import dispatch_instruction
-from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 from saanphaen.workflows.plans.documents.official_letters.decision_facts import find_cited_decision
 from saanphaen.workflows.plans.documents.official_letters.printing import letters_of_task

@@ -17,9 +17,9 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.task_panels.registry import Panels
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.web.plans.paper_records.letter_fields import plan_url
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.approvals.models import RequestState
 from saanphaen.workflows.organization.approvals.queries import latest_request_about
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 from saanphaen.workflows.plans.editions.lifecycle import find_document, includes_planner_group
 from saanphaen.workflows.plans.models import Cycle, Document

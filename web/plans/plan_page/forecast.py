@@ -11,10 +11,10 @@ from saanphaen.engine import Task
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.permissions.visibility import sight
 from saanphaen.workflows.core.calendar import read_calendar
+from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.deadlines.impact.results import SafeDate
 from saanphaen.workflows.deadlines.impact.safe_dates import plan_past_pace, plan_safe_dates, task_safe_dates
 from saanphaen.workflows.deadlines.overview import forecast_plan
-from saanphaen.workflows.organization.geography import areas_or_nation
 from saanphaen.workflows.plans.models import Document
 
 

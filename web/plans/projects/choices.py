@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.core.places.area_names import thai_area_name
 
 
 def districts_of(province: str) -> list[tuple[str, str]]:

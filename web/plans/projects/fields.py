@@ -12,13 +12,13 @@ from typing import Final
 from saanphaen.web.core.text.plan_content import SCHEMES
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.places.area_names import thai_area_name
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.core.typed_values.dates import read_date
 from saanphaen.workflows.core.typed_values.numbers import parse_baht
 from saanphaen.workflows.core.typed_values.years import parse_year
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
-from saanphaen.workflows.organization.geography import provinces
 from saanphaen.workflows.plans.content.editing.form_fields import TICKED
 from saanphaen.workflows.plans.content.imports.lines import MONEY, TOTAL
 from saanphaen.workflows.plans.content.imports.project_money import EXPENSE, SOURCE

@@ -16,7 +16,7 @@ from saanphaen.workflows.core.charts.geometry import (
     province_polygons,
     separate_circles,
 )
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT
+from saanphaen.workflows.core.places.area_names import DISTRICT
 
 _BORDER_TOLERANCE: Final = 20
 """About six kilometres. The tolerance is needed because the outlines are simplified."""

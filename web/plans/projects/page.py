@@ -36,9 +36,9 @@ from saanphaen.web.plans.projects.maps import (
 )
 from saanphaen.workflows.core.charts.geometry import grid_position
 from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.places.geography import provinces, provinces_overlapping
 from saanphaen.workflows.core.typed_values.numbers import parse_baht
 from saanphaen.workflows.core.typed_values.years import parse_year
-from saanphaen.workflows.organization.geography import provinces, provinces_overlapping
 from saanphaen.workflows.plans.content.objects.kinds import BODIES, Activity, Indicator, Project
 from saanphaen.workflows.plans.content.objects.merging import Clash
 from saanphaen.workflows.plans.content.objects.tree import Content, Item

@@ -57,8 +57,8 @@ from saanphaen.web.plans.working_copy import Workspace
 from saanphaen.web.plans.writing.offices import office_names
 from saanphaen.web.plans.writing.removing import flash_removal_conflict, remove_if_unchanged
 from saanphaen.web.plans.writing.views import last_other_editor
-from saanphaen.workflows.imports.readers.values.areas import names_within
-from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.core.places.area_names import names_within
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.plans.content import commands
 from saanphaen.workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS
 from saanphaen.workflows.plans.content.editing.chapter_text import diff_segments

@@ -41,10 +41,10 @@ from saanphaen.web.plans.projects.maps import (
 from saanphaen.web.plans.projects.search_export import OMISSION_LABELS, goal_label, search_sheet
 from saanphaen.web.plans.working_copy import plan_url_arguments
 from saanphaen.workflows.core.charts.geometry import grid_position
+from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE, thai_area_name
+from saanphaen.workflows.core.places.geography import provinces, provinces_overlapping
 from saanphaen.workflows.core.typed_values.numbers import parse_baht
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
-from saanphaen.workflows.organization.geography import provinces, provinces_overlapping
 from saanphaen.workflows.plans.content.models import SealedProject
 from saanphaen.workflows.plans.content.projects.project_goals import Goal, GoalNames
 from saanphaen.workflows.plans.content.projects.project_search import (

@@ -15,8 +15,8 @@ from saanphaen.web.core.text.areas import area_name
 from saanphaen.web.core.text.funders import FUNDER_LABELS
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.money import to_fixed_baht
+from saanphaen.workflows.core.places.geography import cluster_of
 from saanphaen.workflows.core.spreadsheets import ExportSheet, Value
-from saanphaen.workflows.organization.geography import cluster_of
 from saanphaen.workflows.plans.content.projects.national_totals import Omission
 from saanphaen.workflows.plans.content.projects.project_goals import GoalNames, decode_goals
 from saanphaen.workflows.plans.content.projects.project_search import AmountLine, ProjectSearch

@@ -36,7 +36,7 @@ from saanphaen.web.plans.projects.working_copy import load_project_workspace
 from saanphaen.web.plans.working_copy import Workspace, ensure_writer, load_workspace
 from saanphaen.web.plans.writing.name_forms import NewObjectForm, SetForm
 from saanphaen.web.plans.writing.offices import AssignmentForm, offered_share, submit_assignment_form
-from saanphaen.workflows.core.short_names import short_names
+from saanphaen.workflows.core.names.short_names import short_names
 from saanphaen.workflows.plans.content import commands
 from saanphaen.workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, Gap
 from saanphaen.workflows.plans.content.history.changes_by_others import find_changes_by_others

@@ -30,13 +30,13 @@ from saanphaen.web.core.text.imports.causes import notices
 from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding
 from saanphaen.web.imports import flow, pages
 from saanphaen.web.imports.importer import TABLE_ENDINGS, ImportPage, TableImporter, current_user_office, open_upload
+from saanphaen.workflows.core.places.geography import NATION, regions
 from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.core.typed_values.years import parse_year
 from saanphaen.workflows.imports.errors import PreviewOutdated
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.reading import read_table
 from saanphaen.workflows.imports.store import ParsedFile, outcome_of
-from saanphaen.workflows.organization.geography import NATION, regions
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 from saanphaen.workflows.plans.references.importing import (
     MAX_NODES,

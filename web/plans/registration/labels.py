@@ -23,9 +23,9 @@ from saanphaen.web.plans.registration.questions import answer_text
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.findings import RowLocation
-from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.registration.commands import RegisterPlan
 
 _MAX_ROWS_NAMED: Final = 20

@@ -15,7 +15,7 @@ from saanphaen.web.core.record_forms import Choice, Form, Text
 from saanphaen.web.core.text.areas import area_name
 from saanphaen.web.plans.seals.labels import FIELDS, unit_label
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
-from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.plans.seals.commands import RegisterCertificate, WithdrawCertificate
 from saanphaen.workflows.plans.seals.errors import CertificateRefused
 from saanphaen.workflows.plans.seals.models import SealCertificate

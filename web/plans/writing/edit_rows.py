@@ -18,7 +18,7 @@ from saanphaen.web.plans.editions.object_descriptions import describe_as_lines, 
 from saanphaen.web.plans.working_copy import content_edit_url
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.core.richtext.blocks import Block
-from saanphaen.workflows.plans.content.diff.word_diff import Edit, inline_diff
+from saanphaen.workflows.core.richtext.word_diff import Edit, inline_diff
 from saanphaen.workflows.plans.content.history.change_units import body_from_change_units
 from saanphaen.workflows.plans.content.history.edit_steps import EditStep, TouchedObject
 from saanphaen.workflows.plans.content.objects.codec import from_plain as read_value

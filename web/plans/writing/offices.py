@@ -26,8 +26,8 @@ from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.web.plans.checks.display import build_finding_views, is_own_plan
 from saanphaen.web.plans.working_copy import Workspace, plan_to_write, plan_url_arguments, reads_working_copy
 from saanphaen.workflows.core.form_values import day, text
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.organization.assignees import ACTION_PLAN, PART_OF_A_PLAN
-from saanphaen.workflows.organization.geography import provinces_overlapping
 from saanphaen.workflows.organization.structure.offices import offices_by_name
 from saanphaen.workflows.plans.content.assignments.assign_parts import assign, assignable_offices
 from saanphaen.workflows.plans.content.assignments.open_returns import CLOSING_STEP_IDS, open_returns

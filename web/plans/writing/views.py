@@ -45,9 +45,9 @@ from saanphaen.web.plans.writing.offices import AssignmentForm, offered_share, o
 from saanphaen.web.plans.writing.page import WorkspaceView
 from saanphaen.web.plans.writing.passages import commented_passages
 from saanphaen.workflows.core.charts import Line, LineChart, Point
+from saanphaen.workflows.core.places.area_names import names_within
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.core.richtext.plain_text import blocks_to_lines
-from saanphaen.workflows.imports.readers.values.areas import names_within
-from saanphaen.workflows.organization.geography import provinces_overlapping
 from saanphaen.workflows.plans.content.annual.requests import basis_of
 from saanphaen.workflows.plans.content.baselines.listing import all_indicators
 from saanphaen.workflows.plans.content.checks.alignment import load_reference_trees

@@ -10,7 +10,7 @@ from flask_login import current_user
 from saanphaen.engine import Draft
 from saanphaen.web.core.composition import Reading, composition, directory, reading
 from saanphaen.web.processes.blueprint import blueprint
-from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.processes.drafts import approvers
 
 

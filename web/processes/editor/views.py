@@ -69,11 +69,11 @@ from saanphaen.web.processes.text.versions import dialog_summaries
 from saanphaen.web.processes.versions.exports import send_process_file
 from saanphaen.workflows.core.calendar.durations import UNITS
 from saanphaen.workflows.organization.assignees import PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
-from saanphaen.workflows.organization.positions.lane_roles import with_current_lane_names
 from saanphaen.workflows.organization.roles import ADMINISTRATOR, IN_PROVINCES
 from saanphaen.workflows.organization.translations.sources import source_texts
 from saanphaen.workflows.processes.definitions import building_block_files
 from saanphaen.workflows.processes.drafts.comments import copy_comments
+from saanphaen.workflows.processes.lane_roles import with_current_lane_names
 from saanphaen.workflows.processes.stages.marks import declares_stages
 from saanphaen.workflows.simulation.test_runs.scenarios import copy_scenarios
 

@@ -41,9 +41,9 @@ from saanphaen.web.processes.text.expressions.instance_data import DescribedData
 from saanphaen.web.processes.text.expressions.known_values import KnownValues
 from saanphaen.web.processes.text.tables.cells import column_heading, format_result
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.due_dates import explain_period_rule
 from saanphaen.workflows.organization.roles import split_group, unit_of
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.simulation.test_runs.coverage import unreached_elements, untaken_flows
 from saanphaen.workflows.simulation.test_runs.criteria import TableResult
 from saanphaen.workflows.simulation.test_runs.reminders import reminders

@@ -13,8 +13,8 @@ from saanphaen.web.processes.test_runs.forms import answer_with_examples
 from saanphaen.web.processes.test_runs.start_form import newest_cycle
 from saanphaen.web.processes.text.findings import describe_problem
 from saanphaen.workflows.core.calendar import OFFICE_OPENS, day_of, moment_of
+from saanphaen.workflows.core.places.geography import clusters
 from saanphaen.workflows.deadlines.impact.units import units_running
-from saanphaen.workflows.organization.geography import clusters
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 from saanphaen.workflows.processes.deploy_rules.playable.unset_names import NAME_NEVER_SET
 from saanphaen.workflows.simulation.test_runs.autoplay import script_along, with_examples

@@ -19,12 +19,12 @@ from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.text.diagrams import diagrams_in, step_names_by_setting
 from saanphaen.web.processes.text.named_offices import load_office_names
 from saanphaen.workflows.core.job_types import NOTIFY, PLAN_FACTS, PLAN_FACTS_PROCESSES
+from saanphaen.workflows.core.places.geography import clusters, provinces, regions
 from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, SHIPPED
 from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from saanphaen.workflows.deadlines.due_dates.listener import BASIS
 from saanphaen.workflows.install import known_work
 from saanphaen.workflows.organization.assignees import FEATURE_PROCESSES, OFFICE_VARIABLE, PLANNING_PROCESSES
-from saanphaen.workflows.organization.geography import clusters, provinces, regions
 from saanphaen.workflows.organization.roles import IN_PROVINCES, READ_ONLY_ROLES, UnitKind, find_role, role_of
 from saanphaen.workflows.processes.calendar_steps import EVERY_STEP
 from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE

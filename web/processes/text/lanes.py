@@ -14,8 +14,8 @@ from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.blueprint import blueprint
 from saanphaen.web.processes.text.choices import Choices, PickerOption
 from saanphaen.web.processes.text.expressions.diagram_values import default_unit_of_role, read_assignee, write_assignee
-from saanphaen.workflows.organization.positions.lane_roles import role_named
 from saanphaen.workflows.organization.roles import find_role
+from saanphaen.workflows.processes.lane_roles import role_named
 
 blueprint.add_app_template_global(lane_display_name)
 

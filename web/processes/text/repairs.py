@@ -20,7 +20,7 @@ from saanphaen.web.core.text.areas import area_name
 from saanphaen.web.core.text.formatting import short_date
 from saanphaen.web.core.text.labels import label
 from saanphaen.web.core.text.translated_names import translated
-from saanphaen.workflows.organization.geography import clusters, provinces, regions
+from saanphaen.workflows.core.places.geography import clusters, provinces, regions
 from saanphaen.workflows.participation.opinions.errors import EffectsMissing, OpinionsUnanswered, WindowOpen
 
 REPAIR_ACTION_LABELS: Final[Mapping[RepairAct, tuple[LazyString, LazyString]]] = {

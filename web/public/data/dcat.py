@@ -22,8 +22,8 @@ from saanphaen.web.core.permissions.route_guards import public
 from saanphaen.web.public.blueprint import blueprint, cacheable_response
 from saanphaen.web.public.data.views import requested_unit
 from saanphaen.workflows.core.files.xml_characters import INVALID_IN_XML
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.data.releases.queries import count_releases, list_releases
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 

@@ -32,7 +32,7 @@ from saanphaen.workflows.budget.monitoring.releases.queries import (
 )
 from saanphaen.workflows.budget.monitoring.releases.snapshot import ReleasedProject
 from saanphaen.workflows.budget.monitoring.visits.queries import approved_photo, approved_photos
-from saanphaen.workflows.core.short_names import short_names
+from saanphaen.workflows.core.names.short_names import short_names
 from saanphaen.workflows.participation.opinions.public_queries import public_unit
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 

@@ -35,8 +35,8 @@ from saanphaen.web.public.support.queries import public_partner_support
 from saanphaen.workflows.budget.monitoring.releases.queries import published_project_name
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.core.typed_values.email_lists import find_addresses
 from saanphaen.workflows.core.typed_values.numbers import parse_baht
-from saanphaen.workflows.imports.readers.values.emails import find_addresses
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.participation.opinions.intake.rate_limits import Doubt, SubmissionSource
 from saanphaen.workflows.participation.opinions.public_queries import public_unit

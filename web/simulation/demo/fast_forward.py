@@ -16,12 +16,12 @@ from saanphaen.web.notifications.delivery.transports import Mail
 from saanphaen.web.notifications.delivery.worker import Courier
 from saanphaen.web.organization.accounts.models import WebSession
 from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.deadlines.due_dates.models import HAS_NEXT_ESCALATION, TaskDeadline
 from saanphaen.workflows.notifications.channels import Channel
 from saanphaen.workflows.notifications.delivery.dispatch import next_delivery_time
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.models import Notification
-from saanphaen.workflows.organization.geography import NATION
 
 # Long enough for morning summaries to be sent, and for the lease on an email that the worker claimed to expire.
 _DELIVERY_TIME: Final = dt.timedelta(hours=1)

@@ -16,11 +16,11 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import InvalidArgument
 from saanphaen.workflows.administration.service_accounts.authentication import Caller
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.core.places.geography import province_of, regions
 from saanphaen.workflows.data.errors import MeasureNotFound
 from saanphaen.workflows.data.models import Measure
 from saanphaen.workflows.deadlines.overview.visibility import VisibleUnits, board_unit_of, find_visible_units
 from saanphaen.workflows.deadlines.overview.worklist import WorkItem
-from saanphaen.workflows.organization.geography import province_of, regions
 from saanphaen.workflows.organization.roles import group
 from saanphaen.workflows.plans.access.edition_access import (
     SPEAKER_NAME_READERS,

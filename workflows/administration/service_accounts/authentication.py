@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor, NotAuthorized
 from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
-from saanphaen.workflows.organization.geography import NATION, clusters, province_of, provinces_overlapping
+from saanphaen.workflows.core.places.geography import NATION, clusters, province_of, provinces_overlapping
 from saanphaen.workflows.organization.models import Unit
 
 SCOPES: Final = ("read", "start", "jobs", "messages", "tasks", "operate", "deploy", "plans", "submit")

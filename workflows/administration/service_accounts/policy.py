@@ -39,10 +39,10 @@ from saanphaen.workflows.administration.service_accounts.authentication import (
 )
 from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
 from saanphaen.workflows.administration.service_accounts.statutory_processes import STATUTORY, is_statutory
+from saanphaen.workflows.core.places.geography import NATION, containing_units
 from saanphaen.workflows.organization.assignees import OFFICE_VARIABLE, UNIT_VARIABLE, first_positions
 from saanphaen.workflows.organization.authority import HEADS, Authority, require_not_excluded
 from saanphaen.workflows.organization.bodies import DecisionBody
-from saanphaen.workflows.organization.geography import NATION, containing_units
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.positions.capacities import Directory
 from saanphaen.workflows.organization.roles import split_group

@@ -18,8 +18,8 @@ from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, Y
 from saanphaen.workflows.budget.ledger.projects_from_plan import load_project_brief
 from saanphaen.workflows.budget.ledger.states import ProjectState
 from saanphaen.workflows.core.money import to_fixed_baht
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.core.spreadsheets import ExportSheet, as_workbook
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.documents.rendering.fields import PROJECT, FieldSubject
 from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle

@@ -13,11 +13,11 @@ from saanphaen.workflows.budget.ledger.errors import InvalidEntry
 from saanphaen.workflows.budget.ledger.models import YearProject
 from saanphaen.workflows.budget.ledger.permissions import budget_access_of, readable_project
 from saanphaen.workflows.budget.ledger.states import LedgerAction
+from saanphaen.workflows.core.places.area_names import thai_area_name
+from saanphaen.workflows.core.places.districts import districts_of
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.core.search.indexing import queue_record
 from saanphaen.workflows.data.measures import possible_owners
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
-from saanphaen.workflows.organization.geography import provinces_overlapping
-from saanphaen.workflows.organization.structure.districts import districts_of
 
 
 @dataclass(frozen=True, slots=True)

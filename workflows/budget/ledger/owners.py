@@ -20,8 +20,8 @@ from saanphaen.workflows.budget.ledger.projects_from_plan import project_row
 from saanphaen.workflows.budget.ledger.states import LedgerAction, ProjectState
 from saanphaen.workflows.budget.ledger.years import ProjectRow
 from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.core.search.indexing import queue_record
-from saanphaen.workflows.organization.geography import provinces_overlapping
 from saanphaen.workflows.organization.models import RegisterCorrection, Unit
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.structure.office_names import read_office

@@ -12,7 +12,7 @@ from saanphaen.workflows.budget.ledger.lines import year_is_in_use
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
 from saanphaen.workflows.core.database.command_context import Context
 from saanphaen.workflows.core.database.ids import is_valid_id
-from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
 
 

@@ -19,7 +19,7 @@ from saanphaen.workflows.budget.ledger.permissions import budget_access_of
 from saanphaen.workflows.budget.ledger.plan_values import fields_from_plan, marks_from_plan, set_fields_from_plan
 from saanphaen.workflows.budget.ledger.states import LedgerAction, ProjectState, ScreeningOutcome
 from saanphaen.workflows.core.database.command_context import Context
-from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.organization.models import Unit
 
 # The accepted years, in the Buddhist era.

@@ -19,9 +19,9 @@ from saanphaen.workflows.budget.monitoring.reports.status import ReportedStatus,
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.command_context import Context
 from saanphaen.workflows.core.fiscal_years import fiscal_month_end, fiscal_year
+from saanphaen.workflows.core.places.geography import clusters
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import Notice, create_notifications
-from saanphaen.workflows.organization.geography import clusters
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
 from saanphaen.workflows.organization.roles import group as position_of
 from saanphaen.workflows.organization.structure.installation_scope import planner_of

@@ -28,7 +28,7 @@ from saanphaen.workflows.budget.monitoring.national.models import SpendingReport
 from saanphaen.workflows.budget.monitoring.project_rows import ProjectSummary
 from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus
 from saanphaen.workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
-from saanphaen.workflows.organization.geography import NATION, clusters, containing_units, provinces
+from saanphaen.workflows.core.places.geography import NATION, clusters, containing_units, provinces
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 
 _COMPARABLE_PERIOD: Final = dt.timedelta(days=45)

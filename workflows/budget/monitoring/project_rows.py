@@ -16,8 +16,8 @@ from saanphaen.workflows.budget.ledger.models import YearProject
 from saanphaen.workflows.budget.ledger.states import ProjectState
 from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
 from saanphaen.workflows.budget.monitoring.reports.status import COMPLETE, ReportedStatus
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 _URGENCY: Final = {status: index for index, status in enumerate(ProjectStatus)}
 

@@ -20,8 +20,8 @@ from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow, ame
 from saanphaen.workflows.budget.project_changes.values import ActivityState, Brief, ProjectDifference, ProjectSnapshot
 from saanphaen.workflows.core.database.command_context import Context
 from saanphaen.workflows.core.fiscal_years import to_common_year
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
-from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.core.places.area_names import thai_area_name
+from saanphaen.workflows.core.places.geography import clusters
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
 from saanphaen.workflows.plans.content.objects.rows import file_of_items
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame

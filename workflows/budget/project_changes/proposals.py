@@ -37,9 +37,9 @@ from saanphaen.workflows.budget.project_changes.values import (
     digest,
 )
 from saanphaen.workflows.core.errors import DomainError, ensure_possible
-from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.core.places.districts import districts_of
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.organization.roles import split_group
-from saanphaen.workflows.organization.structure.districts import districts_of
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
 from saanphaen.workflows.organization.units import units_below
 from saanphaen.workflows.plans.content.objects.codec import clean_content_text

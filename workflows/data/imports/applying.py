@@ -14,18 +14,18 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM, Actor, UnitOfWork
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.places.geography import province_of
 from saanphaen.workflows.data import recording
-from saanphaen.workflows.data.imports.garbage_collection import collector_paused
 from saanphaen.workflows.data.imports.table import DataOptions, DataTable
 from saanphaen.workflows.data.observations import Changes, ObservationChange, ObservationOrigin, RecordingOutcome
 from saanphaen.workflows.data.permissions import DataAccess
 from saanphaen.workflows.data.states import Channel
 from saanphaen.workflows.imports.codec import dump
 from saanphaen.workflows.imports.errors import PreviewOutdated
+from saanphaen.workflows.imports.garbage_collection import collector_paused
 from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.store import mark_applied, require_ready
 from saanphaen.workflows.imports.undo import DataRecord
-from saanphaen.workflows.organization.geography import province_of
 
 WRITTEN_OUTCOMES: Final = frozenset({RecordingOutcome.NEW, RecordingOutcome.REVISED, RecordingOutcome.DISAGREES})
 _CONFLICTING_OUTCOMES: Final = WRITTEN_OUTCOMES - {RecordingOutcome.NEW}

@@ -13,7 +13,7 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Final
 
-from saanphaen.workflows.core.province_table import NATION
+from saanphaen.workflows.core.places.province_table import NATION
 from saanphaen.workflows.data.areas import ESTABLISHED
 from saanphaen.workflows.data.errors import InvalidPeriod
 from saanphaen.workflows.data.imports.reader import IndicatorLine, IndicatorList

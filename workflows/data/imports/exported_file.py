@@ -12,13 +12,14 @@ from typing import Final
 
 from saanphaen.workflows.core.spreadsheets import unescape
 from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.core.typed_values.missing_values import Missing
 from saanphaen.workflows.data.errors import InvalidPeriod
 from saanphaen.workflows.data.imports.reader.locations import locate_code
 from saanphaen.workflows.data.imports.reader.missing_values import missing_reason
 from saanphaen.workflows.data.imports.reader.periods import split_period
 from saanphaen.workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
 from saanphaen.workflows.data.periods import period_kind_of
-from saanphaen.workflows.data.states import Missing, Status
+from saanphaen.workflows.data.states import Status
 from saanphaen.workflows.imports.readers.cells.preparation import prepare_cells
 from saanphaen.workflows.imports.readers.errors import no_table
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation

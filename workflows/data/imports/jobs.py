@@ -10,11 +10,11 @@ from typing_extensions import override
 from saanphaen.engine import Actor, UnitOfWork
 from saanphaen.workflows.core.jobs.queue import Progress, QueueRunner
 from saanphaen.workflows.data.imports.applying import PreparedImport, apply_import, prepare_import
-from saanphaen.workflows.data.imports.garbage_collection import collector_paused
 from saanphaen.workflows.data.imports.progress import shared_progress
 from saanphaen.workflows.data.imports.table import DataTable
 from saanphaen.workflows.data.versions import lock_catalogue
 from saanphaen.workflows.imports.errors import PreviewOutdated
+from saanphaen.workflows.imports.garbage_collection import collector_paused
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.reading import prepare_remembering
 from saanphaen.workflows.imports.store import find_import, require_preview

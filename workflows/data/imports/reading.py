@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from saanphaen.workflows.data.imports.garbage_collection import collector_paused
 from saanphaen.workflows.data.imports.table import DataOptions
+from saanphaen.workflows.imports.garbage_collection import collector_paused
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, Choices, reads_hidden
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter

@@ -9,11 +9,12 @@ from dataclasses import asdict, dataclass, fields
 from decimal import Decimal
 from typing import Any, NamedTuple, Self, TypeAlias
 
+from saanphaen.workflows.core.typed_values.missing_values import Missing
 from saanphaen.workflows.data.observations import Observation
-from saanphaen.workflows.data.states import Channel, Missing
+from saanphaen.workflows.data.states import Channel
 from saanphaen.workflows.imports.codec import build, dump, parse
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
-from saanphaen.workflows.imports.readers.sheets import CellRef
+from saanphaen.workflows.imports.readers.values.examples import TableExamples
 
 Cell: TypeAlias = tuple[str, str | None, str]
 """A period with its number and `Status`, or with None and either a `Missing` or the day on which it is expected."""
@@ -59,29 +60,6 @@ class TableSeries(NamedTuple):
     is_total: bool
     source: str
     cells: list[Cell]
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Example:
-    """An example value with the measure, area, period and unit that were read for it."""
-
-    cell: CellRef
-    measure: str
-    area: str
-    place: str
-    period: str
-    is_fiscal: bool
-    value: str
-    unit: str
-
-
-@dataclass(frozen=True, slots=True)
-class TableExamples:
-    """Some values of a table, and the keys of the choices that correct them."""
-
-    # A choice is a decision on how to read the table, such as its unit or period.
-    keys: Sequence[str]
-    examples: Sequence[Example]
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,12 +12,12 @@ from sqlalchemy import exists, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import fold
+from saanphaen.workflows.core.names.name_order import name_order
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.data.models import Measure
 from saanphaen.workflows.data.permissions import DataAccess
-from saanphaen.workflows.organization.geography import clusters, provinces
 from saanphaen.workflows.organization.models import Unit
-from saanphaen.workflows.organization.name_order import name_order
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code, staffed_units
 
 

@@ -14,6 +14,7 @@ from typing import Final, NamedTuple
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.places.geography import NATION, cluster_of, provinces_overlapping
 from saanphaen.workflows.data.models import Series, SeriesValue, is_current
 from saanphaen.workflows.data.queries.series import (
     MAX_CHOICES,
@@ -24,7 +25,6 @@ from saanphaen.workflows.data.queries.series import (
 )
 from saanphaen.workflows.data.queries.values import FIGURE_COLUMNS, MAX_PERIODS, ValueVersion
 from saanphaen.workflows.data.states import AreaLevel
-from saanphaen.workflows.organization.geography import NATION, cluster_of, provinces_overlapping
 
 _BELOW_PROVINCE: Final = (AreaLevel.DISTRICT, AreaLevel.TAMBON, AreaLevel.PLACE)
 _IS_PROVINCE_OR_LARGER: Final = Series.level.not_in(_BELOW_PROVINCE) | (Series.within == NATION)

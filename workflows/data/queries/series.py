@@ -16,12 +16,12 @@ from typing import Final, NamedTuple
 from sqlalchemy import ColumnElement, Select, bindparam, case, false, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
+from saanphaen.workflows.core.places.geography import NATION, cluster_of, clusters, provinces_overlapping
 from saanphaen.workflows.data.errors import MeasureNotFound
 from saanphaen.workflows.data.models import Measure, Series, is_in_use
 from saanphaen.workflows.data.periods import PeriodKind
 from saanphaen.workflows.data.states import AreaLevel
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
-from saanphaen.workflows.organization.geography import NATION, cluster_of, clusters, provinces_overlapping
 
 MAX_CHOICES: Final = 1_000
 LEVEL_ORDER: Final = {level.value: position for position, level in enumerate(AreaLevel)}

@@ -20,7 +20,10 @@ import orjson
 from sqlalchemy import Select, select, tuple_
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.names.name_titles import split_title
 from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER, PUBLIC_OUTPUT, Profile
+from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE, thai_area_name
+from saanphaen.workflows.core.places.geography import CAPITAL, areas_or_nation, cluster_of, provinces
 from saanphaen.workflows.core.typed_values.email_addresses import is_email_address
 from saanphaen.workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
 from saanphaen.workflows.data.periods import first_day, last_day
@@ -45,9 +48,6 @@ from saanphaen.workflows.data.releases.suppression import (
 from saanphaen.workflows.data.series_breaks import breaks_of
 from saanphaen.workflows.data.states import AreaLevel, Status
 from saanphaen.workflows.data.versions import text_key
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
-from saanphaen.workflows.imports.readers.values.name_titles import split_title
-from saanphaen.workflows.organization.geography import CAPITAL, areas_or_nation, cluster_of, provinces
 from saanphaen.workflows.organization.models import Person, Unit
 
 MAX_VALUES: Final = 200_000

@@ -15,11 +15,11 @@ from itertools import chain, combinations, permutations
 from operator import itemgetter
 from typing import Final, NamedTuple, TypeAlias
 
+from saanphaen.workflows.core.names.name_titles import split_title
 from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER, NUMBER_PLACEHOLDER, PUBLIC_OUTPUT
 from saanphaen.workflows.core.personal_data.patterns import NAME, NO_PERSON
 from saanphaen.workflows.data.periods import first_day, last_day, period_containing
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
-from saanphaen.workflows.imports.readers.values.name_titles import split_title
 
 MIN_PUBLIC_COUNT: Final = 5
 HIDDEN: Final = "hidden"

@@ -13,11 +13,11 @@ from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.places.geography import NATION, areas_or_nation
 from saanphaen.workflows.deadlines.analytics.models import CaseFact
 from saanphaen.workflows.deadlines.analytics.sources import InstanceRecords
 from saanphaen.workflows.deadlines.overview.visibility import board_unit_of
 from saanphaen.workflows.organization.assignees import UNIT_VARIABLE
-from saanphaen.workflows.organization.geography import NATION, areas_or_nation
 from saanphaen.workflows.plans.models import Cycle, CycleUnit, Document, PaperRecord, PlanStep
 
 

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy import CTE, ColumnElement, and_, false, literal, or_, select, true
 
 from saanphaen.engine import ProcessNotFound
+from saanphaen.workflows.core.places.geography import regions
 from saanphaen.workflows.core.process_ids import PLAN_PROCESSES
 from saanphaen.workflows.deadlines.analytics.diagrams import Diagrams
 from saanphaen.workflows.deadlines.analytics.errors import UnknownFilter
@@ -22,7 +23,6 @@ from saanphaen.workflows.deadlines.analytics.models import CaseFact, EscalationF
 from saanphaen.workflows.deadlines.analytics.owners import area_of
 from saanphaen.workflows.deadlines.analytics.results import FilterChoices, Subset
 from saanphaen.workflows.deadlines.overview.visibility import find_visible_units
-from saanphaen.workflows.organization.geography import regions
 from saanphaen.workflows.plans.access.visibility import Sight
 from saanphaen.workflows.plans.models import Cycle, CycleUnit
 

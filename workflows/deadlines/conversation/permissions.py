@@ -21,9 +21,9 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import EngineTables, Task
 from saanphaen.workflows.core import process_ids
 from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.places.geography import containing_units, province_of
 from saanphaen.workflows.deadlines.conversation.models import CaseNote, NoteKind
 from saanphaen.workflows.organization.custom_cases import is_custom_case
-from saanphaen.workflows.organization.geography import containing_units, province_of
 from saanphaen.workflows.organization.people_search import Among, Others
 from saanphaen.workflows.organization.positions.capacities import Directory, split_capacity
 from saanphaen.workflows.organization.requests.readers import is_hidden_from, request_of_task, takes_part

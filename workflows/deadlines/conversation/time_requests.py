@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 from saanphaen.engine import NotAuthorized, Task
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.conversation.commands import checked_text, lock_conversation, save_note, settle_note
 from saanphaen.workflows.deadlines.conversation.errors import (
     CauseNotDescribed,
@@ -37,7 +38,6 @@ from saanphaen.workflows.deadlines.overview.delay_causes import Cause, record_ca
 from saanphaen.workflows.deadlines.overview.visibility import VisibleUnits
 from saanphaen.workflows.deadlines.overview.worklist import WorkItem
 from saanphaen.workflows.organization.authority import GRANT_TIME
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from saanphaen.engine import Task
 from saanphaen.workflows.core import process_ids
 from saanphaen.workflows.core.calendar import read_calendar, read_period
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.conversation.permissions import Participant, local_granters
 from saanphaen.workflows.deadlines.due_dates import DeadlineState, DeadlineView
 from saanphaen.workflows.deadlines.impact.results import SafeDate
@@ -19,7 +20,6 @@ from saanphaen.workflows.organization.authority import Authority, positions_allo
 from saanphaen.workflows.organization.positions.capacities import Directory
 from saanphaen.workflows.organization.requests.readers import request_of_task
 from saanphaen.workflows.organization.roles import ADMIN, split_group
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.organization.supervision import BODY_HEADS
 from saanphaen.workflows.plans.editions.required_files import HOLD_MEETING_STEP
 

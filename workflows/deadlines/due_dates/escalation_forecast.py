@@ -15,6 +15,7 @@ from sqlalchemy import Row, select, text
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import AreasOf, day_of, end_of, late_from, moment_of, read_calendar
+from saanphaen.workflows.core.places.geography import areas_or_nation, cluster_of
 from saanphaen.workflows.deadlines.due_dates.escalation_job import recipients_of_step
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
     EscalationPolicy,
@@ -31,7 +32,6 @@ from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
 from saanphaen.workflows.deadlines.due_dates.states import DeadlineState
 from saanphaen.workflows.notifications.kinds import Audience
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions, PositionLookup
-from saanphaen.workflows.organization.geography import areas_or_nation, cluster_of
 
 MAX_LISTED: Final = 200
 _WORKING_DAYS_PER_WEEK: Final = 5

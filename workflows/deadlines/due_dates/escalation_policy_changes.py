@@ -17,6 +17,7 @@ from sqlalchemy import bindparam, case, func, select, text, update
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor
+from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.deadlines.due_dates.errors import LadderRefused
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
     MAX_LEVEL_DAYS,
@@ -47,7 +48,6 @@ from saanphaen.workflows.deadlines.due_dates.models import (
 from saanphaen.workflows.deadlines.due_dates.states import DeadlineState
 from saanphaen.workflows.notifications.channels import Channel
 from saanphaen.workflows.notifications.kinds import Audience
-from saanphaen.workflows.organization.geography import areas_or_nation
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.positions.role_names import role_names
 from saanphaen.workflows.organization.roles import find_role, split_group

@@ -23,6 +23,7 @@ from saanphaen.engine import Cache, Prepared
 from saanphaen.workflows.core import process_ids
 from saanphaen.workflows.core.calendar.late_choice import IF_LATE, LateAction, LateChoice, read_late_choice
 from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.places.geography import areas_or_nation, cluster_of, home_of, province_of
 from saanphaen.workflows.deadlines.due_dates.escalation_defaults import (
     DEFAULT,
     FOR_ROLES,
@@ -45,7 +46,6 @@ from saanphaen.workflows.deadlines.due_dates.models import (
 )
 from saanphaen.workflows.notifications.kinds import Audience
 from saanphaen.workflows.organization.custom_cases import parse_case_key
-from saanphaen.workflows.organization.geography import areas_or_nation, cluster_of, home_of, province_of
 from saanphaen.workflows.organization.roles import find_role, position_for_unit, split_group
 
 POLICY_ATTRIBUTE: Final = "saanphaen:ladder"

@@ -13,12 +13,12 @@ from typing import Any, Final
 from sqlalchemy import Row
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.places.geography import home_of
 from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import POSITION, ROLE
 from saanphaen.workflows.notifications.kinds import Audience
 from saanphaen.workflows.notifications.new_tasks.office_requests import waiting_planner
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions
-from saanphaen.workflows.organization.geography import home_of
 from saanphaen.workflows.organization.requests.recording import add_readers_of_instances
 from saanphaen.workflows.organization.roles import office_manager_of, split_group, unit_of
 

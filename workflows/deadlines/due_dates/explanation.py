@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import Calendar, NonWorkingDay, Unit, count, read_calendar, shipped_calendar
+from saanphaen.workflows.core.places.geography import areas_of_place
 from saanphaen.workflows.deadlines.due_dates.errors import UnitRefused
-from saanphaen.workflows.organization.geography import areas_of_place
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

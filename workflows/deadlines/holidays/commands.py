@@ -28,6 +28,8 @@ from saanphaen.workflows.core.calendar.queries import (
 from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.core.calendar.shipped_holidays import SeedHoliday
 from saanphaen.workflows.core.calendar.working_hours import Hours
+from saanphaen.workflows.core.places.calendar_areas import areas_of
+from saanphaen.workflows.core.places.geography import NATION, clusters, province_of, provinces, regions
 from saanphaen.workflows.deadlines.holidays.stored_imports import close_import
 from saanphaen.workflows.deadlines.recalculation import announce
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
@@ -35,10 +37,8 @@ from saanphaen.workflows.imports.store import find_import, require_ready
 from saanphaen.workflows.organization.approvals.commands import ChangeCommand, require_valid
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, day, text
 from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
-from saanphaen.workflows.organization.geography import NATION, clusters, province_of, provinces, regions
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork

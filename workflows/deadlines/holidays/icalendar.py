@@ -15,6 +15,7 @@ from saanphaen.workflows.core.calendar.shipped_holidays import LAST_YEAR
 from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.core.typed_values.dates import common_era, read_date
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from saanphaen.workflows.imports.readers.values.holiday_dates import MIN_HOLIDAY_DURATION
 
 if TYPE_CHECKING:
     from icalendar import Event
@@ -24,8 +25,6 @@ AREA = "X-SAANPHAEN-AREA"
 ANNOUNCED_ON = "X-SAANPHAEN-ANNOUNCED-ON"
 """Custom properties of our own exports, so that nothing is lost between two installations."""
 
-MIN_HOLIDAY_DURATION: Final = dt.timedelta(hours=6)
-"""A shorter event is an appointment, not a holiday."""
 
 _FOLD: Final = re.compile(rb"\r?\n[ \t]")
 _PROPERTY_LINE: Final = re.compile(

@@ -21,6 +21,7 @@ from saanphaen.workflows.core.calendar.commands import CalendarChange, announced
 from saanphaen.workflows.core.calendar.drafts import CalendarPreview
 from saanphaen.workflows.core.calendar.models import CalendarRevision, Holiday
 from saanphaen.workflows.core.calendar.shipped_holidays import HolidayKind, SeedHoliday
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
 from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind, DeadlineState
 from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
@@ -37,7 +38,6 @@ from saanphaen.workflows.imports.undo import (
 from saanphaen.workflows.organization.approvals.commands import ChangeCommand
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference
 from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork

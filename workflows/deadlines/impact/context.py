@@ -21,10 +21,10 @@ from saanphaen import engine
 from saanphaen.engine import Expression, Variables
 from saanphaen.workflows.core.calendar import BANGKOK, DueDates, UnitCalendar, day_of, moment_of, read_calendar
 from saanphaen.workflows.core.calendar.errors import PeriodTooLong
+from saanphaen.workflows.core.places.calendar_areas import areas_of
+from saanphaen.workflows.core.places.geography import areas_or_nation, cluster_of
 from saanphaen.workflows.deadlines.impact.results import NoScheduleReason, NotCalculable
 from saanphaen.workflows.deadlines.impact.statutory import expected_results
-from saanphaen.workflows.organization.geography import areas_or_nation, cluster_of
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.plans.models import Cycle
 from saanphaen.workflows.plans.records import CYCLE_DUES
 from saanphaen.workflows.plans.rules.steps import calendar_steps_for

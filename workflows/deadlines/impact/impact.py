@@ -19,6 +19,8 @@ from sqlalchemy import select
 from saanphaen.engine import Bundle, Process, UnitOfWork, walk_from
 from saanphaen.workflows.core.calendar import day_of, read_calendar
 from saanphaen.workflows.core.form_values import day
+from saanphaen.workflows.core.places.calendar_areas import areas_of
+from saanphaen.workflows.core.places.geography import NATION, provinces
 from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from saanphaen.workflows.deadlines.impact.context import CycleCalendars, CycleDays, ScheduleContext
 from saanphaen.workflows.deadlines.impact.critical_path import ObservedDurations, Timing
@@ -45,8 +47,6 @@ from saanphaen.workflows.deadlines.impact.results import (
 from saanphaen.workflows.deadlines.impact.statutory import CLUSTER, CLUSTER_INPUT, CYCLE, NATIONAL, PROVINCE
 from saanphaen.workflows.deadlines.impact.units import severity, units_running
 from saanphaen.workflows.organization.assignees import ACTION_CYCLE, ACTION_PLAN
-from saanphaen.workflows.organization.geography import NATION, provinces
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 from saanphaen.workflows.plans.access.visibility import Sight
 from saanphaen.workflows.plans.models import Cycle

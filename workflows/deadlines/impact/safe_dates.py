@@ -22,6 +22,8 @@ from saanphaen.engine import Cache, Element, Process, UnitOfWork, Variables
 from saanphaen.workflows.core.calendar import day_of, read_calendar
 from saanphaen.workflows.core.database.read_cache import is_reading, once_per_reading, shared_row
 from saanphaen.workflows.core.form_values import day, mapping
+from saanphaen.workflows.core.places.calendar_areas import areas_of
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.deadlines.impact.context import CycleCalendars, ScheduleContext
 from saanphaen.workflows.deadlines.impact.critical_path import Timing
 from saanphaen.workflows.deadlines.impact.diagrams import ProcessLibrary
@@ -30,8 +32,6 @@ from saanphaen.workflows.deadlines.impact.network import Network, Position
 from saanphaen.workflows.deadlines.impact.nodes import ScheduleNode
 from saanphaen.workflows.deadlines.impact.results import Basis, NotCalculable, PastPace, SafeDate
 from saanphaen.workflows.organization.assignees import CYCLE_PROCESSES
-from saanphaen.workflows.organization.geography import NATION
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.plans.access.visibility import Sight
 from saanphaen.workflows.plans.editions.lifecycle import find_document, find_documents
 from saanphaen.workflows.plans.models import Cycle

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from saanphaen.engine import Process
+from saanphaen.workflows.core.places.geography import NATION, clusters, provinces, provinces_overlapping, regions
 from saanphaen.workflows.deadlines.impact.results import MilestoneVerdict, ScheduleComparison
 from saanphaen.workflows.deadlines.impact.statutory import NATIONAL
 from saanphaen.workflows.organization.assignees import (
@@ -12,7 +13,6 @@ from saanphaen.workflows.organization.assignees import (
     has_instances_per_unit,
     unit_kinds_of,
 )
-from saanphaen.workflows.organization.geography import NATION, clusters, provinces, provinces_overlapping, regions
 from saanphaen.workflows.organization.roles import UnitKind
 
 

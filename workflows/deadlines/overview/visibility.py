@@ -15,8 +15,8 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, and_, select, true
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.places.geography import NATION, province_of
 from saanphaen.workflows.deadlines.due_dates.models import IS_RUNNING, TaskDeadline
-from saanphaen.workflows.organization.geography import NATION, province_of
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.requests.readers import task_is_readable
 from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind

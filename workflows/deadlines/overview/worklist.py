@@ -11,13 +11,13 @@ from sqlalchemy import ColumnElement, Row, Select, TextClause, func, not_, selec
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import day_of, end_of
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.deadlines.due_dates.models import IS_RUNNING, DeadlineEvent, TaskDeadline
 from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind
 from saanphaen.workflows.deadlines.overview.board import DUE_SOON_DAYS, Lateness, NonWorkingDaysLookup, lateness_of
 from saanphaen.workflows.deadlines.overview.board_stages import OTHER, column_of, elements_of
 from saanphaen.workflows.deadlines.overview.models import CAUSE, DelayCause
 from saanphaen.workflows.deadlines.overview.visibility import VisibleUnits, board_unit_of
-from saanphaen.workflows.organization.geography import NATION
 
 PAGE_SIZE: Final = 25
 MAX_PAGES: Final = 400

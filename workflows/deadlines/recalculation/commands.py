@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING, Final
 from saanphaen.workflows.core.calendar import CalendarChange, change_calendar
 from saanphaen.workflows.core.calendar.errors import HolidayRefused
 from saanphaen.workflows.core.errors import N_, REASON_FIELDS, DomainError
+from saanphaen.workflows.core.places.geography import areas_of_code
 from saanphaen.workflows.deadlines.due_dates.escalation_job import (
     replan_escalations,
     suspend_escalations_for_recalculation,
 )
 from saanphaen.workflows.deadlines.recalculation.affected_due_dates import count_affected_deadlines, find_new_holidays
 from saanphaen.workflows.deadlines.recalculation.models import DeadlineRecalculation
-from saanphaen.workflows.organization.geography import areas_of_code
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork

@@ -10,7 +10,7 @@ from collections.abc import Collection
 from functools import cache, lru_cache
 from typing import Final
 
-from saanphaen.workflows.core.province_table import province_rows
+from saanphaen.workflows.core.places.province_table import province_rows
 from saanphaen.workflows.imports.readers.tables import plain_heading
 from saanphaen.workflows.imports.readers.values.areas import province_code
 

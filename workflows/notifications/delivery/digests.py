@@ -15,16 +15,16 @@ from sqlalchemy import ColumnElement, and_, exists, func, select, update
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import DaysOff, day_of, moment_of, read_calendar
+from saanphaen.workflows.core.places.calendar_areas import areas_of
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.notifications.channels import Channel
 from saanphaen.workflows.notifications.kinds import OFFICE_HOUR_KINDS, SECURITY_KINDS, MessageKind
 from saanphaen.workflows.notifications.models import WAITING, Delivery, Notification
 from saanphaen.workflows.notifications.preferences import NotificationPreferences
 from saanphaen.workflows.notifications.scheduling import DIGEST_DELAY, after_quiet_hours
 from saanphaen.workflows.notifications.states import DeliveryState
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.positions.capacities import capacities_of
 from saanphaen.workflows.organization.roles import split_group
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 GROUPING_WINDOW: Final = dt.timedelta(minutes=30)
 """The minimum interval between two messages about a person's new tasks."""

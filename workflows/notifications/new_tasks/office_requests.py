@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
+from saanphaen.workflows.core.places.geography import clusters, province_of
 from saanphaen.workflows.organization import assignees
-from saanphaen.workflows.organization.geography import clusters, province_of
 from saanphaen.workflows.organization.roles import IN_PROVINCES, find_role, split_group
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
 

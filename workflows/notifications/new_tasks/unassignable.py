@@ -13,13 +13,13 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.places.geography import NATION, province_of
 from saanphaen.workflows.core.process_ids import CLOSE_INTAKE_STEP
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import Notice, notify
 from saanphaen.workflows.notifications.new_tasks.unsignable import notify_unsignable_tasks
 from saanphaen.workflows.organization.authority import appointing_positions
 from saanphaen.workflows.organization.directory.vacancies import filter_existing_positions
-from saanphaen.workflows.organization.geography import NATION, province_of
 from saanphaen.workflows.organization.positions.capacities import (
     filter_active_people,
     filter_filled_positions,

@@ -15,8 +15,8 @@ from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM
+from saanphaen.workflows.core.places.geography import province_of
 from saanphaen.workflows.organization.authority import HEADS
-from saanphaen.workflows.organization.geography import province_of
 from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
 from saanphaen.workflows.organization.positions.capacities import holders_of_any, split_capacity
 from saanphaen.workflows.organization.positions.corrections import FOR_AUDITORS

@@ -9,11 +9,11 @@ from sqlalchemy import ColumnElement, Select, Text, bindparam, false, func, sele
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.places.geography import clusters, province_of, provinces
 from saanphaen.workflows.core.search.statements import has_similar_word, like_pattern
 from saanphaen.workflows.core.search.terms import SearchTerms
 from saanphaen.workflows.core.search.typing_errors import TypedWord
 from saanphaen.workflows.organization.authority import administers, is_auditor, is_head_of
-from saanphaen.workflows.organization.geography import clusters, province_of, provinces
 from saanphaen.workflows.organization.models import SearchableText, Unit
 from saanphaen.workflows.organization.people_search import Among, Others, SelectablePerson
 from saanphaen.workflows.organization.permissions import Access

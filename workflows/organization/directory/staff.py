@@ -14,8 +14,9 @@ from typing import Final
 from sqlalchemy import ColumnElement, and_, case, func, literal, or_, select, union_all
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.names.name_keys import name_key
+from saanphaen.workflows.core.places.geography import NATION, province_of
 from saanphaen.workflows.core.thai import tidy
-from saanphaen.workflows.organization.geography import NATION, province_of
 from saanphaen.workflows.organization.models import (
     ActingOrder,
     ClusterMembership,
@@ -28,7 +29,6 @@ from saanphaen.workflows.organization.models import (
 )
 from saanphaen.workflows.organization.people_search import Among, Others, SelectablePerson, find_people
 from saanphaen.workflows.organization.roles import UnitKind
-from saanphaen.workflows.organization.staff_import.names import name_key
 from saanphaen.workflows.organization.structure.installation_scope import staffed_units
 
 _TERM_TABLES: Final = (PositionAppointment, ActingOrder)

@@ -10,7 +10,7 @@ from typing import Final
 from sqlalchemy import ColumnElement, case, func, or_, select, true
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.organization.geography import NATION, clusters, provinces, regions
+from saanphaen.workflows.core.places.geography import NATION, clusters, provinces, regions
 from saanphaen.workflows.organization.models import ActingOrder, Person, Position, PositionAppointment, Unit, covers
 from saanphaen.workflows.organization.positions.acting_orders import ActingKind
 from saanphaen.workflows.organization.roles import IN_PROVINCES

@@ -18,8 +18,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM
+from saanphaen.workflows.core.places.geography import province_of
 from saanphaen.workflows.organization.errors import OrderRefused
-from saanphaen.workflows.organization.geography import province_of
 from saanphaen.workflows.organization.models import Absence, ActingOrder, Period, PositionAppointment, covers, overlaps
 from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
 from saanphaen.workflows.organization.positions.endings import end_term

@@ -12,7 +12,7 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.organization.models import PositionAppointment, covers, overlaps
 from saanphaen.workflows.organization.positions.substitute_rules import rules_starting_after, substitutes_at
 from saanphaen.workflows.organization.roles import UnitKind, position_for_unit, role_of, split_group

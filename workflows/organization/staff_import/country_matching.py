@@ -10,8 +10,8 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.imports.readers.budget_names import units_named_exactly
-from saanphaen.workflows.organization.geography import clusters, provinces
 from saanphaen.workflows.organization.staff_import.national_bodies import (
     find_national_body,
     may_be_national,

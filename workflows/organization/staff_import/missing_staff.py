@@ -7,8 +7,8 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
+from saanphaen.workflows.core.names.name_keys import NameKey
 from saanphaen.workflows.organization.roles import split_group
-from saanphaen.workflows.organization.staff_import.names import NameKey
 from saanphaen.workflows.organization.staff_import.office_matching import PositionMatches
 from saanphaen.workflows.organization.staff_import.people_matching import PeopleMatches
 from saanphaen.workflows.organization.staff_import.proposed_term import ProposedTerms

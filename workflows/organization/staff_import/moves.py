@@ -10,8 +10,8 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.names.name_keys import NameKey
 from saanphaen.workflows.organization.positions.dates import end_of_day, start_of_day
-from saanphaen.workflows.organization.staff_import.names import NameKey
 from saanphaen.workflows.organization.staff_import.people_matching import ListedPerson
 from saanphaen.workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
 from saanphaen.workflows.organization.staff_import.reader import StaffLine

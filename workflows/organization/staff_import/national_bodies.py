@@ -12,8 +12,8 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Final
 
+from saanphaen.workflows.core.places.geography import NATION, provinces, regions
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.organization.geography import NATION, provinces, regions
 from saanphaen.workflows.organization.roles import ROLES, UnitKind, group
 
 

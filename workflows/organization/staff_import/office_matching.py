@@ -12,9 +12,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.core.names.name_keys import name_key
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind, group, split_group
-from saanphaen.workflows.organization.staff_import.names import name_key
 from saanphaen.workflows.organization.staff_import.national_bodies import find_national_body, may_be_national
 from saanphaen.workflows.organization.staff_import.pairs.offices import open_offices, suggest_offices
 from saanphaen.workflows.organization.staff_import.questions import (

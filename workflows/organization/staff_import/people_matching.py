@@ -11,9 +11,9 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from saanphaen.engine import fold
+from saanphaen.workflows.core.names.name_keys import NameKey, name_key
 from saanphaen.workflows.imports.pairing import DIFFERENT, pair_records
 from saanphaen.workflows.organization.roles import needs_known_identity, split_group
-from saanphaen.workflows.organization.staff_import.names import NameKey, name_key
 from saanphaen.workflows.organization.staff_import.pairs.people import (
     MALE_TITLE,
     GonePerson,

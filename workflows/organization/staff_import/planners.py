@@ -18,7 +18,7 @@ from functools import lru_cache
 from typing import Final
 
 from saanphaen.workflows.core.calendar import day_of
-from saanphaen.workflows.organization.geography import province_of, provinces
+from saanphaen.workflows.core.places.geography import province_of, provinces
 from saanphaen.workflows.organization.roles import ROLES, UnitKind, role_of, split_group
 from saanphaen.workflows.organization.staff_import.office_matching import PositionMatches
 from saanphaen.workflows.organization.staff_import.people_matching import PeopleMatches

@@ -15,14 +15,14 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from functools import cached_property
 
+from saanphaen.workflows.core.names.name_keys import NameKey, name_key
+from saanphaen.workflows.core.places.geography import province_of
 from saanphaen.workflows.imports.readers.findings import Code
-from saanphaen.workflows.organization.geography import province_of
 from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.organization.staff_import.country_matching import match_country
 from saanphaen.workflows.organization.staff_import.missing_staff import find_leaving, find_missing, settle_missing
 from saanphaen.workflows.organization.staff_import.moves import MoveFinder, Moves
-from saanphaen.workflows.organization.staff_import.names import NameKey, name_key
 from saanphaen.workflows.organization.staff_import.office_matching import (
     NEW_OFFICE_PREFIX,
     NewOffice,

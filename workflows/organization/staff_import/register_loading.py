@@ -11,8 +11,8 @@ from typing import Final
 from sqlalchemy import ColumnElement, or_, select, true
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.places.geography import NATION, clusters, lead_province_of
 from saanphaen.workflows.imports.undo import UNDO_REASON
-from saanphaen.workflows.organization.geography import NATION, clusters, lead_province_of
 from saanphaen.workflows.organization.models import (
     Person,
     Position,

@@ -10,10 +10,10 @@ from dataclasses import dataclass, field
 from typing import Final, TypeVar
 
 from saanphaen.workflows.core.calendar import day_of, moment_of
-from saanphaen.workflows.organization.geography import NATION, clusters, lead_province_of
+from saanphaen.workflows.core.names.name_keys import NameKey, name_key
+from saanphaen.workflows.core.places.geography import NATION, clusters, lead_province_of
 from saanphaen.workflows.organization.positions.recorded_work import WorkPeriod
 from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind, role_of, split_group
-from saanphaen.workflows.organization.staff_import.names import NameKey, name_key
 from saanphaen.workflows.organization.structure.office_names import office_name_key
 
 Key = TypeVar("Key")

@@ -7,11 +7,11 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Final
 
+from saanphaen.workflows.core.names.abbreviations import expand_abbreviations
+from saanphaen.workflows.core.places.geography import lead_province_of
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.values.position_levels import without_level
-from saanphaen.workflows.organization.geography import lead_province_of
 from saanphaen.workflows.organization.roles import ADMIN, ROLES, UnitKind, split_group
-from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
 from saanphaen.workflows.organization.structure.office_names import (
     STRATEGY,
     ParsedOffice,

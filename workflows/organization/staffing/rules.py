@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.approvals.unit_staff import (
     headed_unit,
     left_to_administrators,
@@ -32,7 +33,6 @@ from saanphaen.workflows.organization.authority import (
 )
 from saanphaen.workflows.organization.bodies import DecisionBody
 from saanphaen.workflows.organization.directory.staff import terms_of_person
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment, overlaps
 from saanphaen.workflows.organization.positions.appointments import get_person
 from saanphaen.workflows.organization.positions.capacities import Directory, capacities_of, split_capacity

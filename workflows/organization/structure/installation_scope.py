@@ -13,7 +13,7 @@ from saanphaen.engine import Actor
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.core.errors import DomainError
-from saanphaen.workflows.organization.geography import (
+from saanphaen.workflows.core.places.geography import (
     NATION,
     areas_or_nation,
     clusters,

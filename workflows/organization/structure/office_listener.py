@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Final
 
 from saanphaen.workflows.core.hooks import Hook
-from saanphaen.workflows.organization.geography import province_of
+from saanphaen.workflows.core.places.geography import province_of
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork

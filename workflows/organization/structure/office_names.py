@@ -10,10 +10,10 @@ from functools import lru_cache
 from typing import Final
 
 from saanphaen.engine import fold
+from saanphaen.workflows.core.names.abbreviations import expand_abbreviations
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.organization.geography import clusters, provinces
 from saanphaen.workflows.organization.roles import UnitKind
-from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
 from saanphaen.workflows.organization.structure.office_kinds import infer_office_kind
 
 STRATEGY: Final = "ยุทธศาสตร์"

@@ -12,15 +12,16 @@ from sqlalchemy import or_, select
 from sqlalchemy.orm import Session, aliased
 
 from saanphaen.engine import Actor
+from saanphaen.workflows.core.places import geography
+from saanphaen.workflows.core.places.districts import districts_of
+from saanphaen.workflows.core.places.errors import UnknownUnit
 from saanphaen.workflows.core.thai import tidy
-from saanphaen.workflows.organization import geography
-from saanphaen.workflows.organization.errors import OfficeExists, OfficeRefused, PeriodRefused, UnknownUnit
+from saanphaen.workflows.organization.errors import OfficeExists, OfficeRefused, PeriodRefused
 from saanphaen.workflows.organization.models import ActingOrder, Position, PositionAppointment, RegisterCorrection, Unit
 from saanphaen.workflows.organization.positions.corrections import apply_corrections, stage_corrections
 from saanphaen.workflows.organization.positions.endings import end_term
 from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
-from saanphaen.workflows.organization.structure.districts import districts_of
 from saanphaen.workflows.organization.structure.office_names import unique_office_key
 from saanphaen.workflows.organization.structure.undone_imports import is_undone_office
 from saanphaen.workflows.organization.units import get_unit, invalidate_name_caches, store_units, units_below

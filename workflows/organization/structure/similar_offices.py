@@ -7,9 +7,9 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Final
 
+from saanphaen.workflows.core.names.abbreviations import expand_abbreviations
 from saanphaen.workflows.imports.pairing import name_likeness
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup
-from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
 from saanphaen.workflows.organization.structure.office_names import office_name_key, tidy
 
 _HEADS: Final = (

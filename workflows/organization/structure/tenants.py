@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from saanphaen.workflows.organization.geography import NATION, clusters, province_of, regions
+from saanphaen.workflows.core.places.geography import NATION, clusters, province_of, regions
 
 
 def unit_of_instance(variables: Mapping[str, object], business_key: str | None) -> str | None:

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.imports.undo import UNDO_REASON
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.models import Person, Position, PositionAppointment, RegisterCorrection, Unit
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Final
 
 from saanphaen.workflows.core.fiscal_years import to_common_year
-from saanphaen.workflows.organization.geography import clusters, provinces, regions
+from saanphaen.workflows.core.places.geography import clusters, provinces, regions
 from saanphaen.workflows.organization.roles import ROLES
 
 _THAI: Final = re.compile("[\u0e01-\u0e2e]")

@@ -21,8 +21,9 @@ from saanphaen.workflows.core.database.entry_notes.commands import note_withdraw
 from saanphaen.workflows.core.errors import ensure_possible
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.places.geography import areas_or_nation
+from saanphaen.workflows.core.typed_values.meeting_numbers import meeting_number
 from saanphaen.workflows.organization.bodies import DecisionBody
-from saanphaen.workflows.organization.geography import areas_or_nation
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
 from saanphaen.workflows.participation.committees.agenda import order_pack, validate_text
 from saanphaen.workflows.participation.committees.errors import (
@@ -45,7 +46,6 @@ from saanphaen.workflows.participation.committees.seats import (
 from saanphaen.workflows.participation.stakeholders.permissions import access_of
 from saanphaen.workflows.plans.errors import InvalidClosingTime
 from saanphaen.workflows.plans.models import Decision, Document
-from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
 from saanphaen.workflows.processes.contracts import Action
 
 _DAYS_FOR_MINUTES: Final = 10  # working days

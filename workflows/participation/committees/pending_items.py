@@ -26,7 +26,7 @@ from saanphaen.workflows.budget.project_changes.queries import change_decisions_
 from saanphaen.workflows.budget.project_changes.values import ProjectChangeStep, ProjectDifference
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.money import format_thai_baht
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.organization.assignees import COMMITTEE_MEETING
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.organization.structure.installation_scope import planner_of

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.core.database.ids import is_valid_id
-from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.core.places.geography import clusters
 from saanphaen.workflows.organization.roles import group, split_group
 from saanphaen.workflows.participation.committees.errors import MeetingNotFound, WrongStage
 from saanphaen.workflows.participation.committees.models import AgendaItem, Committee, Meeting, MeetingStage, Pack

@@ -13,8 +13,8 @@ from typing import NamedTuple
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.core.names.abbreviations import expand_abbreviations
 from saanphaen.workflows.core.thai import canonical, comparison_key
-from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
 from saanphaen.workflows.participation.committees.models import Committee, Seat
 from saanphaen.workflows.participation.stakeholders.office_holders import Post, posts_at
 

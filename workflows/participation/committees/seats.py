@@ -16,9 +16,9 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.command_context import Context
 from saanphaen.workflows.core.database.payloads import dump_payload
+from saanphaen.workflows.core.places.geography import clusters
 from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.imports.readers.formats.quoting import RecordSplitter
-from saanphaen.workflows.organization.geography import clusters
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.participation.committees.errors import InvalidEntry, InvalidSeats
 from saanphaen.workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting, Member, Seat

@@ -10,13 +10,13 @@ from sqlalchemy.orm import Session
 
 from saanphaen import engine
 from saanphaen.workflows.core.form_values import day, text
+from saanphaen.workflows.core.typed_values.meeting_numbers import meeting_number
 from saanphaen.workflows.participation.committees.errors import NotResolvedThere, OnAgenda
 from saanphaen.workflows.participation.committees.models import OPEN_STAGES, AgendaItem, Meeting, MeetingStage
 from saanphaen.workflows.participation.committees.pending_items import TASK_ITEM_PREFIX, committee_unit
 from saanphaen.workflows.plans.editions.generated_minutes import CommitteeMeeting
 from saanphaen.workflows.plans.handover.shown_content import parse_shown_editions
 from saanphaen.workflows.plans.models import PlanStep
-from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
 
 
 def undecided_item_of_task(session: Session, task_id: str) -> AgendaItem | None:

@@ -23,8 +23,8 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.core.files.store import FileStore
 from saanphaen.workflows.core.jobs import unqueued
 from saanphaen.workflows.core.jobs.leases import Lease, LeasedRunner
+from saanphaen.workflows.core.places.geography import cluster_of, provinces_overlapping
 from saanphaen.workflows.data.releases.models import Release
-from saanphaen.workflows.organization.geography import cluster_of, provinces_overlapping
 from saanphaen.workflows.participation.documents.masked_manuscript import masked_manuscript
 from saanphaen.workflows.participation.opinions.public_queries import public_content
 from saanphaen.workflows.plans.content.objects.kinds import Section

@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.core.calendar import day_of, end_of
 from saanphaen.workflows.core.jobs import uncertain_attempts
 from saanphaen.workflows.core.typed_values.email_addresses import split_addresses
-from saanphaen.workflows.imports.readers.values.emails import read_typed_addresses
+from saanphaen.workflows.core.typed_values.email_lists import read_typed_addresses
 from saanphaen.workflows.participation.invitations import links
 from saanphaen.workflows.participation.invitations.comments import address_answers
 from saanphaen.workflows.participation.invitations.contacts import email_key

@@ -12,8 +12,8 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import NotFound
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.names.abbreviations import expand_abbreviations
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
 from saanphaen.workflows.participation.invitations.links import find_link
 from saanphaen.workflows.participation.invitations.models import InviteeContact, Participation, PersonalLink, WalkIn
 from saanphaen.workflows.participation.opinions.rounds import Round

@@ -18,7 +18,7 @@ from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.entry_notes.models import EntryNote
 from saanphaen.workflows.core.fiscal_years import fiscal_year
 from saanphaen.workflows.core.personal_data.masking import PUBLIC, PUBLIC_VENUE
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.structure.installation_scope import is_external, served_units
 from saanphaen.workflows.organization.units import cluster_at, cluster_members_at

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
 from saanphaen.workflows.budget.ledger.states import ProjectState
-from saanphaen.workflows.organization.geography import cluster_of, provinces
+from saanphaen.workflows.core.places.geography import cluster_of, provinces
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.permissions import OWNER_ROLES
 from saanphaen.workflows.participation.opinions import public_queries

@@ -11,9 +11,11 @@ from dataclasses import dataclass, replace
 from decimal import Decimal
 from typing import Final
 
+from saanphaen.workflows.core.names.name_titles import split_title
 from saanphaen.workflows.core.personal_data.numbers import PersonalNumberKind, find_numbers, to_keyboard_characters
 from saanphaen.workflows.core.spreadsheets import unescape
 from saanphaen.workflows.core.thai import canonical, tidy
+from saanphaen.workflows.core.typed_values.email_lists import find_addresses, has_unreadable_address
 from saanphaen.workflows.imports.readers.cells.editing import values_at, with_values
 from saanphaen.workflows.imports.readers.errors import no_table
 from saanphaen.workflows.imports.readers.figures import RowCells, RowReader, unused_row
@@ -38,8 +40,6 @@ from saanphaen.workflows.imports.readers.sheets import (
 )
 from saanphaen.workflows.imports.readers.tables import FieldOf, SheetTable, find_tables, table_below
 from saanphaen.workflows.imports.readers.values.areas import is_province
-from saanphaen.workflows.imports.readers.values.emails import find_addresses, has_unreadable_address
-from saanphaen.workflows.imports.readers.values.name_titles import split_title
 from saanphaen.workflows.participation.readers.opinions.vocabulary import SECTORS
 
 _ORGANISATION_WORD: Final = (

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import selectinload
 
+from saanphaen.workflows.core.places.geography import clusters
 from saanphaen.workflows.core.search.keywords import date_keywords
 from saanphaen.workflows.core.search.sources import Changes, IndexableEntry, IndexSource
 from saanphaen.workflows.organization.directory.search_scope import unit_keywords
-from saanphaen.workflows.organization.geography import clusters
 from saanphaen.workflows.organization.units import unit_names
 from saanphaen.workflows.participation.committees.models import Meeting
 from saanphaen.workflows.participation.partnerships.models import Partnership

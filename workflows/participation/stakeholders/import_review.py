@@ -13,8 +13,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from saanphaen.workflows.organization.geography import provinces
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.structure.office_names import office_name_key, read_office
 from saanphaen.workflows.organization.structure.similar_offices import SimilarOffices, without_head_title

@@ -9,7 +9,7 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.core.places.geography import clusters
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
 from saanphaen.workflows.organization.positions.titles import position_titles
 from saanphaen.workflows.organization.roles import IN_PROVINCES, ROLES, group, split_group

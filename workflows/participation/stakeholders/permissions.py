@@ -6,7 +6,7 @@ from typing import Final
 
 from saanphaen.engine import Actor, NotAuthorized, NotFound
 from saanphaen.workflows.core.database.command_context import Context
-from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.organization.permissions import Access
 from saanphaen.workflows.organization.roles import group
 

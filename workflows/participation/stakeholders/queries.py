@@ -10,7 +10,7 @@ from typing import Final
 from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.organization.models import Person, Position, PositionAppointment, Unit, covers
 from saanphaen.workflows.organization.permissions import OWNER_ROLES
 from saanphaen.workflows.organization.units import cluster_members_at

@@ -14,11 +14,11 @@ from sqlalchemy import delete, select
 from typing_extensions import override
 
 from saanphaen.engine import Base, UnitOfWork
+from saanphaen.workflows.core.places.geography import cluster_of
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, text
 from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
-from saanphaen.workflows.organization.geography import cluster_of
 from saanphaen.workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
 from saanphaen.workflows.organization.positions.corrections import stage_corrections
 from saanphaen.workflows.organization.staffing.undo_dependencies import used_offices

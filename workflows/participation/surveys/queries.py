@@ -15,7 +15,7 @@ from sqlalchemy import ColumnElement, Select, func, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.database.ids import is_valid_id
-from saanphaen.workflows.organization.geography import cluster_of, provinces
+from saanphaen.workflows.core.places.geography import cluster_of, provinces
 from saanphaen.workflows.participation.surveys.errors import SurveyNotFound
 from saanphaen.workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
 from saanphaen.workflows.participation.surveys.questions import SurveyQuestion

@@ -12,9 +12,9 @@ from typing import Final
 from saanphaen import engine
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.places.calendar_areas import proposed_due_day
 from saanphaen.workflows.imports.codec import dump
 from saanphaen.workflows.organization.assignees import SURVEY_SCORES
-from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
 from saanphaen.workflows.participation.surveys.models import Survey
 from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
 from saanphaen.workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract

@@ -14,10 +14,10 @@ from sqlalchemy import select, union
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.names.name_titles import FORMS_OF_ADDRESS, split_title
 from saanphaen.workflows.core.personal_data.masking import PLAN_TEXT, mask_around
 from saanphaen.workflows.core.personal_data.patterns import NO_PERSON, WORD_ENDS
 from saanphaen.workflows.core.thai import tidy
-from saanphaen.workflows.imports.readers.values.name_titles import FORMS_OF_ADDRESS, split_title
 from saanphaen.workflows.organization.models import Person
 from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from saanphaen.workflows.plans.models import Attendance, Consultation, Invitation, Opinion, PlanStep

@@ -9,7 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM
-from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.core.places.geography import clusters
 from saanphaen.workflows.plans.content.models import ContentChange, ContentObject
 from saanphaen.workflows.plans.models import Document
 

@@ -15,11 +15,12 @@ from enum import StrEnum
 from typing import Final, NamedTuple
 
 from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.missing_values import Missing
 from saanphaen.workflows.core.typed_values.numbers import parse_figure
 from saanphaen.workflows.data.models import number_text
 from saanphaen.workflows.data.observations import Observation
 from saanphaen.workflows.data.periods import is_fiscal
-from saanphaen.workflows.data.states import Missing, Status
+from saanphaen.workflows.data.states import Status
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 from saanphaen.workflows.imports.readers.values.dates import read_date_cell
 from saanphaen.workflows.plans.data_requests.grid import GridRow

@@ -18,11 +18,11 @@ from typing import Final, NamedTuple
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.places.geography import cluster_of, provinces, regions
+from saanphaen.workflows.core.typed_values.missing_values import Missing
 from saanphaen.workflows.data.expiry import usual_gap
 from saanphaen.workflows.data.models import Measure, Series, SeriesValue, is_current, is_in_use
 from saanphaen.workflows.data.periods import PeriodKind, ordinal, period_containing, shift_period
-from saanphaen.workflows.data.states import Missing
-from saanphaen.workflows.organization.geography import cluster_of, provinces, regions
 from saanphaen.workflows.plans.data_requests.models import AskedRow, DataRequest
 
 MAX_PERIODS: Final = 60

@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor, make_final
 from saanphaen.workflows.core.form_values import as_day, mapping, text
-from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.organization.structure.installation_scope import adopted_on, is_external, served_at
 from saanphaen.workflows.organization.units import cluster_members_at
 from saanphaen.workflows.plans.editions.lifecycle import find_document, get_edition

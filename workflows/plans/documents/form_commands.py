@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING, ClassVar, Final
 from typing_extensions import override
 
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.places.geography import NATION, clusters, provinces
 from saanphaen.workflows.organization.approvals.commands import ChangeCommand, require_valid
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
-from saanphaen.workflows.organization.geography import NATION, clusters, provinces
 from saanphaen.workflows.plans.documents.models import Template
 
 if TYPE_CHECKING:

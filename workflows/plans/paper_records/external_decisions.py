@@ -22,10 +22,10 @@ from saanphaen.workflows.core.calendar.recorded_dates import EventDay, ensure_no
 from saanphaen.workflows.core.errors import N_
 from saanphaen.workflows.core.form_values import mapping, number, rows, text
 from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.roles import group
 from saanphaen.workflows.plans.editions.integrity import ensure_intact
 from saanphaen.workflows.plans.editions.lifecycle import get_document, get_edition, planner_group_of

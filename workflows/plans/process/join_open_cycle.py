@@ -19,7 +19,7 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import Instance, InstanceState, TaskFilter
 from saanphaen.workflows.core.calendar import end_of
 from saanphaen.workflows.core.form_values import as_day, day, rows, text
-from saanphaen.workflows.organization.geography import NATION, clusters, provinces
+from saanphaen.workflows.core.places.geography import NATION, clusters, provinces
 from saanphaen.workflows.organization.roles import CYCLE_MANAGER
 from saanphaen.workflows.organization.structure.installation_scope import planner_of, served_unit_code, served_units
 from saanphaen.workflows.plans.errors import (

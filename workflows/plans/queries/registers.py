@@ -19,8 +19,8 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.core.database.registers import Register, plain_register
 from saanphaen.workflows.core.form_values import split_stored_points
+from saanphaen.workflows.core.names.name_order import name_order
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
-from saanphaen.workflows.organization.name_order import name_order
 from saanphaen.workflows.plans.data_requests.inputs import external_members
 from saanphaen.workflows.plans.editions.duplicate_files import multiple_book_names
 from saanphaen.workflows.plans.editions.edition_status import EditionVerdict, verdicts_by_edition

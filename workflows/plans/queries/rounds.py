@@ -17,8 +17,8 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.registers import Register, mapped_register
+from saanphaen.workflows.core.names.name_order import name_order
 from saanphaen.workflows.core.personal_data.masking import STAFF
-from saanphaen.workflows.organization.name_order import name_order
 from saanphaen.workflows.plans.consultation.consultations import office_positions_by_name
 from saanphaen.workflows.plans.models import (
     IS_ADMITTED,

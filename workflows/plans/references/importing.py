@@ -18,7 +18,7 @@ from sqlalchemy import insert, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.errors import N_, DomainError
-from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.units import get_unit
 from saanphaen.workflows.plans.references.models import WITHDRAWAL_PREFIX, TreeNode, TreeVersion

@@ -12,7 +12,7 @@ from functools import cache
 from pathlib import Path
 
 from saanphaen.workflows.core.fiscal_years import to_common_year
-from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.plans.references.models import TreeNode, TreeVersion
 
 

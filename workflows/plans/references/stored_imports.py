@@ -14,6 +14,7 @@ from sqlalchemy import select
 from typing_extensions import override
 
 from saanphaen.engine import SYSTEM, NotAuthorized, UnitOfWork
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.imports.codec import build, dump, parse
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.readers.findings import ReaderFinding
@@ -23,7 +24,6 @@ from saanphaen.workflows.imports.reading import TableReader
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied, require_ready
 from saanphaen.workflows.imports.undo import TreeRecord
 from saanphaen.workflows.organization.authority import administers
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.positions.acting_orders import lock_rows
 from saanphaen.workflows.plans.references.importing import (

@@ -14,7 +14,7 @@ from typing import Final
 from sqlalchemy import bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.organization.geography import NATION, areas_or_nation
+from saanphaen.workflows.core.places.geography import NATION, areas_or_nation
 from saanphaen.workflows.plans.references.models import WITHDRAWAL_PREFIX, TreeNode, TreeVersion
 from saanphaen.workflows.plans.references.shipped import shipped_trees
 

@@ -21,12 +21,12 @@ from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_dat
 from saanphaen.workflows.core.files.kinds import DOCX, ODT, PDF
 from saanphaen.workflows.core.fiscal_years import fiscal_year
 from saanphaen.workflows.core.letter_numbers import is_blank_letter_number, is_same_letter
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
 from saanphaen.workflows.organization.structure.installation_scope import adopt, adopted_on
 from saanphaen.workflows.organization.units import get_unit
 from saanphaen.workflows.plans.content.linking.offices import LEDGER_LINKER, with_linked_offices
-from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.objects.rows import file_from_rows, read_file
 from saanphaen.workflows.plans.content.publication.tasks import end_settled_task
 from saanphaen.workflows.plans.content.storage.sealing import update_draft_content_file

@@ -12,9 +12,9 @@ from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session, defer
 
 from saanphaen.engine import SYSTEM, NotAuthorized
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
 from saanphaen.workflows.organization.authority import administers
-from saanphaen.workflows.organization.geography import clusters, provinces
 from saanphaen.workflows.organization.positions.capacities import Directory
 from saanphaen.workflows.organization.roles import group
 from saanphaen.workflows.organization.structure.installation_scope import served_units

@@ -17,8 +17,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.form_values import code, mapping, number
+from saanphaen.workflows.core.places.geography import regions
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
-from saanphaen.workflows.organization.geography import regions
 from saanphaen.workflows.plans.editions.edition_status import last_outcomes
 from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Cycle, Decision, Document, PlanStep
 from saanphaen.workflows.plans.review.national_review import agenda_items, plan_message, plans_of_cycle

@@ -17,6 +17,7 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import Task, TaskNotActive
 from saanphaen.workflows.core.errors import ValueRefused
 from saanphaen.workflows.core.form_values import code, day, join_points, split_into_points, split_stored_points, text
+from saanphaen.workflows.core.typed_values.meeting_numbers import meeting_number
 from saanphaen.workflows.organization.authority import CORRECT_ACTION
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
 from saanphaen.workflows.plans.editions.lifecycle import find_edition
@@ -30,7 +31,6 @@ from saanphaen.workflows.plans.review.recorded_decisions import (
     decisions_recorded_in_task,
     steps_after,
 )
-from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
 from saanphaen.workflows.plans.signing.document_evidence import EDITION_DECIDED, decision_evidence
 from saanphaen.workflows.plans.states import ADVANCING_OUTCOMES, DecisionSubject, ObservationState, StepState
 from saanphaen.workflows.plans.tracking.decision_notifications import notify_decision

@@ -15,6 +15,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor, attest, make_final
 from saanphaen.workflows.core.form_values import code, day, join_points, mapping, split_into_points, text
+from saanphaen.workflows.core.typed_values.meeting_numbers import meeting_number
 from saanphaen.workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
 from saanphaen.workflows.plans.editions.lifecycle import (
     files_of,
@@ -27,7 +28,6 @@ from saanphaen.workflows.plans.editions.required_files import COMMITTEE_STEP, SI
 from saanphaen.workflows.plans.errors import NotTheEndingBody, ObservationRequired, ProofRequired, ReasonRequired
 from saanphaen.workflows.plans.models import Cycle, Decision, Document, Edition, Observation, PaperRecord, Pin
 from saanphaen.workflows.plans.review.pinned_remarks import as_remark, find_pending_pins
-from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
 from saanphaen.workflows.plans.rules.paper_source import paper_record_of_latest_step
 from saanphaen.workflows.plans.signing.document_evidence import EDITION_DECIDED, decision_evidence
 from saanphaen.workflows.plans.states import (

@@ -17,8 +17,8 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor
 from saanphaen.workflows.core.form_values import code, mapping, number, rows, text
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 from saanphaen.workflows.plans.editions.edition_status import signature_on
 from saanphaen.workflows.plans.editions.integrity import ensure_intact, once_per_transaction

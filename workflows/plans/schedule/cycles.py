@@ -17,9 +17,9 @@ from saanphaen.engine import Actor, describe_subjects, make_final
 from saanphaen.workflows.core.calendar import DaysOff, end_of, read_calendar
 from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.core.form_values import as_day, day, mapping, rows, text
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
 from saanphaen.workflows.organization.roles import UnitKind
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.organization.units import cluster_at, get_unit
 from saanphaen.workflows.plans.errors import (
     CalendarRefused,

@@ -10,7 +10,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import DaysOff
-from saanphaen.workflows.organization.geography import NATION, clusters
+from saanphaen.workflows.core.places.geography import NATION, clusters
 from saanphaen.workflows.organization.structure.installation_scope import served_at
 from saanphaen.workflows.plans.models import Cycle
 from saanphaen.workflows.plans.rules.steps import calendar_row, calendar_steps_for

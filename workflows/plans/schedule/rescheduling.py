@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import CalendarPeriod, end_of, period_due_moment, read_calendar
 from saanphaen.workflows.core.hooks import Hook
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.plans.errors import (
     CalendarNotBinding,
     CalendarRefused,

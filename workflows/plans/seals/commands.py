@@ -17,10 +17,10 @@ from typing_extensions import override
 
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.payloads import load_payload
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.organization.approvals.commands import ChangeCommand, require_valid
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, day, text
 from saanphaen.workflows.organization.approvals.models import ChangeRequest, RequestState
-from saanphaen.workflows.organization.geography import clusters, provinces
 from saanphaen.workflows.plans.seals import register
 from saanphaen.workflows.plans.seals.models import SealCertificate
 

@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.places.geography import clusters, containing_units, provinces
 from saanphaen.workflows.core.thai import to_arabic_digits
-from saanphaen.workflows.organization.geography import clusters, containing_units, provinces
 from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from saanphaen.workflows.plans.seals.errors import CertificateKnown, CertificateNotFound, CertificateOfAnotherUnit

@@ -14,12 +14,12 @@ from typing import TYPE_CHECKING, Final, Self
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.core.richtext.walk import texts
 from saanphaen.workflows.core.search.models import SearchEntry
 from saanphaen.workflows.core.search.queries import ReadableEntries, SearchHit, find_entries
 from saanphaen.workflows.core.search.sources import Changes, IndexableEntry, IndexSource
 from saanphaen.workflows.core.search.terms import SearchTerms, bare_name
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.organization.directory.search_scope import unit_keywords
 from saanphaen.workflows.plans.access.edition_access import Reader
 from saanphaen.workflows.plans.content.models import ContentObject

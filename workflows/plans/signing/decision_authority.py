@@ -14,8 +14,8 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import SYSTEM, Actor, DecidedByOthers
 from saanphaen.workflows.core.errors import N_
 from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.bodies import DecisionBody
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.models import Person
 from saanphaen.workflows.organization.positions.capacities import Directory, split_capacity
 from saanphaen.workflows.organization.roles import split_group

@@ -18,11 +18,11 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor
 from saanphaen.workflows.core.database.entry_notes.models import EntryNote
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import Notice, notify
 from saanphaen.workflows.notifications.muting import withdraw
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.positions.capacities import holders_of_any, split_capacity
 from saanphaen.workflows.organization.roles import group
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code

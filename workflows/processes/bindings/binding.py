@@ -18,9 +18,9 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 from saanphaen import engine
 from saanphaen.engine import Instance, Task, TaskFilter, TaskState, UnitOfWork
 from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.places.geography import clusters
 from saanphaen.workflows.core.thai import shortened
 from saanphaen.workflows.organization.custom_cases import MAX_SUBJECT_LENGTH, case_business_key
-from saanphaen.workflows.organization.geography import clusters
 from saanphaen.workflows.organization.instance_trees import cancel_tree, lock_running_tree
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
 from saanphaen.workflows.organization.units import get_unit

@@ -12,6 +12,7 @@ from collections.abc import Collection, Sequence
 from typing import Final
 
 from saanphaen.engine import Element, Expression, Process
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.assignees import (
     AT_LEVEL,
     FEATURE_PROCESSES,
@@ -25,7 +26,6 @@ from saanphaen.workflows.organization.assignees import (
     list_items,
     unit_kinds_of,
 )
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.roles import (
     IN_PROVINCES,
     READ_ONLY_ROLES,

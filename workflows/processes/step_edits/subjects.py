@@ -10,8 +10,8 @@ from typing import Final
 from saanphaen.engine import Element, Process
 from saanphaen.workflows.core.form_values import mapping
 from saanphaen.workflows.core.job_types import PLAN_FACTS_PROCESSES, PLAN_TOTAL
+from saanphaen.workflows.core.places.geography import clusters, provinces, regions
 from saanphaen.workflows.organization.assignees import PROCESSES_FOR_BOTH_LEVELS, UNIT_VARIABLE, unit_kinds_of
-from saanphaen.workflows.organization.geography import clusters, provinces, regions
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
 from saanphaen.workflows.processes.deploy_rules.outcomes import Form, fields_of

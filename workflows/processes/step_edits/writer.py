@@ -7,8 +7,8 @@ from collections.abc import Mapping, Sequence
 from itertools import count
 
 from saanphaen.engine import DiagramSteps, Step
-from saanphaen.workflows.organization.positions.lane_roles import role_named
 from saanphaen.workflows.organization.positions.role_names import RoleNames
+from saanphaen.workflows.processes.lane_roles import role_named
 from saanphaen.workflows.processes.parallel_blocks import flows_into_joins
 from saanphaen.workflows.processes.rounds import is_return
 from saanphaen.workflows.processes.step_conditions import Condition

@@ -16,11 +16,11 @@ from saanphaen.workflows.budget.action_plans.proposals.copy_projects import prop
 from saanphaen.workflows.budget.action_plans.rules.checks import edition_checks
 from saanphaen.workflows.budget.action_plans.rules.overrides import override_rule
 from saanphaen.workflows.core.money import MILLION_BAHT
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.install import units_for_cycle
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
 from saanphaen.workflows.plans.content.editing.funder_choices import confirm_funders
 from saanphaen.workflows.plans.content.objects.annual_values import Evidence, Request
-from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
 from saanphaen.workflows.plans.content.objects.rule_facts import Facts, Works
 from saanphaen.workflows.plans.content.objects.tree import Item

@@ -22,7 +22,7 @@ from saanphaen.workflows.core.calendar import BANGKOK, shipped_calendar
 from saanphaen.workflows.core.files.store import FileStore
 from saanphaen.workflows.core.models import Setting
 from saanphaen.workflows.core.personal_data.documents import DocumentCheck
-from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.plans import commands
 from saanphaen.workflows.plans.content.assignments.assign_parts import assign
 from saanphaen.workflows.plans.content.publication.searches import record_search, unsearched_files

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.places.geography import NATION, provinces
 from saanphaen.workflows.data.measures import MeasureDescription, add_measure, find_measure
 from saanphaen.workflows.data.models import Measure
 from saanphaen.workflows.data.observations import Observation, ObservationOrigin
@@ -26,7 +27,6 @@ from saanphaen.workflows.data.recording import record
 from saanphaen.workflows.data.releases.commands import release
 from saanphaen.workflows.data.releases.preview import default_terms
 from saanphaen.workflows.data.states import Channel, Direction, Status
-from saanphaen.workflows.organization.geography import NATION, provinces
 from saanphaen.workflows.plans.content.baselines.choices import fit_values_to_indicators, representative_values
 from saanphaen.workflows.plans.content.baselines.commands import add_indicator, set_baseline_from_catalogue
 from saanphaen.workflows.plans.content.objects.kinds import Indicator

@@ -13,7 +13,7 @@ from dataclasses import replace
 from typing import Final
 
 from saanphaen.workflows.core.calendar import day_of, shipped_calendar
-from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.simulation.replay import fy2570, opinions, plan_content
 from saanphaen.workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS, PlanTimeline, meeting_answers
 from saanphaen.workflows.simulation.replay.script import Claim, EditingScene, ReschedulingScene, Scene, at

@@ -12,7 +12,7 @@ from saanphaen.workflows.budget.monitoring.national.figures import SpendingFigur
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.fiscal_years import fiscal_month, fiscal_month_end, fiscal_year
 from saanphaen.workflows.core.money import MILLION_BAHT
-from saanphaen.workflows.organization.geography import NATION, clusters, provinces
+from saanphaen.workflows.core.places.geography import NATION, clusters, provinces
 from saanphaen.workflows.organization.positions.appointments import ProposedAppointment, appoint_all, register_people
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
 from saanphaen.workflows.simulation.demo.data_catalogue import UNIT

@@ -18,7 +18,7 @@ from saanphaen.workflows.core.calendar.local_time import day_of
 from saanphaen.workflows.core.files.photographs import read_photograph
 from saanphaen.workflows.core.files.store import FileStore
 from saanphaen.workflows.core.fiscal_years import fiscal_year
-from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
 from saanphaen.workflows.simulation.demo.data_catalogue import UNIT
 from saanphaen.workflows.simulation.replay.people import office_holder

@@ -17,15 +17,15 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM, Actor
+from saanphaen.workflows.core.places.districts import districts_of
+from saanphaen.workflows.core.places.geography import NATION, provinces
 from saanphaen.workflows.organization.errors import UnknownPerson
-from saanphaen.workflows.organization.geography import NATION, provinces
 from saanphaen.workflows.organization.models import Person
 from saanphaen.workflows.organization.positions.acting_orders import KIND_NAMES, ActingKind, issue_acting_order
 from saanphaen.workflows.organization.positions.appointments import ProposedAppointment, appoint_all, register_people
 from saanphaen.workflows.organization.positions.capacities import holders_of
 from saanphaen.workflows.organization.positions.titles import position_titles
 from saanphaen.workflows.organization.roles import ADMIN, UnitKind, group
-from saanphaen.workflows.organization.structure.districts import districts_of
 from saanphaen.workflows.organization.units import add_unit, seed_units
 
 if TYPE_CHECKING:

@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import Any, Final
 
 from saanphaen.workflows.core.money import MILLION_BAHT
+from saanphaen.workflows.core.places.geography import provinces, provinces_overlapping
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup
-from saanphaen.workflows.organization.geography import provinces, provinces_overlapping
 from saanphaen.workflows.plans.content.objects.kinds import (
     Activity,
     Body,

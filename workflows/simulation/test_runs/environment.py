@@ -16,8 +16,8 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import EngineTables, Limits, Process, UnitOfWork, Variables, written_decisions
 from saanphaen.workflows.core.calendar import DueDates, UnitCalendar
-from saanphaen.workflows.organization.geography import areas_or_nation
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.core.places.calendar_areas import areas_of
+from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.plans.schedule.due_dates import CycleDueDates
 
 

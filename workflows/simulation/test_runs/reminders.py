@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen import engine
 from saanphaen.workflows.core.calendar import late_from, read_calendar
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.due_dates import read_escalation_policies
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import POSITION, ROLE, next_step
 from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import (
@@ -25,7 +26,6 @@ from saanphaen.workflows.deadlines.due_dates.listener import role_of
 from saanphaen.workflows.notifications.new_tasks.office_requests import waiting_planner
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
 from saanphaen.workflows.organization.roles import unit_of
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 
 @dataclass(frozen=True, slots=True)

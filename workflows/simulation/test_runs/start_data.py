@@ -13,12 +13,12 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import NotFound, Process, UnitOfWork
 from saanphaen.workflows.core.calendar import OFFICE_OPENS, moment_of, read_calendar
+from saanphaen.workflows.core.places.calendar_areas import areas_of
+from saanphaen.workflows.core.places.geography import NATION, cluster_of, clusters, provinces, regions
 from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.organization.assignees import FEATURE_PROCESSES, OFFICE_VARIABLE
-from saanphaen.workflows.organization.geography import NATION, cluster_of, clusters, provinces, regions
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.roles import UnitKind, group
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
 from saanphaen.workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS, find_cycle, plan_key
 from saanphaen.workflows.plans.schedule.local_calendar import proposed_calendar

@@ -15,8 +15,8 @@ from saanphaen.engine import HandlerContext, TaskHandler, Variables
 from saanphaen.workflows.budget.action_plans.process.handlers import position_variables
 from saanphaen.workflows.core.form_values import text
 from saanphaen.workflows.core.job_types import NOTIFY, PLAN_FACTS, PLAN_TOTAL
+from saanphaen.workflows.core.places.geography import clusters
 from saanphaen.workflows.notifications.notify_step import recipient_positions
-from saanphaen.workflows.organization.geography import clusters
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.states import PlanLevel
 

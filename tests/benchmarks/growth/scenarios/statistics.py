@@ -1,7 +1,7 @@
 """Tables of statistics with 3,900 values, and their release as open data."""
 
+from saanphaen.workflows.core.places.districts import districts_of
 from saanphaen.workflows.data.imports.jobs import ImportRunner
-from saanphaen.workflows.organization.structure.districts import districts_of
 from tests.benchmarks.growth.visitor import csv_file
 
 PROVINCE = "TH-52"

@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import Instance
 from saanphaen.workflows.core.calendar import DueDates, moment_of
+from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.deadlines.due_dates import (
     DeadlineListener,
     DeadlineView,
@@ -23,7 +24,6 @@ from saanphaen.workflows.deadlines.due_dates import (
 )
 from saanphaen.workflows.deadlines.due_dates.revisions import due_date_revisions
 from saanphaen.workflows.notifications.messages import NotificationMessage, list_notifications
-from saanphaen.workflows.organization.geography import areas_or_nation
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 from tests.support.engine.members import Members

@@ -28,12 +28,12 @@ from sqlalchemy import select
 from saanphaen.engine import SYSTEM, RepairAct, RepairPlan, RepairStep, TimeChoice, UnitOfWork
 from saanphaen.workflows.core.calendar import day_of, moment_of
 from saanphaen.workflows.core.calendar.shipped_holidays import shipped_holidays
+from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.deadlines.due_dates.escalation_defaults import SHIPPED_POLICIES
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationLevel
 from saanphaen.workflows.deadlines.due_dates.escalation_policy_changes import save_escalation_policy
 from saanphaen.workflows.deadlines.due_dates.extensions import Order, Orders
 from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
-from saanphaen.workflows.organization.geography import areas_or_nation
 from tests.integration.deadlines.due_dates.conftest import DESK, GOVERNOR, HEAD, PLANNER, areas_of
 from tests.integration.deadlines.recalculation.conftest import Announcements
 from tests.support.core.reference_calendar import SATURDAY, slow_count

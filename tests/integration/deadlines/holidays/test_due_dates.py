@@ -8,8 +8,8 @@ import pytest
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import DueDates, WorkingDaysBetween, end_of
+from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.deadlines.due_dates import explain
-from saanphaen.workflows.organization.geography import areas_or_nation
 
 
 def areas_of(_session: Session, unit: str) -> tuple[str, ...]:

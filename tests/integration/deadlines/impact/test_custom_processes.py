@@ -7,10 +7,10 @@ import datetime as dt
 import pytest
 
 from saanphaen.workflows.core.calendar import DueDates
+from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.analytics import refresh
 from saanphaen.workflows.deadlines.impact.impact import draft_impact
 from saanphaen.workflows.deadlines.impact.results import DurationSource, NoScheduleReason
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.plans.access.visibility import Sight
 from saanphaen.workflows.simulation.test_runs.environment import environment_for_draft
 from saanphaen.workflows.simulation.test_runs.runner import play_script

@@ -17,11 +17,11 @@ from saanphaen.workflows.core.calendar import (
     moment_of,
 )
 from saanphaen.workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
+from saanphaen.workflows.core.places.errors import UnknownUnit
 from saanphaen.workflows.deadlines.due_dates.extensions import Order, Orders
 from saanphaen.workflows.deadlines.recalculation import job, preview
 from saanphaen.workflows.deadlines.recalculation.commands import NoteRequired
 from saanphaen.workflows.notifications.kinds import MessageKind
-from saanphaen.workflows.organization.errors import UnknownUnit
 from saanphaen.workflows.plans.schedule.due_dates import CycleDueDates
 from tests.integration.deadlines.due_dates.conftest import DUE, PLANNER, areas_of
 from tests.integration.deadlines.recalculation.conftest import SPECIAL, Announcements

@@ -21,8 +21,8 @@ from hypothesis.stateful import (
 
 from saanphaen.workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, end_of
 from saanphaen.workflows.core.calendar.shipped_holidays import shipped_holidays
+from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.deadlines.recalculation import preview
-from saanphaen.workflows.organization.geography import areas_or_nation
 from tests.integration.deadlines.due_dates.conftest import areas_of
 from tests.integration.deadlines.recalculation.conftest import Announcements
 from tests.support.core.reference_calendar import DAY, SATURDAY, slow_count

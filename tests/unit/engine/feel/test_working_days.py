@@ -9,7 +9,7 @@ import pytest
 
 from saanphaen.engine.feel import ADD_WORKING_DAYS, WORKING_DAYS_BETWEEN, FeelError, compile_expression
 from saanphaen.workflows.core.calendar import BANGKOK, UnitCalendar
-from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.core.places.geography import areas_or_nation
 
 NOW = dt.datetime(2026, 10, 1, 1, 30, tzinfo=dt.UTC)
 CALENDAR = UnitCalendar(areas_or_nation)

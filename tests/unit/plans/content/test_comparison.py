@@ -14,13 +14,13 @@ from saanphaen.web.core.config.settings import Settings, SettingsError, read_var
 from saanphaen.web.plans.checks.comparison.redlines import redlines
 from saanphaen.web.plans.checks.comparison.substance_changes import assess_substance
 from saanphaen.web.plans.checks.comparison.summaries import describe_amount, summarize_changes
+from saanphaen.workflows.core.richtext.word_diff import Edit, inline_diff
 from saanphaen.workflows.plans.content.diff.comparison import changes_between, find_action_on
 from saanphaen.workflows.plans.content.diff.file_comparison import (
     ContentComparison,
     compare_content_files,
     read_object_versions,
 )
-from saanphaen.workflows.plans.content.diff.word_diff import Edit, inline_diff
 from saanphaen.workflows.plans.content.objects.kinds import Indicator, Project, Section
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Block, Money, Run, YearValue

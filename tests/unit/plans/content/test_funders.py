@@ -6,6 +6,7 @@ import orjson
 import pytest
 
 from saanphaen.workflows.budget.action_plans.proposals.copy_projects import _build_proposal, list_candidate_projects
+from saanphaen.workflows.core.typed_values.funding_sources import Funder, funder_of
 from saanphaen.workflows.plans.content.annual.requests import requested_amount
 from saanphaen.workflows.plans.content.objects.funder_proposals import (
     needs_answer,
@@ -13,7 +14,7 @@ from saanphaen.workflows.plans.content.objects.funder_proposals import (
     with_chosen_funders,
     with_funders,
 )
-from saanphaen.workflows.plans.content.objects.funders import Funder, funder_of, paid_by, totals_by_funder
+from saanphaen.workflows.plans.content.objects.funders import paid_by, totals_by_funder
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.rows import file_of_items, read_file
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame

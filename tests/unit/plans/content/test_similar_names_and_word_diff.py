@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from saanphaen.workflows.plans.content.diff.word_diff import redline, split_into_tokens
+from saanphaen.workflows.core.richtext.word_diff import redline, split_into_tokens
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.similarity.similar_names import find_similar_in_plan

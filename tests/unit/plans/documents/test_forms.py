@@ -14,10 +14,11 @@ import pytest
 from lxml import etree
 from openpyxl import load_workbook
 
-from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.core.places.geography import provinces
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.objects import kinds
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
-from saanphaen.workflows.plans.content.objects.values import Alignment, Funder, Kind, Link, Money, Typed
+from saanphaen.workflows.plans.content.objects.values import Alignment, Kind, Link, Money, Typed
 from saanphaen.workflows.plans.documents.errors import FontRefused, NotPrinted, PrintProblem
 from saanphaen.workflows.plans.documents.forms import Format, fill_forms, render_forms
 from saanphaen.workflows.plans.documents.rendering import pdf

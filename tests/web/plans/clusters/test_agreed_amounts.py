@@ -5,9 +5,10 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import select
 
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content import commands
 from saanphaen.workflows.plans.content.models import SealedAmount
-from saanphaen.workflows.plans.content.objects.funders import Funder, funded_amounts
+from saanphaen.workflows.plans.content.objects.funders import funded_amounts
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.rows import file_of_items
 from saanphaen.workflows.plans.content.objects.values import Money

@@ -8,7 +8,7 @@ import pytest
 from lxml import html
 
 from saanphaen.workflows import install
-from saanphaen.workflows.organization import geography
+from saanphaen.workflows.core.places import geography
 from saanphaen.workflows.plans import commands
 from saanphaen.workflows.plans.rules.steps import usual_calendar
 from saanphaen.workflows.plans.schedule.cycles import NewCycle, create_cycle, issue, set_calendar

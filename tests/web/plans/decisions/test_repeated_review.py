@@ -7,7 +7,7 @@ import io
 import pytest
 from lxml import html
 
-from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
+from saanphaen.workflows.core.typed_values.meeting_numbers import meeting_number
 from tests.acceptance.story import A_PDF, LETTER
 from tests.support.pages.page_text import text_of
 from tests.support.plans.cluster_inputs import bodies

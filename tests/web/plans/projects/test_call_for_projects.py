@@ -8,13 +8,13 @@ import io
 import pytest
 from sqlalchemy import func, select
 
+from saanphaen.workflows.core.typed_values.funding_sources import Funder, funder_of
 from saanphaen.workflows.notifications.messages import list_notifications
 from saanphaen.workflows.plans.content import commands
 from saanphaen.workflows.plans.content.call.drafts import send_drafts
 from saanphaen.workflows.plans.content.call.errors import CallClosed, DraftsUnsent
 from saanphaen.workflows.plans.content.call.invitations import close_call, invite
 from saanphaen.workflows.plans.content.models import Offer
-from saanphaen.workflows.plans.content.objects.funders import Funder, funder_of
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project
 from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.objects.values import Party

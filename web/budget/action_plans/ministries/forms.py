@@ -42,10 +42,10 @@ from saanphaen.workflows.core.calendar.recorded_dates import EventDay
 from saanphaen.workflows.core.errors import N_
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.places.calendar_areas import proposed_due_day
 from saanphaen.workflows.core.typed_values.years import parse_year
 from saanphaen.workflows.organization.approvals.commands import Command
 from saanphaen.workflows.organization.models import Unit
-from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
 from saanphaen.workflows.plans.content.annual.ranked_list import RankedProject
 from saanphaen.workflows.plans.models import Document
 

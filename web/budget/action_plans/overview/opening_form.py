@@ -25,9 +25,9 @@ from saanphaen.web.plans.cycles.unit_picker import no_units_error, read_country
 from saanphaen.workflows.budget.action_plans.process.opening import action_cycle, open_action_plans
 from saanphaen.workflows.core.calendar import day_of, read_calendar
 from saanphaen.workflows.core.money import is_implausible
+from saanphaen.workflows.core.places.calendar_areas import areas_of
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.install import units_for_cycle
-from saanphaen.workflows.organization.geography import NATION
-from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.plans.schedule.cycles import why_not_open
 from saanphaen.workflows.plans.schedule.local_calendar import proposed_calendar
 from saanphaen.workflows.plans.states import CycleKind

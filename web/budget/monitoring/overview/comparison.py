@@ -16,8 +16,8 @@ from saanphaen.web.data.labels import area_label
 from saanphaen.workflows.budget.ledger.breakdown import EXCESSES, MAIN_PARTS
 from saanphaen.workflows.budget.monitoring.overview import MonitoringOverview
 from saanphaen.workflows.core.money import to_fixed_baht
+from saanphaen.workflows.core.names.name_order import name_order
 from saanphaen.workflows.core.spreadsheets import ExportSheet, Value
-from saanphaen.workflows.organization.name_order import name_order
 
 _LEADING_AMOUNTS: Final = ("budget", *MAIN_PARTS)
 # These come last, so other columns keep the positions that programs rely on.

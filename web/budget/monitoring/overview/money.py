@@ -22,7 +22,7 @@ from saanphaen.workflows.budget.monitoring.national.targets import SpendingTarge
 from saanphaen.workflows.budget.monitoring.overview import MonitoringOverview, UnitMoney
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.money import format_baht
-from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.core.places.geography import clusters
 
 
 @dataclass(frozen=True, slots=True)

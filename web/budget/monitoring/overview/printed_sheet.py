@@ -34,8 +34,8 @@ from saanphaen.workflows.budget.monitoring.briefing import (
 from saanphaen.workflows.budget.monitoring.overview import MonitoringOverview
 from saanphaen.workflows.budget.monitoring.project_rows import ProjectSummary
 from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.core.names.short_names import short_names
 from saanphaen.workflows.core.personal_data.masking import PUBLIC_ANSWER
-from saanphaen.workflows.core.short_names import short_names
 from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
 from saanphaen.workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable
 

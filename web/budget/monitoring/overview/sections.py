@@ -40,7 +40,7 @@ from saanphaen.workflows.budget.monitoring.signals.summary import item_states
 from saanphaen.workflows.budget.project_changes.queries import readable_changes
 from saanphaen.workflows.budget.project_changes.values import ChangeState
 from saanphaen.workflows.core.calendar import day_of
-from saanphaen.workflows.core.short_names import short_names
+from saanphaen.workflows.core.names.short_names import short_names
 
 MAX_SECTION_ROWS: Final = 3
 MAX_DECISIONS: Final = 4

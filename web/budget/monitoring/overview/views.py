@@ -41,7 +41,7 @@ from saanphaen.workflows.budget.monitoring.overview import (
 from saanphaen.workflows.core import calendar, fiscal_years
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.money import format_baht
-from saanphaen.workflows.organization.geography import NATION, clusters
+from saanphaen.workflows.core.places.geography import NATION, clusters
 from saanphaen.workflows.participation.partnerships import queries
 
 blueprint = Blueprint("monitoring", __name__)

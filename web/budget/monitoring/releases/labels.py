@@ -9,7 +9,7 @@ from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.budget.monitoring.reports.labels import MILESTONES
 from saanphaen.workflows.budget.monitoring.releases.snapshot import OUTSIDE, SHARED, ReleasedProject
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.core.places.area_names import thai_area_name
 
 _GROUPS: Final = {
     SHARED: _l("Several districts, or district not stated"),

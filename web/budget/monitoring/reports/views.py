@@ -72,7 +72,7 @@ from saanphaen.workflows.budget.monitoring.reports.tasks import RECORD, REPORT
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.money import to_baht
-from saanphaen.workflows.core.short_names import short_names
+from saanphaen.workflows.core.names.short_names import short_names
 from saanphaen.workflows.core.spreadsheets import ExportSheet, Value
 from saanphaen.workflows.organization.assignees import PROGRESS_REPORT
 

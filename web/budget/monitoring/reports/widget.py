@@ -47,8 +47,8 @@ from saanphaen.workflows.core.calendar.local_time import day_of
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.form_values import mapping, text
 from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.names.short_names import short_names
 from saanphaen.workflows.core.numbers import format_plain
-from saanphaen.workflows.core.short_names import short_names
 from saanphaen.workflows.core.typed_values.numbers import BAHT, parse_baht, parse_number, parse_percent
 
 LIST_ID: Final = "report-list"

@@ -21,7 +21,7 @@ from saanphaen.workflows.budget.monitoring.signals.models import Signal
 from saanphaen.workflows.budget.monitoring.signals.summary import item_states
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
-from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
+from saanphaen.workflows.core.places.calendar_areas import proposed_due_day
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
 
 _WITHIN_A_YEAR: Final = {"earliest": {"day": TODAY, "days": 1}, "latest": limit_years_from_today(1)}

@@ -18,8 +18,8 @@ from saanphaen.workflows.budget.monitoring.national.figures import NationalRepor
 from saanphaen.workflows.budget.monitoring.national.targets import SpendingTargets
 from saanphaen.workflows.core.charts.specs import Line, LineChart, Point
 from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.core.places.geography import clusters
 from saanphaen.workflows.core.spreadsheets import ExportSheet, Value
-from saanphaen.workflows.organization.geography import clusters
 
 EXPENSES: Final = {
     "all": _l("All expenditure"),

@@ -48,11 +48,11 @@ from saanphaen.workflows.budget.monitoring.national.figures import (
 from saanphaen.workflows.budget.monitoring.national.targets import MONTHS, load_spending_targets
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.fiscal_years import fiscal_month_end, fiscal_year
+from saanphaen.workflows.core.places.geography import NATION, clusters, provinces
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.values.scales import MONEY_UNITS
 from saanphaen.workflows.imports.store import ParsedFile, outcome_of
-from saanphaen.workflows.organization.geography import NATION, clusters, provinces
 
 blueprint: Final = Blueprint("spending", __name__)
 set_access_heading(blueprint, "budget")

@@ -31,7 +31,7 @@ from saanphaen.workflows.budget.monitoring.visits.photos import MAX_CAPTION
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
-from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
+from saanphaen.workflows.core.places.calendar_areas import proposed_due_day
 
 
 class VisitFields(Form):

@@ -13,10 +13,10 @@ from saanphaen.web.core.task_forms.bulk_entry.headings import field_for_heading
 from saanphaen.web.core.task_forms.field_tree import FieldNode
 from saanphaen.web.core.task_forms.schema import Field, FieldType
 from saanphaen.web.core.task_forms.values import RawInputs
+from saanphaen.workflows.core.names.abbreviations import expand_abbreviations
 from saanphaen.workflows.core.numbers import without_exponent
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.pasted import find_row_by_partial_name
-from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
 
 NAME_SEPARATOR: Final = " · "
 """Separates cells that were combined into one field, such as a person and their office."""

@@ -15,8 +15,9 @@ from saanphaen.web.core.text.imports.causes import notices
 from saanphaen.web.core.text.imports.spreadsheets import any_area_name, numeric_period_label
 from saanphaen.web.core.text.years import reader_year
 from saanphaen.workflows.core.numbers import format_trimmed
-from saanphaen.workflows.data.imports.table import DataTable, Example
+from saanphaen.workflows.data.imports.table import DataTable
 from saanphaen.workflows.data.observations import Changes
+from saanphaen.workflows.imports.readers.values.examples import Example
 
 COUNT_LABELS: Final = {
     "jumps": _l("tenfold change"),

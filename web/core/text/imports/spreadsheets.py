@@ -21,11 +21,11 @@ from saanphaen.web.core.text.imports.spending import spending_message
 from saanphaen.web.core.text.years import reader_year, with_era, year_label
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.core.personal_data.numbers import PersonalNumberKind
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from saanphaen.workflows.imports.readers.interpretation.model import TableGap
 from saanphaen.workflows.imports.readers.owners.report import EMPTY_NAME
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 _SAVE_AS_XLSX: Final = _l("Open it in Excel or LibreOffice, save it as “Excel Workbook (.xlsx)”, and send that file.")
 _REASONS: Final[Mapping[UnreadableReason, tuple[LazyString, LazyString]]] = {

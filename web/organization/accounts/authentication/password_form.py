@@ -20,8 +20,8 @@ from saanphaen.web.core.task_forms import FormError
 from saanphaen.web.organization.accounts.credentials.password_hashing import MAX_LENGTH, MIN_LENGTH
 from saanphaen.web.organization.accounts.credentials.password_strength import is_easy_to_guess
 from saanphaen.web.organization.accounts.models import Account
+from saanphaen.workflows.core.names.name_keys import name_key
 from saanphaen.workflows.organization.models import Person
-from saanphaen.workflows.organization.staff_import.names import name_key
 
 _MIN_NAME_LENGTH: Final = 4  # A shorter name occurs in many words by chance.
 

@@ -17,10 +17,10 @@ from saanphaen.web.organization.accounts.invites.invitees import Invitee
 from saanphaen.web.organization.accounts.models import Account
 from saanphaen.web.organization.accounts.sign_in_names import format_login, new_account_numbers, sign_in_names_of
 from saanphaen.workflows.core.calendar import day_of, moment_of, read_calendar
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.notifications.delivery.confidential_emails import cancel_confidential_emails
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.organization.directory.staff import start_dates_of_newcomers
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.models import Person
 
 _LAST_MINUTE: Final = dt.time(23, 59)

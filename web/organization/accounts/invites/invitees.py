@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.web.organization.accounts.models import Account, are_open
 from saanphaen.web.organization.accounts.sign_in_names import has_not_left
-from saanphaen.workflows.organization import geography
+from saanphaen.workflows.core.places import geography
 from saanphaen.workflows.organization.directory.staff import next_appointments_of
 from saanphaen.workflows.organization.models import Person, Position, PositionAppointment, covers, starts_after
 from saanphaen.workflows.organization.units import units_below

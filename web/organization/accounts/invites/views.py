@@ -55,11 +55,11 @@ from saanphaen.web.organization.accounts.invites.requests import close_fulfilled
 from saanphaen.web.organization.accounts.models import OneTimeLink
 from saanphaen.web.organization.accounts.reauthentication import carried_fields, requires_reauthentication
 from saanphaen.web.organization.accounts.security_log import log_security_event
+from saanphaen.workflows.core.places.geography import NATION, province_of
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.models import Delivery
 from saanphaen.workflows.notifications.preference_commands import languages_of
 from saanphaen.workflows.notifications.states import DeliveryState
-from saanphaen.workflows.organization.geography import NATION, province_of
 from saanphaen.workflows.organization.positions.titles import unit_name
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 from saanphaen.workflows.organization.units import units_below

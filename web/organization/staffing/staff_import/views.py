@@ -41,12 +41,12 @@ from saanphaen.web.organization.staffing.staff_import.command import ImportStaff
 from saanphaen.web.organization.staffing.views import blueprint
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.places.geography import NATION, clusters, provinces
 from saanphaen.workflows.imports.drafts import draft_of
 from saanphaen.workflows.imports.errors import PreviewOutdated
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.store import ParsedFile, outcome_of
 from saanphaen.workflows.organization.approvals.commands import ChangeCommand
-from saanphaen.workflows.organization.geography import NATION, clusters, provinces
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 from saanphaen.workflows.organization.safeguards.account_status import units_manage_staff
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code

@@ -16,9 +16,9 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.text.template_texts import language
 from saanphaen.web.organization.staffing.offices import get_headed_unit
 from saanphaen.web.organization.staffing.views import blueprint
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.directory.staff import next_appointments_of
 from saanphaen.workflows.organization.directory.vacancies import units_in_area
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.people_search import Among, Others, find_people
 from saanphaen.workflows.organization.positions.dates import last_day
 from saanphaen.workflows.organization.positions.titles import unit_name

@@ -33,8 +33,8 @@ from saanphaen.web.organization.staffing.views import blueprint
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.fiscal_years import FIRST_FISCAL_MONTH
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH, as_day
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.organization.errors import PeriodRefused, PositionTaken
-from saanphaen.workflows.organization.geography import provinces
 from saanphaen.workflows.organization.models import PositionAppointment
 from saanphaen.workflows.organization.positions.departures import home_unit_of, orders_ending_with
 from saanphaen.workflows.organization.roles import role_of, split_group

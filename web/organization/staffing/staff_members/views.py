@@ -36,10 +36,10 @@ from saanphaen.web.organization.staffing.staff_members.forms import DepartureFor
 from saanphaen.web.organization.staffing.terms import as_terms, describe_corrections
 from saanphaen.web.organization.staffing.views import blueprint
 from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.places.geography import province_of
 from saanphaen.workflows.organization.approvals.authors import STAFFING_ACTIONS
 from saanphaen.workflows.organization.authority import administers
 from saanphaen.workflows.organization.directory.staff import terms_of_person
-from saanphaen.workflows.organization.geography import province_of
 from saanphaen.workflows.organization.models import Person, PositionAppointment
 from saanphaen.workflows.organization.positions.corrections import corrections_of
 from saanphaen.workflows.organization.positions.dates import last_day

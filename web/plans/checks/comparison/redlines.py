@@ -20,8 +20,8 @@ from saanphaen.web.plans.editions.block_labels import titled_differences
 from saanphaen.web.plans.editions.object_descriptions import describe_object, name_of, yearly_figures
 from saanphaen.workflows.core.numbers import without_exponent
 from saanphaen.workflows.core.richtext.blocks import Image
+from saanphaen.workflows.core.richtext.word_diff import Edit, inline_diff
 from saanphaen.workflows.plans.content.diff.comparison import period_shift_years
-from saanphaen.workflows.plans.content.diff.word_diff import Edit, inline_diff
 from saanphaen.workflows.plans.content.new_plan.copying import shift_years
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, Section
 from saanphaen.workflows.plans.content.objects.tree import Content, Item

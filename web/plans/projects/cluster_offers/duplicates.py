@@ -24,7 +24,7 @@ from saanphaen.web.plans.editions.object_descriptions import describe_object, de
 from saanphaen.web.plans.projects.search import sealed_project_url
 from saanphaen.web.plans.working_copy import Workspace
 from saanphaen.workflows.core.money import format_baht
-from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.plans.content.models import Offer, SealedProject
 from saanphaen.workflows.plans.content.objects.kinds import Activity
 from saanphaen.workflows.plans.content.objects.tree import Content

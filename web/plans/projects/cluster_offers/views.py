@@ -40,9 +40,9 @@ from saanphaen.web.plans.projects.cluster_offers.page import (
     single_offer_context,
 )
 from saanphaen.web.plans.working_copy import load_workspace, plan_to_write, plan_url_arguments
-from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.core.places.geography import clusters
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.models import Offer
-from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.offers.answering import record_offer_answer
 from saanphaen.workflows.plans.content.offers.follow_up import acknowledge
 from saanphaen.workflows.plans.content.offers.queries import OfferState

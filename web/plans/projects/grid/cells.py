@@ -18,7 +18,7 @@ from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
 from saanphaen.web.plans.projects.grid.listing import GridQuery
 from saanphaen.workflows.core.money import format_baht
-from saanphaen.workflows.core.short_names import short_names
+from saanphaen.workflows.core.names.short_names import short_names
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import YEARS

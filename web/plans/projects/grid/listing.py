@@ -14,7 +14,7 @@ from saanphaen.engine import sought_words
 from saanphaen.web.core.inputs import Code, Query
 from saanphaen.web.plans.projects.working_copy import AssignedOffice
 from saanphaen.web.plans.working_copy import Workspace
-from saanphaen.workflows.organization.name_order import name_order
+from saanphaen.workflows.core.names.name_order import name_order
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.lead_offices import lead_offices_in, office_key, office_name

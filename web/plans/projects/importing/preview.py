@@ -31,10 +31,10 @@ from saanphaen.web.core.text.plan_content import (
 )
 from saanphaen.web.core.text.years import reader_year
 from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.core.thai import shortened
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.plans.content.imports.lines import (
     DOUBTS_NEEDING_NO_FIX,
     MANUAL_EDIT_DOUBTS,

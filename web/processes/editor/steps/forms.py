@@ -49,8 +49,8 @@ from saanphaen.web.processes.text.expressions.result_roles import (
     write_by_result,
 )
 from saanphaen.web.processes.text.step_rows import ACTIVITY_KINDS
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.assignees import OFFICE_VARIABLE
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
 from saanphaen.workflows.organization.units import get_unit
 

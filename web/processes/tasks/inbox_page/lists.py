@@ -54,12 +54,12 @@ from saanphaen.web.processes.tasks.inbox_page.request_notes import RequestNote, 
 from saanphaen.web.processes.tasks.page_sections.case_numbers import case_numbers_of, subject_of_cited_case
 from saanphaen.web.processes.tasks.page_sections.recorded_decisions import summarize_task_decisions
 from saanphaen.workflows.core.calendar import late_from, read_calendar
+from saanphaen.workflows.core.names.abbreviations import expand_abbreviations
+from saanphaen.workflows.core.places.geography import NATION, areas_or_nation
 from saanphaen.workflows.core.search.keywords import era_variants
 from saanphaen.workflows.deadlines.due_dates.queries import DEADLINE_STARTS, task_arrival_times
-from saanphaen.workflows.organization.geography import NATION, areas_or_nation
 from saanphaen.workflows.organization.roles import unit_of
 from saanphaen.workflows.organization.safeguards.excluded_people import has_rounds
-from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
 from saanphaen.workflows.participation.meeting_days import meeting_days
 from saanphaen.workflows.plans.rules.steps import STAGES
 from saanphaen.workflows.processes.definitions import stages

@@ -20,8 +20,8 @@ from saanphaen.web.core.text.dispatch import dispatch_instruction
 from saanphaen.web.processes.tasks.page_sections.missing_minutes import minutes_advice
 from saanphaen.web.processes.tasks.page_sections.substance_question import SUBSTANCE
 from saanphaen.web.processes.tasks.submission import TaskSubmission
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.bodies import DecisionOutcome
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 from saanphaen.workflows.plans.editions.lifecycle import find_document, find_edition, last_edition
 from saanphaen.workflows.plans.editions.required_files import AMEND_DRAFT_STEP, COMMITTEE_STEP, SIGNING_STEP_IDS

@@ -9,8 +9,8 @@ import re
 from dataclasses import dataclass
 from typing import Final
 
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.assignees import AT_LEVEL, OFFICE_VARIABLE, role_at_level
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind, find_role, role_of
 
 _PERIOD_DUE: Final = re.compile(r'="(working-days|calendar-days):([0-9]+)(?:@([\w-]+))?"', re.ASCII)

@@ -18,6 +18,7 @@ from saanphaen.workflows.budget.action_plans.proposals.initial_content import (
     find_source_edition,
     lock_for_proposals,
 )
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.annual.requests import request_of
 from saanphaen.workflows.plans.content.checks.funding_findings import PartnerRequest, requested_by_partner
 from saanphaen.workflows.plans.content.linking.planned_projects import (
@@ -26,7 +27,7 @@ from saanphaen.workflows.plans.content.linking.planned_projects import (
     planned_projects,
 )
 from saanphaen.workflows.plans.content.objects.annual_values import Request
-from saanphaen.workflows.plans.content.objects.funders import Funder, funded_amounts, stated_source
+from saanphaen.workflows.plans.content.objects.funders import funded_amounts, stated_source
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
 from saanphaen.workflows.plans.content.objects.lead_offices import project_lead_offices
 from saanphaen.workflows.plans.content.objects.project_names import is_administration_name

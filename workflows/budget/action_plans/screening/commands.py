@@ -25,7 +25,7 @@ from saanphaen.workflows.budget.ledger.states import ScreeningOutcome
 from saanphaen.workflows.budget.ledger.years import set_screening
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import NothingToChange
-from saanphaen.workflows.core.province_table import NATION
+from saanphaen.workflows.core.places.province_table import NATION
 from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.organization.positions.capacities import Directory, filter_filled_positions
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code

@@ -21,8 +21,9 @@ from saanphaen.workflows.budget.ledger.statements import get_ledger_statement
 from saanphaen.workflows.budget.ledger.states import StatementKind
 from saanphaen.workflows.budget.ledger.years import ProjectRow, activities_of, amend_project
 from saanphaen.workflows.core.database.ids import is_valid_id
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, AreaLookup
-from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.core.places.area_names import DISTRICT
+from saanphaen.workflows.core.places.geography import provinces_overlapping
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 
 _ADDED_UP: Final = (StatementKind.SPENDING, StatementKind.ALLOTMENT)
 

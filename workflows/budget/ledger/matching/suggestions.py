@@ -24,8 +24,8 @@ from saanphaen.workflows.budget.ledger.matching.similarity import ComparableName
 from saanphaen.workflows.budget.ledger.models import StatementLine, YearActivity, YearProject
 from saanphaen.workflows.budget.ledger.states import Expense, ProjectState, ScreeningOutcome, StatementKind
 from saanphaen.workflows.core.money import MILLION_BAHT
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.imports.readers.budget_names import folded
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 # These patterns match "unit price below N million", types of operating cost, and the administration budget. Their words
 # look misspelled because they match text that `folded` has normalised.

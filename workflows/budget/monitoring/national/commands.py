@@ -32,7 +32,7 @@ from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date, start_of_fiscal_year
 from saanphaen.workflows.core.database.command_context import Context
 from saanphaen.workflows.core.errors import N_, DomainError, NothingToChange
-from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.roles import group
 

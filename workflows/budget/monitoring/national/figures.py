@@ -21,7 +21,7 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import Cache
 from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown
 from saanphaen.workflows.budget.monitoring.national.models import SpendingReport, UnitSpending
-from saanphaen.workflows.organization.geography import NATION, clusters
+from saanphaen.workflows.core.places.geography import NATION, clusters
 
 EXPENSES: Final = ("all", "current", "capital")
 MEASURES: Final = ("paid", "used")  # "used" is paid plus committed (การใช้จ่าย)

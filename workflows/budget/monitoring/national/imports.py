@@ -15,11 +15,11 @@ from saanphaen.workflows.budget.monitoring.national.figures import NationalRepor
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.recorded_dates import start_of_fiscal_year, why_not_record_date
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.imports.codec import build, dump, parse
 from saanphaen.workflows.imports.errors import QuestionsOpen
 from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied, require_ready
-from saanphaen.workflows.organization.geography import NATION
 
 if TYPE_CHECKING:
     from saanphaen.workflows.budget.readers.spending.reader import SpendingFile

@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.budget.monitoring.national.figures import MEASURES, reports_visible_to
 from saanphaen.workflows.budget.monitoring.national.models import SpendingReport, TargetEntry
 from saanphaen.workflows.core.fiscal_years import fiscal_month_end
-from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.core.places.geography import NATION
 
 MONTHS: Final = range(1, 13)
 

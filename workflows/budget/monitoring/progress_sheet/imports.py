@@ -59,6 +59,7 @@ from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.recorded_dates import start_of_fiscal_year, why_not_record_date
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.imports.codec import build, dump, parse
 from saanphaen.workflows.imports.errors import PreviewOutdated
 from saanphaen.workflows.imports.models import StoredImport
@@ -68,7 +69,6 @@ from saanphaen.workflows.imports.readers.interpretation.model import StatedDate
 from saanphaen.workflows.imports.readers.sheets import OpenedFile
 from saanphaen.workflows.imports.reading import TableReader
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied, require_ready
-from saanphaen.workflows.organization.geography import provinces_overlapping
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.structure.offices import office_codes_by_name
 from saanphaen.workflows.plans.content.linking.source_editions import source_for_year

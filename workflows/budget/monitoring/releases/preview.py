@@ -29,7 +29,8 @@ from saanphaen.workflows.budget.monitoring.releases.snapshot import (
 )
 from saanphaen.workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
 from saanphaen.workflows.core.personal_data.masking import PUBLIC_ANSWER
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, AreaLookup
+from saanphaen.workflows.core.places.area_names import DISTRICT
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 from saanphaen.workflows.plans.content.objects import kinds
 from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 

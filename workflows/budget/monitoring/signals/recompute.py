@@ -46,8 +46,8 @@ from saanphaen.workflows.budget.monitoring.signals.summary import summarize_sign
 from saanphaen.workflows.core.calendar.local_time import day_of, moment_of
 from saanphaen.workflows.core.fiscal_years import fiscal_month_end, fiscal_year
 from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.data.models import Batch
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.models import Unit
 
 _FINAL_GAP: Final = 5  # percentage points; the units are closer together at the end of the year

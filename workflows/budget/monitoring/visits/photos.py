@@ -23,7 +23,7 @@ from saanphaen.workflows.core.files.errors import ImageRefused
 from saanphaen.workflows.core.files.kinds import PHOTOGRAPHS, chosen_kinds
 from saanphaen.workflows.core.files.photographs import Coordinates, Photograph
 from saanphaen.workflows.core.files.store import FileStore
-from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.projects.summaries import summary_of
 

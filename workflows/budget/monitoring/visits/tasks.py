@@ -37,8 +37,8 @@ from saanphaen.workflows.core.calendar.local_time import day_of, moment_of
 from saanphaen.workflows.core.database.handler_context import ActorContext
 from saanphaen.workflows.core.form_values import mapping, text
 from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.places.calendar_areas import proposed_due_day
 from saanphaen.workflows.organization.assignees import COMPLETION_CHECK, VISIT_FOLLOW_UP
-from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
 from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
 from saanphaen.workflows.processes.contracts import Action, Ground, Reason, single_task_contract

@@ -17,6 +17,8 @@ from saanphaen.workflows.budget.readers.progress.headings import ACCOUNT, MARKS,
 from saanphaen.workflows.budget.readers.progress.records import ProgressLine, latest_lines, newest_line
 from saanphaen.workflows.budget.readers.progress.rows import TableRows, is_summary
 from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.core.places.area_names import thai_area_name
+from saanphaen.workflows.core.typed_values.funding_sources import is_area_money
 from saanphaen.workflows.imports.readers.budget_names import units_in_title
 from saanphaen.workflows.imports.readers.columns import IGNORE
 from saanphaen.workflows.imports.readers.errors import no_table
@@ -41,8 +43,7 @@ from saanphaen.workflows.imports.readers.pipeline.repeated_sheets import (
 )
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, column_to_letters
 from saanphaen.workflows.imports.readers.tables import table_below
-from saanphaen.workflows.imports.readers.values.areas import AreaLookup, thai_area_name
-from saanphaen.workflows.plans.content.objects.funders import is_area_money
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 from saanphaen.workflows.plans.content.project_reader.reader import ProjectLine, read_projects
 
 _SAMPLED_PLACES: Final = 200

@@ -13,6 +13,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
+from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE, TAMBON
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.data.imports.reader.locations import (
     Location,
@@ -25,7 +26,6 @@ from saanphaen.workflows.data.imports.reader.locations import (
 )
 from saanphaen.workflows.imports.readers.sheets import Value, format_cell_value
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 
 _CODE_LENGTH_BY_LEVEL: Final = {
     LocationLevel.PROVINCE: PROVINCE,

@@ -20,7 +20,8 @@ from itertools import accumulate, chain, takewhile
 from typing import Final
 
 from saanphaen.workflows.core.numbers import format_trimmed
-from saanphaen.workflows.core.province_table import NATION
+from saanphaen.workflows.core.places.area_names import thai_area_name
+from saanphaen.workflows.core.places.province_table import NATION
 from saanphaen.workflows.data.imports.reader.locations import Location, LocationLevel
 from saanphaen.workflows.data.imports.reader.periods import Frequency
 from saanphaen.workflows.data.imports.reader.series import IndicatorLine, ValueCell
@@ -29,7 +30,6 @@ from saanphaen.workflows.imports.readers.interpretation.interpreter import Inter
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
 from saanphaen.workflows.imports.readers.sheets import CellRef
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.imports.readers.values.outliers import find_outliers
 
 # Thai and English words for rates, means and ranks, which cannot be added.

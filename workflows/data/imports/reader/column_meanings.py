@@ -22,6 +22,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import Final
 
+from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE, TAMBON
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.data.imports.reader.area_codes import CodeEvidence, code_evidence
 from saanphaen.workflows.data.imports.reader.area_labels import LabelledAreas, labels_follow_levels, labels_group_areas
@@ -77,7 +78,6 @@ from saanphaen.workflows.imports.readers.non_data_rows import BARE_TOTAL, TOTAL,
 from saanphaen.workflows.imports.readers.sheets import Value, format_cell_value
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 
 _SAMPLE_SIZE: Final = 60  # different cells by which a column is recognized
 _MIN_LOCAL_GOVERNMENT_CODE: Final = 1_000

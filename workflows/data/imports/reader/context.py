@@ -10,7 +10,8 @@ from collections.abc import Collection
 from dataclasses import replace
 from typing import NamedTuple
 
-from saanphaen.workflows.core.province_table import NATION
+from saanphaen.workflows.core.places.area_names import thai_area_name
+from saanphaen.workflows.core.places.province_table import NATION
 from saanphaen.workflows.data.imports.reader.examples import TableFacts
 from saanphaen.workflows.data.imports.reader.locations import (
     ABOVE_PROVINCE,
@@ -28,7 +29,6 @@ from saanphaen.workflows.imports.readers.owners.names import EMPTY, OwnerName, k
 from saanphaen.workflows.imports.readers.owners.selection import OwnedRow, OwnerSelection
 from saanphaen.workflows.imports.readers.pipeline.validation import EXAMPLES, InvalidChoice
 from saanphaen.workflows.imports.readers.sheets import CellRef
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 
 class TitleCorrection(NamedTuple):

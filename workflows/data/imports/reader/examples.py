@@ -15,10 +15,10 @@ from typing import Final
 
 from saanphaen.workflows.data.imports.reader.headings import MEASURE
 from saanphaen.workflows.data.imports.reader.series import IndicatorLine, ValueCell
-from saanphaen.workflows.data.imports.table import Example, TableExamples
 from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, choice_key, split_key
 from saanphaen.workflows.imports.readers.sheets import CellRef
+from saanphaen.workflows.imports.readers.values.examples import Example, TableExamples
 
 _MAX_TABLES: Final = 12
 _EXAMPLES_FOR_SINGLE_TABLE = 3

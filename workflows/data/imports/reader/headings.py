@@ -11,6 +11,7 @@ from collections.abc import Collection
 from dataclasses import dataclass, replace
 from typing import Final
 
+from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.data.imports.reader.locations import Location, LocationLevel, locate
 from saanphaen.workflows.data.imports.reader.measures import is_unit, split_mark, split_unit
@@ -35,7 +36,6 @@ from saanphaen.workflows.imports.readers.figures import (
 )
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, plain_heading
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE
 from saanphaen.workflows.imports.readers.values.years import YEAR_PREFIX
 
 MEASURE = "measure"

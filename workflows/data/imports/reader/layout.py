@@ -16,6 +16,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import Final
 
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.data.imports.reader.column_meanings import ColumnMeanings
 from saanphaen.workflows.data.imports.reader.equal_headings import column_qualifiers
@@ -66,7 +67,6 @@ from saanphaen.workflows.imports.readers.pipeline.layouts import refine_columns
 from saanphaen.workflows.imports.readers.sheets import CellRef, column_to_letters
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import read_number
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.imports.readers.values.date_order import DatePattern, month_first_columns
 
 _MIN_PHONE_NUMBER: Final = 10_000_000  # Numbers this large may be telephone numbers.

@@ -13,20 +13,13 @@ from enum import StrEnum
 from functools import cache, lru_cache
 from typing import Final, NamedTuple
 
-from saanphaen.workflows.core.province_table import NATION, province_rows, region_code
+from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE, TAMBON, thai_area_name
+from saanphaen.workflows.core.places.province_table import NATION, province_rows, region_code
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.findings import Code
 from saanphaen.workflows.imports.readers.non_data_rows import WHOLE_TABLE_WORD
 from saanphaen.workflows.imports.readers.tables import plain_heading
-from saanphaen.workflows.imports.readers.values.areas import (
-    AREA_PREFIX,
-    DISTRICT,
-    PROVINCE,
-    TAMBON,
-    AreaLookup,
-    province_code,
-    thai_area_name,
-)
+from saanphaen.workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup, province_code
 
 _NATION: Final = (
     r"(?:ทั่ว|ทั้ง|ระดับ|ภาพรวม|รวม)(?:ราชอาณาจักร|ประเทศ)(?:ไทย)?|(?<!แห่ง)ประเทศไทย|whole ?(?:kingdom|country)"

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import Final, NamedTuple
 
+from saanphaen.workflows.core.places.area_names import PROVINCE
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.core.typed_values.numbers import (
     MULTIPLIER_WORD,
@@ -43,7 +44,7 @@ from saanphaen.workflows.data.imports.reader.title_periods import (
 from saanphaen.workflows.imports.readers.non_data_rows import is_note
 from saanphaen.workflows.imports.readers.sheets import normalize_full_width
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
-from saanphaen.workflows.imports.readers.values.areas import PROVINCE, is_province
+from saanphaen.workflows.imports.readers.values.areas import is_province
 from saanphaen.workflows.imports.readers.values.as_of import AS_OF
 from saanphaen.workflows.imports.readers.values.office_headings import is_office
 

@@ -6,7 +6,7 @@ import re
 from typing import Final
 
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.data.states import Missing
+from saanphaen.workflows.core.typed_values.missing_values import Missing
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 _REASONS: Final = {

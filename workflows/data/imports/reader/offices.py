@@ -11,10 +11,10 @@ from collections.abc import Collection, Sequence
 from decimal import Decimal
 from typing import Final
 
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.data.imports.reader.locations import Location, LocationLevel
 from saanphaen.workflows.data.imports.reader.series import AREA_PART_DIMENSION, ValueRow
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 EXCLUDING_LOCAL_GOVERNMENTS: Final = "ไม่รวมท้องถิ่น"
 """The part of an area that lies outside the local governments which the table lists beside it."""

@@ -17,8 +17,8 @@ from itertools import pairwise, takewhile, zip_longest
 from typing import Final
 
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.core.thai import tidy
-from saanphaen.workflows.data.imports.garbage_collection import collector_paused
 from saanphaen.workflows.data.imports.reader.checks import check_values, is_additive
 from saanphaen.workflows.data.imports.reader.context import FileContext
 from saanphaen.workflows.data.imports.reader.examples import TableFacts
@@ -50,6 +50,7 @@ from saanphaen.workflows.data.imports.reader.series import (
 from saanphaen.workflows.data.imports.reader.subjects import subject_of, words_not_in
 from saanphaen.workflows.data.imports.reader.table.default_area import with_default_area
 from saanphaen.workflows.data.imports.reader.table.page_headers import complete_repeated_headers
+from saanphaen.workflows.imports.garbage_collection import collector_paused
 from saanphaen.workflows.imports.readers.account.rules import AccountRules
 from saanphaen.workflows.imports.readers.columns import ColumnFields
 from saanphaen.workflows.imports.readers.figures import TABLE_TITLE, figures_table_kind, read_figures, unused_row
@@ -71,7 +72,6 @@ from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALU
 from saanphaen.workflows.imports.readers.sheets import CellRef, OpenedFile, Sheet, SheetRow, Value, format_cell_value
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetTable, guessed_tables, table_below
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 # The ways to turn monthly, quarterly or daily values into a yearly one.
 SUM = "sum"

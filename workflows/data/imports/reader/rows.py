@@ -11,6 +11,7 @@ from dataclasses import replace
 from itertools import groupby
 from typing import NamedTuple
 
+from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE
 from saanphaen.workflows.data.imports.reader.context import FileContext
 from saanphaen.workflows.data.imports.reader.description import TableDescription
 from saanphaen.workflows.data.imports.reader.equal_headings import with_qualifiers
@@ -58,7 +59,6 @@ from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note
 from saanphaen.workflows.imports.readers.sheets import CellRef, Sheet
 from saanphaen.workflows.imports.readers.tables import SheetTable
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE
 
 
 class _Page(NamedTuple):

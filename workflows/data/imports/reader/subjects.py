@@ -13,10 +13,11 @@ import re
 from collections.abc import Collection, Iterable
 from typing import Final
 
+from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE
 from saanphaen.workflows.data.imports.reader.locations import locate, locate_region
 from saanphaen.workflows.data.imports.reader.periods import split_span
 from saanphaen.workflows.imports.readers.tables import plain_heading
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, is_province
+from saanphaen.workflows.imports.readers.values.areas import is_province
 
 _QUANTITY: Final = (
     r"(?:เนื้อที่|พื้นที่|ผลผลิต|ปริมาณ|มูลค่า|ราคา|ต้นทุน|คะแนน|น้ำหนัก|จำนวน(?=[ ,]|และ|$)"

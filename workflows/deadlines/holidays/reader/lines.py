@@ -10,19 +10,19 @@ from enum import StrEnum
 from typing import Final
 
 from saanphaen.workflows.core.calendar.shipped_holidays import NATION, HolidayKind, SeedHoliday
+from saanphaen.workflows.core.names.name_titles import split_title
 from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.core.typed_values.dates import read_date
-from saanphaen.workflows.deadlines.holidays.icalendar import MIN_HOLIDAY_DURATION
 from saanphaen.workflows.imports.readers.cells.ditto import without_stray_quote
 from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.values.dates import read_date_cell
 from saanphaen.workflows.imports.readers.values.holiday_dates import (
+    MIN_HOLIDAY_DURATION,
     Span,
     names_another_weekday,
     names_nonexistent_day,
     read_days,
 )
-from saanphaen.workflows.imports.readers.values.name_titles import split_title
 
 _MIDNIGHT: Final = re.compile(r"(?:0?0[:.]00(?:[:.]00)?|12:00(?::00)? ?AM)(?: ?น\.?)?", re.IGNORECASE)
 _TIME: Final = re.compile(r"(\d{1,2})[:.](\d{2})(?:[:.]\d{2})? ?([AP]M)?", re.IGNORECASE)

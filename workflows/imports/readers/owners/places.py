@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from saanphaen.workflows.core.places.area_names import PROVINCE, thai_area_name
 from saanphaen.workflows.imports.readers.findings import RowLocation
-from saanphaen.workflows.imports.readers.values.areas import PROVINCE, AreaLookup, thai_area_name
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 
 
 def provinces_of_places(

@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
-from saanphaen.workflows.core.province_table import province_rows
+from saanphaen.workflows.core.places.province_table import province_rows
 from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.imports.readers.budget_names import folded, unit_name, units_named, units_named_exactly
 from saanphaen.workflows.imports.readers.cells.ditto import is_ditto

@@ -10,7 +10,8 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from saanphaen.workflows.core.errors import N_, DomainError
-from saanphaen.workflows.core.province_table import NATION, province_rows, region_code
+from saanphaen.workflows.core.places.area_names import thai_area_name
+from saanphaen.workflows.core.places.province_table import NATION, province_rows, region_code
 from saanphaen.workflows.core.thai import canonical, tidy
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     CONTINUED_ROW,
@@ -24,7 +25,7 @@ from saanphaen.workflows.imports.readers.interpretation.model import RowRole
 from saanphaen.workflows.imports.readers.owners.names import owner_key
 from saanphaen.workflows.imports.readers.sheets import MAX_COLUMNS, CellRange, OpenedFile, column_to_letters
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
-from saanphaen.workflows.imports.readers.values.areas import province_code, thai_area_name
+from saanphaen.workflows.imports.readers.values.areas import province_code
 from saanphaen.workflows.imports.readers.values.scales import MONEY_UNITS
 from saanphaen.workflows.imports.readers.values.years import read_year
 

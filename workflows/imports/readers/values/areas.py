@@ -14,14 +14,11 @@ from functools import lru_cache
 from os.path import commonprefix
 from typing import Final
 
+from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE, TAMBON
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.findings import Code
 from saanphaen.workflows.imports.readers.tables import plain_heading
 
-PROVINCE = 2
-DISTRICT = 4
-TAMBON = 6
-"""The levels of areas. Each value is the number of digits in a code of that level."""
 AREA_PREFIX: Final = re.compile(
     r"(ตำบล(?! ?(?:อำเภอ|อ\.))|(?<![ก-ฮ]\.)(?<![ก-๙])ต\.)"
     r"|((?:กิ่ง)?อำเภอ(?! ?(?:ใน|ของ)จังหวัด)|(?<![ก-ฮ]\.)(?<![ก-๙])อ\.)|(จังหวัด|(?<![ก-๙.])จ\.)"
@@ -38,7 +35,6 @@ _TAMBON_GOVERNMENT: Final = re.compile(
     r"(?:เทศบาล|องค์การบริหารส่วน)ตำบล ?(?P<name>[ก-๙]+)(?P<address>(?: (?:อำเภอ|จังหวัด) ?[ก-๙]+)*)"
 )
 _MAX_TEXT_LENGTH: Final = 1_000
-_BANGKOK: Final = "10"
 _MIN_SIMILARITY: Final = 0.84
 _VARIANTS: Final = {
     "10": ("กรุงเทพ", "กรุงเทพฯ", "กทม", "Bangkok Metropolis", "Krung Thep Maha Nakhon", "BKK"),
@@ -228,37 +224,6 @@ def is_province(name: str) -> bool:
 def province_code(name: str) -> str | None:
     """Return the code of the province with exactly this name."""
     return next((f"TH-{code}" for code in _codes_by_name(PROVINCE, ()).get(plain_heading(name), ())), None)
-
-
-@lru_cache(maxsize=10_000)
-def thai_area_name(code: str) -> str:
-    """Return the Thai name of an area as written in an address, or the code itself if it is unknown."""
-    from geothai import districts, provinces, subdistricts
-
-    digits = code.removeprefix("TH-")
-    if not digits.isdecimal():
-        return code
-    if len(digits) == PROVINCE:
-        prefix = "" if digits == _BANGKOK else "จ."
-        return next((f"{prefix}{province.name_th}" for province in provinces() if province.code == digits), code)
-    names = [f"อ.{district.name_th}" for district in districts(digits[:PROVINCE]) if district.code == digits[:DISTRICT]]
-    tambons = (
-        [f"ต.{tambon.name_th}" for tambon in subdistricts(digits[:DISTRICT]) if tambon.code == digits] if names else []
-    )
-    return " ".join([*tambons, *names]) or code
-
-
-def names_within(provinces: Collection[str]) -> list[str]:
-    """Return the districts of the provinces, each followed by its tambons, as written in an address."""
-    from geothai import districts, subdistricts
-
-    names = []
-    for province in sorted(provinces):
-        province_suffix = f" {thai_area_name(province)}" if len(provinces) > 1 else ""
-        for district in districts(province.removeprefix("TH-")):
-            district_name = f"อ.{district.name_th}{province_suffix}"
-            names += [district_name, *(f"ต.{tambon.name_th} {district_name}" for tambon in subdistricts(district.code))]
-    return names
 
 
 def _parse_name_list(text: str, names: CodesByName) -> tuple[list[str], Code | None]:

@@ -14,6 +14,7 @@ from saanphaen.workflows.imports.readers.values.date_order import writes_month_f
 from saanphaen.workflows.imports.readers.values.periods import read_days as read_days_between
 
 __all__ = [
+    "MIN_HOLIDAY_DURATION",
     "Span",
     "has_days",
     "is_day_only",
@@ -26,6 +27,9 @@ __all__ = [
     "with_year",
     "writes_month_first",
 ]
+
+MIN_HOLIDAY_DURATION: Final = dt.timedelta(hours=6)
+"""A shorter event is an appointment, not a holiday."""
 
 Span = tuple[dt.date, dt.date]
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
+from saanphaen.workflows.core.names.name_titles import split_title
 from saanphaen.workflows.core.thai import canonical, tidy
-from saanphaen.workflows.imports.readers.values.name_titles import split_title
 
 _THAI: Final = re.compile("[ก-ฮ]")
 _NUMBERED: Final = re.compile(r"^[\d๐-๙]+\s*[.)]\s*")

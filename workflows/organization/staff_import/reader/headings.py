@@ -12,12 +12,12 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import Final
 
+from saanphaen.workflows.core.names.name_titles import split_title
+from saanphaen.workflows.core.typed_values.email_lists import mentions_address
 from saanphaen.workflows.imports.readers.cells.ticks import are_marks
 from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable, plain_heading
 from saanphaen.workflows.imports.readers.values.dates import read_date_cell
-from saanphaen.workflows.imports.readers.values.emails import mentions_address
-from saanphaen.workflows.imports.readers.values.name_titles import split_title
 from saanphaen.workflows.imports.readers.values.office_headings import is_office
 from saanphaen.workflows.imports.readers.values.periods import is_open_ended
 

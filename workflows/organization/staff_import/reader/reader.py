@@ -12,6 +12,7 @@ from difflib import SequenceMatcher
 from functools import partial
 from typing import Final
 
+from saanphaen.workflows.core.places.geography import NATION, clusters, provinces
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.errors import no_table
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
@@ -30,7 +31,6 @@ from saanphaen.workflows.imports.readers.pipeline.repeated_sheets import (
 from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally, check_grand_totals
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet
 from saanphaen.workflows.imports.readers.tables import SheetTable, find_tables
-from saanphaen.workflows.organization.geography import NATION, clusters, provinces
 from saanphaen.workflows.organization.staff_import.reader.headings import (
     EMAIL,
     END,

@@ -14,8 +14,10 @@ from functools import cache
 from itertools import pairwise
 from typing import Final
 
+from saanphaen.workflows.core.names.name_titles import full_title, is_title, split_title
 from saanphaen.workflows.core.thai import canonical, shortened, tidy
 from saanphaen.workflows.core.typed_values.dates import PartialDate
+from saanphaen.workflows.core.typed_values.email_lists import find_addresses, mentions_address
 from saanphaen.workflows.imports.readers.cells.ditto import Dittos, is_ditto, without_stray_quote
 from saanphaen.workflows.imports.readers.cells.ticks import several_answers, ticked_headings
 from saanphaen.workflows.imports.readers.context import Title, ask_context, decide_context, titles_of
@@ -38,8 +40,6 @@ from saanphaen.workflows.imports.readers.tables import SheetTable, plain_heading
 from saanphaen.workflows.imports.readers.values.converted_dates import with_restored_dates
 from saanphaen.workflows.imports.readers.values.date_order import month_first_columns
 from saanphaen.workflows.imports.readers.values.dates import read_date_cell
-from saanphaen.workflows.imports.readers.values.emails import find_addresses, mentions_address
-from saanphaen.workflows.imports.readers.values.name_titles import full_title, is_title, split_title
 from saanphaen.workflows.imports.readers.values.office_headings import (
     is_office,
     office_in_heading,

@@ -12,9 +12,9 @@ from typing import Final
 
 from saanphaen.engine import fold, mended
 from saanphaen.workflows.core.personal_data.patterns import WORD_ENDS
-from saanphaen.workflows.imports.readers.values.areas import names_within
+from saanphaen.workflows.core.places.area_names import names_within
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.imports.readers.values.opinion_hashes import comparable_text
-from saanphaen.workflows.organization.geography import provinces_overlapping
 
 FACT_DIFFERENCE: Final = "fact"
 WORDING_DIFFERENCE: Final = "words"

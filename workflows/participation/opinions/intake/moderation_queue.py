@@ -19,7 +19,7 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.due_dates import UnitCalendar
 from saanphaen.workflows.core.personal_data.patterns import THREAT
-from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.participation.opinions.intake.rate_limits import Doubt
 from saanphaen.workflows.participation.opinions.masking import masked_row
 from saanphaen.workflows.participation.opinions.rounds import Round

@@ -16,9 +16,9 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.reader import read_calendar
+from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import Notice, notify
-from saanphaen.workflows.organization.geography import areas_or_nation
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
 from saanphaen.workflows.participation.opinions.answers.lost_effects import unexplained_rounds
 from saanphaen.workflows.participation.opinions.intake.importing import first_entered_at

@@ -15,6 +15,7 @@ from typing import Final
 
 from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER
 from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.core.typed_values.email_lists import mentions_address
 from saanphaen.workflows.imports.readers.cells.ticks import are_marks
 from saanphaen.workflows.imports.readers.personal_numbers import personal_number_kind_of_heading
 from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
@@ -26,7 +27,6 @@ from saanphaen.workflows.imports.readers.tables import (
     plain_heading,
     table_below,
 )
-from saanphaen.workflows.imports.readers.values.emails import mentions_address
 from saanphaen.workflows.participation.readers.opinions.ratings import is_closed_question, is_rating
 from saanphaen.workflows.participation.readers.opinions.sender_names import is_full_name
 from saanphaen.workflows.participation.readers.opinions.vocabulary import CHANNEL_VOCABULARY, SECTORS

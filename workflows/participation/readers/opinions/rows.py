@@ -16,6 +16,7 @@ from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER
 from saanphaen.workflows.core.spreadsheets import unescape
 from saanphaen.workflows.core.thai import canonical, shortened, tidy
 from saanphaen.workflows.core.typed_values.dates import PartialDate, read_date
+from saanphaen.workflows.core.typed_values.email_lists import mentions_address
 from saanphaen.workflows.core.typed_values.time_zones import with_zone_of
 from saanphaen.workflows.imports.readers.cells.ditto import Dittos, is_ditto
 from saanphaen.workflows.imports.readers.cells.ticks import boxes_in, several_answers, ticked_headings
@@ -38,7 +39,6 @@ from saanphaen.workflows.imports.readers.tables import SheetTable
 from saanphaen.workflows.imports.readers.values.converted_dates import with_restored_dates
 from saanphaen.workflows.imports.readers.values.date_order import DatePattern, month_first_columns
 from saanphaen.workflows.imports.readers.values.dates import read_date_cell
-from saanphaen.workflows.imports.readers.values.emails import mentions_address
 from saanphaen.workflows.participation.readers.opinions.headings import (
     ABOUT,
     CHANNEL,

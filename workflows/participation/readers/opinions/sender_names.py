@@ -8,10 +8,10 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 
 from saanphaen.engine import mended
+from saanphaen.workflows.core.names.name_titles import FORMS_OF_ADDRESS
 from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER
 from saanphaen.workflows.core.personal_data.patterns import NO_PERSON, WORD_ENDS
 from saanphaen.workflows.core.thai import tidy
-from saanphaen.workflows.imports.readers.values.name_titles import FORMS_OF_ADDRESS
 from saanphaen.workflows.imports.readers.values.person_names import people_in, split_name
 
 # Mr, Mrs or Miss with a first and a last name. The lookaheads exclude words that begin the same way, such as "mayor".

@@ -15,9 +15,9 @@ from functools import lru_cache
 from itertools import pairwise
 from typing import Final
 
+from saanphaen.workflows.core.places.area_names import DISTRICT as DISTRICT_DIGITS
 from saanphaen.workflows.core.thai import comparison_key, shortened, to_arabic_digits
 from saanphaen.workflows.imports.readers.tables import plain_heading
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT as DISTRICT_DIGITS
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 from saanphaen.workflows.participation.readers.opinions.ratings import is_no_comment
 from saanphaen.workflows.participation.readers.opinions.vocabulary import SECTORS

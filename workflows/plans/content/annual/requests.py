@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from typing import Final
 
+from saanphaen.workflows.core.typed_values.funding_sources import Funder, funder_of
 from saanphaen.workflows.plans.content.objects.annual_values import BASIS_UID, Evidence, Request
-from saanphaen.workflows.plans.content.objects.funders import Funder, funder_of
 from saanphaen.workflows.plans.content.objects.kinds import Activity, AnnualBasis, Project
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from saanphaen.workflows.plans.content.objects.values import Money, Stage

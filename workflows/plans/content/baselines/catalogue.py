@@ -14,6 +14,7 @@ from typing import Any
 from sqlalchemy import ColumnElement, Select, bindparam, select
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.places.geography import cluster_of
 from saanphaen.workflows.data.calculations.aggregation import aggregation_of
 from saanphaen.workflows.data.calculations.arithmetic import YearFigure
 from saanphaen.workflows.data.calculations.formulas import Formula
@@ -22,7 +23,6 @@ from saanphaen.workflows.data.calculations.release_history import figures_ever_r
 from saanphaen.workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
 from saanphaen.workflows.data.periods import YEARLY
 from saanphaen.workflows.data.states import Aggregation, Status
-from saanphaen.workflows.organization.geography import cluster_of
 from saanphaen.workflows.plans.content.objects.codec import clean_content_text
 from saanphaen.workflows.plans.content.objects.values import Citation, MeasureLink
 

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.places.geography import NATION, clusters, regions
 from saanphaen.workflows.data.calculations.formulas import Formula
 from saanphaen.workflows.data.calculations.queries import formulas_for
 from saanphaen.workflows.data.errors import DataChanged, MeasureNotFound
@@ -19,7 +20,6 @@ from saanphaen.workflows.data.models import Measure, Series, SeriesValue
 from saanphaen.workflows.data.permissions import access_of, readable_measure
 from saanphaen.workflows.data.queries.series import count_partial_dimensions
 from saanphaen.workflows.data.states import AreaLevel
-from saanphaen.workflows.organization.geography import NATION, clusters, regions
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.plans.content.baselines.catalogue import (
     CatalogueValue,

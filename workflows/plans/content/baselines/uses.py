@@ -16,10 +16,10 @@ from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Cache
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.data.calculations.queries import calculate_figures
 from saanphaen.workflows.data.measures import name_key
 from saanphaen.workflows.data.models import Measure, MeasureName
-from saanphaen.workflows.organization.geography import provinces_overlapping
 from saanphaen.workflows.plans.content.baselines.catalogue import formula_of
 from saanphaen.workflows.plans.content.models import ContentObject
 from saanphaen.workflows.plans.content.objects.kinds import Indicator

@@ -8,11 +8,12 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.annual.requests import requested_amount
 from saanphaen.workflows.plans.content.checks.finding_types import ContentFinding, Gap
 from saanphaen.workflows.plans.content.errors import SealBroken
 from saanphaen.workflows.plans.content.linking.planned_projects import find_development_plan, planned_projects
-from saanphaen.workflows.plans.content.objects.funders import Funder, funded_amounts, satang_of
+from saanphaen.workflows.plans.content.objects.funders import funded_amounts, satang_of
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 from saanphaen.workflows.plans.content.objects.tree import Content, PlanFrame

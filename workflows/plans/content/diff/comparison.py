@@ -7,8 +7,9 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
 
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.new_plan.copying import shift_years
-from saanphaen.workflows.plans.content.objects.funders import Funder, funded_amounts, satang_of
+from saanphaen.workflows.plans.content.objects.funders import funded_amounts, satang_of
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
 from saanphaen.workflows.plans.content.objects.tree import Content, ContentNode, Item
 from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction

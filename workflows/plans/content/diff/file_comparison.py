@@ -9,11 +9,12 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Final, NamedTuple
 
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.diff.comparison import ObjectChange, changes_between, moved_between
 from saanphaen.workflows.plans.content.objects.kinds import BODIES, Activity, Body
 from saanphaen.workflows.plans.content.objects.rows import FUNDED_KINDS, RawEntry, item_from_entry, split_entries
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame, by_parent, walk
-from saanphaen.workflows.plans.content.objects.values import Funder, Kind
+from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.projects.budget_totals import (
     funders_in_entries,
     may_have_omitted_amounts,

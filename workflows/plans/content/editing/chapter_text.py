@@ -16,7 +16,7 @@ from saanphaen.workflows.core.richtext.blocks import Block, Cell, Row, Run
 from saanphaen.workflows.core.richtext.plain_text import blocks_to_lines, describe_block, lines_to_blocks
 from saanphaen.workflows.core.richtext.validation import is_safe_link
 from saanphaen.workflows.core.richtext.walk import once_per_row
-from saanphaen.workflows.plans.content.diff.word_diff import redline
+from saanphaen.workflows.core.richtext.word_diff import redline
 from saanphaen.workflows.plans.content.errors import ChapterTooLarge, ContentRefused
 from saanphaen.workflows.plans.content.objects.codec import (
     MAX_BYTES,

@@ -16,11 +16,11 @@ from typing import Any, Final
 from saanphaen.engine import mended
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.core.typed_values.numbers import parse_bare_number, parse_indicator_value
 from saanphaen.workflows.core.typed_values.years import parse_year
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.plans.content.imports.lines import TARGETS, VALUES
 from saanphaen.workflows.plans.content.objects.citations import without_source
 from saanphaen.workflows.plans.content.objects.codec import clean_content_text, from_plain, is_storable_number, to_plain

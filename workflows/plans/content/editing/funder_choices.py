@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.linking.offices import follow_register
 from saanphaen.workflows.plans.content.objects.funder_proposals import source_key, with_chosen_funders
-from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
 from saanphaen.workflows.plans.content.storage.funder_answers import funding_sources, unconfirmed_sources
 from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy

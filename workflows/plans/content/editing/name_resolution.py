@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
-from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.core.places.area_names import thai_area_name
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.organization.structure.offices import offices_by_name
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label, stored_name
 from saanphaen.workflows.plans.content.objects.kinds import BODIES, Issue

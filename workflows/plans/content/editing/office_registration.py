@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.hooks import Hook
-from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.structure.office_listener import announce_offices
 from saanphaen.workflows.organization.structure.office_names import province_named, read_office

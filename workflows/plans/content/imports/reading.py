@@ -14,6 +14,8 @@ from dataclasses import replace
 from itertools import takewhile
 
 from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.core.places.area_names import thai_area_name
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.data.imports.measure_choices import with_measure_choices
 from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.imports.readers.columns import ColumnFields
@@ -24,9 +26,8 @@ from saanphaen.workflows.imports.readers.interpretation.choices import Choices
 from saanphaen.workflows.imports.readers.pipeline.driver import with_fewer_doubts
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, format_cell_value, join_truncated
 from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, would_lose_digits
-from saanphaen.workflows.imports.readers.values.areas import AreaLookup, thai_area_name
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 from saanphaen.workflows.imports.readers.vocabulary.budget_headings import is_budget_extract
-from saanphaen.workflows.organization.geography import provinces_overlapping
 from saanphaen.workflows.organization.staff_import.reader import read_staff
 from saanphaen.workflows.plans.content.imports.lines import (
     FILE_KINDS,

@@ -8,7 +8,7 @@ from dataclasses import replace
 from sqlalchemy import select
 from sqlalchemy.orm import Session, aliased
 
-from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
 from saanphaen.workflows.plans.content.objects.tree import Content, Item

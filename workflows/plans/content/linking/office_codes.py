@@ -9,7 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session, aliased
 
-from saanphaen.workflows.organization.geography import province_of, provinces
+from saanphaen.workflows.core.places.geography import province_of, provinces
 from saanphaen.workflows.organization.models import RegisterCorrection, Unit
 from saanphaen.workflows.organization.structure.office_names import unique_office_key
 from saanphaen.workflows.organization.structure.undone_imports import is_undone_office

@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.database.command_context import Context
 from saanphaen.workflows.core.hooks import Hook
-from saanphaen.workflows.organization.geography import cluster_of, provinces_overlapping
+from saanphaen.workflows.core.places.geography import cluster_of, provinces_overlapping
 from saanphaen.workflows.organization.models import RegisterCorrection, Unit
 from saanphaen.workflows.plans.content.linking.merged_offices import with_merged_offices
 from saanphaen.workflows.plans.content.linking.office_codes import find_office_changes

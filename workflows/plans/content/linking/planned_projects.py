@@ -17,11 +17,12 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.annual.requests import requested_funder
 from saanphaen.workflows.plans.content.errors import SealBroken
 from saanphaen.workflows.plans.content.linking.source_editions import NOT_IN_FORCE, source_for_year
 from saanphaen.workflows.plans.content.models import ContentObject
-from saanphaen.workflows.plans.content.objects.funders import Funder, funded_amounts, satang_of
+from saanphaen.workflows.plans.content.objects.funders import funded_amounts, satang_of
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.rows import content_from_file
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame

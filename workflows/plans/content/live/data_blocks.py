@@ -15,12 +15,13 @@ from typing import Final
 from saanphaen.workflows.core.charts import Area, AreaMap, Bar, BarChart, Break, Chart, Line, LineChart, Point, to_json
 from saanphaen.workflows.core.numbers import format_trimmed
 from saanphaen.workflows.core.richtext.blocks import Live, Table
+from saanphaen.workflows.core.typed_values.missing_values import Missing
 from saanphaen.workflows.data.imports.conversion import REPEAT_DIMENSION
 from saanphaen.workflows.data.periods import first_day, last_day
 from saanphaen.workflows.data.releases.models import ReleasedSeries
 from saanphaen.workflows.data.releases.queries import PublicValue
 from saanphaen.workflows.data.releases.suppression import HIDDEN
-from saanphaen.workflows.data.states import Missing, Status
+from saanphaen.workflows.data.states import Status
 from saanphaen.workflows.plans.content.live.building import (
     MAX_ROWS,
     UNAVAILABLE,

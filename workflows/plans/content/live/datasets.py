@@ -14,6 +14,7 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.places.geography import cluster_of
 from saanphaen.workflows.data.errors import InvalidField
 from saanphaen.workflows.data.models import Measure
 from saanphaen.workflows.data.releases.description import ReleaseDescription
@@ -21,7 +22,6 @@ from saanphaen.workflows.data.releases.errors import NothingToRelease, ReleaseTo
 from saanphaen.workflows.data.releases.models import Release, ReleasedSeries
 from saanphaen.workflows.data.releases.preview import MAX_VALUES, default_terms, preview_release
 from saanphaen.workflows.data.releases.queries import PublicValue, list_series, released_values
-from saanphaen.workflows.organization.geography import cluster_of
 
 
 class Dataset(NamedTuple):

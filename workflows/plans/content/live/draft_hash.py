@@ -11,7 +11,7 @@ import hashlib
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.plans.content.models import ContentObject
 from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.storage.sealing import LIVE_MARK, find_content_file, read_content_bytes

@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from sqlalchemy import ColumnElement, func, select
 
+from saanphaen.workflows.core.places.area_names import PROVINCE
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.core.richtext.blocks import Block, BlockKind
 from saanphaen.workflows.data.models import Measure, Series, SeriesValue, is_current
-from saanphaen.workflows.imports.readers.values.areas import PROVINCE
-from saanphaen.workflows.organization.geography import provinces_overlapping
 from saanphaen.workflows.plans.content.live.building import View, build_live_query
 from saanphaen.workflows.plans.content.live.datasets import Dataset, cited_measures, current_dataset, list_measures
 from saanphaen.workflows.plans.content.live.resolving import queried_measure_id

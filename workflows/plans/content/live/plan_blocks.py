@@ -15,10 +15,10 @@ from typing import Final
 from saanphaen.workflows.core.charts import Area, AreaMap, Bar, BarChart, to_json
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.money import format_baht, to_baht
+from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE, thai_area_name
+from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.core.richtext.blocks import Align, Live, Table
 from saanphaen.workflows.core.richtext.grid import build_table
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
-from saanphaen.workflows.organization.geography import provinces
 from saanphaen.workflows.plans.content.live.building import (
     MAX_BARS,
     MAX_ROWS,

@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
+from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE
+from saanphaen.workflows.core.places.geography import CAPITAL, cluster_of, provinces, provinces_overlapping
 from saanphaen.workflows.data.queries.series import wider_areas
 from saanphaen.workflows.data.releases.models import ReleasedSeries
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE
-from saanphaen.workflows.organization.geography import CAPITAL, cluster_of, provinces, provinces_overlapping
 from saanphaen.workflows.plans.content.live.building import MAX_BARS, View
 from saanphaen.workflows.plans.content.live.datasets import Dataset
 

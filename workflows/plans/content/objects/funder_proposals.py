@@ -13,9 +13,10 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Final
 
+from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.organization.geography import clusters, provinces
-from saanphaen.workflows.plans.content.objects.funders import Funder, funder_of, source_of_total
+from saanphaen.workflows.core.typed_values.funding_sources import Funder, funder_of
+from saanphaen.workflows.plans.content.objects.funders import source_of_total
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
 from saanphaen.workflows.plans.content.objects.tree import Item, PlanFrame
 from saanphaen.workflows.plans.content.objects.values import Money, Stage

@@ -2,45 +2,24 @@
 
 A plan requests only its own money, and lists the rest under its funder. Amounts are in satang (1/100 baht).
 
-The writer chooses the funder, but an amount stores it only where the patterns of this module read its source as another
-one. These patterns are therefore part of the file format: changing one would change what sealed editions mean. The rule
+The writer chooses the funder, but an amount stores it only where `funder_of` reads its source as another one. The rule
 that proposes a funder to the writer is in `funder_proposals`.
 """
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import lru_cache
 from typing import Final, NamedTuple
 
+from saanphaen.workflows.core.typed_values.funding_sources import Funder, funder_of, is_area_money
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame
-from saanphaen.workflows.plans.content.objects.values import Funder as Funder  # noqa: PLC0414 - re-exported
 from saanphaen.workflows.plans.content.objects.values import Money, Stage
 
-ASKED_OF: Final = "ขอประสาน"
-"""Begins a source that names the body which a local government asks to pay."""
 CLUSTER_SOURCE: Final = "งบกลุ่มจังหวัด"
 PROVINCE_SOURCE: Final = "งบจังหวัด"
-# Local governments, businesses, communities, state enterprises, funds and loans.
-_OUTSIDE_FUNDER: Final = re.compile(
-    r"อปท|อบจ|อบต|เทศบาล|องค์การบริหารส่วน|ท้องถิ่น|เอกชน|ชุมชน|รัฐวิสาหกิจ|กองทุน|เงินกู้|อื่น|local|private"
-)
-_MINISTRY: Final = re.compile("กระทรวง|กรม|ส่วนราชการ|งบปกติ|ฟังก์ชั|function|ministry")
-_CLUSTER: Final = re.compile("กลุ่มจังหวัด|กลุ่มจว|cluster")
-_PROVINCE: Final = re.compile("(?<!กลุ่ม)(?<!ส่วน)(?:จังหวัด|จว)|provinc")
-
-
-_FUNDER_BY_PATTERN: Final = (
-    (_MINISTRY, Funder.MINISTRY),
-    (_CLUSTER, Funder.CLUSTER),
-    (_PROVINCE, Funder.PROVINCE),
-    (_OUTSIDE_FUNDER, Funder.OTHER),
-)
-"""Unless a source names the plan's own budget, the first pattern that it matches decides."""
 
 
 BUDGET_NAMES: Final = {
@@ -80,23 +59,6 @@ class FunderTotals:
     def total(self) -> int:
         """The yearly amounts of all funders."""
         return sum(self.by_funder.values())
-
-
-@lru_cache(maxsize=1024)
-def funder_of(
-    source: str, level: str, *, stored: Funder | None = None, asks_ministry: bool = False, is_copied: bool = False
-) -> Funder:
-    """Return who pays an amount with this source in a plan of this level.
-
-    The amount's `stored` funder decides. Without one, a source that names the plan's own budget, or no known funder,
-    means its own budget, and so does the province's budget if a cluster's amount `is_copied` from a province. If an
-    action plan's request `asks_ministry`, its own amounts are the ministry's.
-    """
-    own = Funder(level)
-    text = re.sub(r"[\s.\u200b]", "", source).lower()
-    named = own if is_copied and _named_funder(text, Funder.PROVINCE) is Funder.PROVINCE else _named_funder(text, own)
-    funder = stored or named
-    return Funder.MINISTRY if asks_ministry and funder is own else funder
 
 
 def funded_amounts(content: Content, project: Item[Project]) -> list[FundedAmount]:
@@ -182,20 +144,3 @@ def stated_source(frame: PlanFrame, activity: Item[Body], amount: Money) -> str:
     """
     funder = funder_of(amount.source, frame.level, is_copied=activity.derived_from is not None)
     return amount.source if amount.funder or funder is funder_of(amount.source, frame.level) else CLUSTER_SOURCE
-
-
-def is_area_money(source: str, stored: Funder | None = None) -> bool:
-    """Return whether an amount with this source and stored funder is a province's or a cluster's."""
-    return funder_of(source, Funder.PROVINCE, stored=stored) in {Funder.PROVINCE, Funder.CLUSTER}
-
-
-def _named_funder(text: str, own: Funder) -> Funder:
-    if text.startswith(ASKED_OF):  # Many offices have their province in their name.
-        body = text.removeprefix(ASKED_OF).removeprefix("สำนักงาน")
-        if _OUTSIDE_FUNDER.search(body) and not _MINISTRY.match(body):
-            return Funder.OTHER
-        if not (_PROVINCE.match(body) or _CLUSTER.match(body)):
-            return Funder.MINISTRY
-    if (_CLUSTER if own is Funder.CLUSTER else _PROVINCE).search(text):
-        return own
-    return next((funder for pattern, funder in _FUNDER_BY_PATTERN if pattern.search(text)), own)

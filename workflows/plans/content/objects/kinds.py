@@ -8,8 +8,9 @@ from typing import ClassVar, Final, Self
 
 from typing_extensions import override
 
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.core.richtext.walk import has_content
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.objects.annual_values import Request
 from saanphaen.workflows.plans.content.objects.values import (
     Alignment,
@@ -19,7 +20,6 @@ from saanphaen.workflows.plans.content.objects.values import (
     Citation,
     Code,
     Direction,
-    Funder,
     Horizon,
     Kind,
     Link,

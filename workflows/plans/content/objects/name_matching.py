@@ -11,9 +11,10 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import fold
+from saanphaen.workflows.core.places.area_names import thai_area_name
+from saanphaen.workflows.core.places.geography import provinces, provinces_overlapping
 from saanphaen.workflows.imports.readers.findings import Code
-from saanphaen.workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup, thai_area_name
-from saanphaen.workflows.organization.geography import provinces, provinces_overlapping
+from saanphaen.workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup
 from saanphaen.workflows.organization.structure.office_names import read_office, unique_office_key
 from saanphaen.workflows.organization.structure.offices import office_codes_by_name
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project

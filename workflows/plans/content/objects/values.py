@@ -14,6 +14,7 @@ from typing import Annotated, Final
 from saanphaen.workflows.core.richtext.blocks import Block as Block  # noqa: PLC0414 - re-exported
 from saanphaen.workflows.core.richtext.blocks import BlockKind as BlockKind  # noqa: PLC0414 - re-exported
 from saanphaen.workflows.core.richtext.blocks import Run as Run  # noqa: PLC0414 - re-exported
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 
 YEARS: Final = range(1900, 2200)
 AMOUNTS: Final = range(10**15)
@@ -74,15 +75,6 @@ class Stage(StrEnum):
     ACT = "act"
     ALLOTTED = "allotted"
     SPENT = "spent"
-
-
-class Funder(StrEnum):
-    """Whose budget an amount is to come from. A plan's own funder is `Funder(level)`."""
-
-    PROVINCE = "province"
-    CLUSTER = "cluster"
-    MINISTRY = "ministry"
-    OTHER = "other"
 
 
 class Part(StrEnum):

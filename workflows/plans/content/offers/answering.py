@@ -16,10 +16,11 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import NothingToChange
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.access.edition_access import Reader, find_readable_editions
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
 from saanphaen.workflows.plans.content.new_plan.copying import copies_by_origin
-from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE, Funder
+from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.tree import Content, ObjectOrigin
 from saanphaen.workflows.plans.content.offers.copies import add_revision, is_unedited, update_project_fields

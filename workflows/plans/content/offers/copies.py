@@ -9,10 +9,11 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.typed_values.funding_sources import Funder, funder_of
 from saanphaen.workflows.plans.content.models import Offer
 from saanphaen.workflows.plans.content.new_plan.copying import add_detached
 from saanphaen.workflows.plans.content.objects.codec import to_json
-from saanphaen.workflows.plans.content.objects.funders import Funder, funder_of, paid_by, source_of_total
+from saanphaen.workflows.plans.content.objects.funders import paid_by, source_of_total
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
 from saanphaen.workflows.plans.content.objects.tree import Item, ObjectOrigin
 from saanphaen.workflows.plans.content.objects.values import Link

@@ -24,9 +24,9 @@ from saanphaen.workflows.core.database.handler_context import ActorContext
 from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.core.hooks import Hook
 from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.places.calendar_areas import proposed_due_day
 from saanphaen.workflows.organization.assignees import PROPOSAL_FOLLOW_UP
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
-from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
 from saanphaen.workflows.plans.content.errors import SealBroken
 from saanphaen.workflows.plans.content.models import Offer, ProposalTask
 from saanphaen.workflows.plans.content.offers.errors import OfferChanged

@@ -11,8 +11,9 @@ from functools import cached_property
 
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.new_plan.copying import copies_by_origin
-from saanphaen.workflows.plans.content.objects.funders import FundedAmount, Funder, funded_amounts, satang_of
+from saanphaen.workflows.plans.content.objects.funders import FundedAmount, funded_amounts, satang_of
 from saanphaen.workflows.plans.content.objects.rows import content_from_file
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.offers.events import Requested, Scope, Side

@@ -14,8 +14,9 @@ import orjson
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.models import ContentChange, Offer
-from saanphaen.workflows.plans.content.objects.funders import Funder, paid_by
+from saanphaen.workflows.plans.content.objects.funders import paid_by
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.offers.queries import (

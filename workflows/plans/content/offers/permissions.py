@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
-from saanphaen.workflows.organization.geography import province_of
+from saanphaen.workflows.core.places.geography import province_of
 from saanphaen.workflows.organization.roles import IN_PROVINCES, ROLES, split_group
 from saanphaen.workflows.plans.content.offers.events import Side
 from saanphaen.workflows.plans.content.offers.record import Proposal

@@ -16,9 +16,10 @@ from typing import Final
 from sqlalchemy import ColumnElement, exists, or_, select
 from sqlalchemy.orm import Session, aliased
 
-from saanphaen.workflows.organization.geography import cluster_of
+from saanphaen.workflows.core.places.geography import cluster_of
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
-from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE, FundedAmount, Funder
+from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE, FundedAmount
 from saanphaen.workflows.plans.content.offers.earlier_reports import (
     confirms_report,
     new_reports,

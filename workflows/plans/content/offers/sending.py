@@ -18,10 +18,11 @@ from sqlalchemy import update
 from saanphaen.engine import NotAuthorized
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
 from saanphaen.workflows.core.errors import NothingToChange
-from saanphaen.workflows.organization.geography import cluster_of, province_of, provinces_overlapping
+from saanphaen.workflows.core.places.geography import cluster_of, province_of, provinces_overlapping
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
 from saanphaen.workflows.plans.content.new_plan.copying import detach_with_parts
-from saanphaen.workflows.plans.content.objects.funders import Funder, paid_by
+from saanphaen.workflows.plans.content.objects.funders import paid_by
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.rows import file_of_items, read_file
 from saanphaen.workflows.plans.content.objects.tree import Content

@@ -8,8 +8,9 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.new_plan.copying import copies_by_origin
-from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE, Funder, paid_by
+from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE, paid_by
 from saanphaen.workflows.plans.content.objects.kinds import Activity
 from saanphaen.workflows.plans.content.objects.tree import ObjectOrigin
 from saanphaen.workflows.plans.content.offers.copies import add_revision, is_unedited

@@ -10,15 +10,9 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 
 from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.core.typed_values.funding_sources import Funder, funder_of
 from saanphaen.workflows.plans.content.new_plan.copying import copies_by_origin
-from saanphaen.workflows.plans.content.objects.funders import (
-    CLUSTER_SOURCE,
-    PROVINCE_SOURCE,
-    FundedAmount,
-    Funder,
-    funder_of,
-    paid_by,
-)
+from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE, PROVINCE_SOURCE, FundedAmount, paid_by
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Money, Stage

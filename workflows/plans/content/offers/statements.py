@@ -12,7 +12,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final, NamedTuple
 
-from saanphaen.workflows.plans.content.objects.funders import FundedAmount, Funder
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
+from saanphaen.workflows.plans.content.objects.funders import FundedAmount
 from saanphaen.workflows.plans.content.offers.events import Disagreement, Requested, Share
 
 Yearly = Mapping[int, int]

@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from typing import Final
 
+from saanphaen.workflows.core.places.area_names import DISTRICT
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, AreaLookup
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 from saanphaen.workflows.imports.readers.values.as_of import AS_OF
 from saanphaen.workflows.imports.readers.values.years import split_years
 

@@ -12,15 +12,16 @@ from itertools import takewhile
 from typing import Final
 
 from saanphaen.workflows.core.money import format_whole_baht, to_baht
+from saanphaen.workflows.core.names.abbreviations import expand_abbreviations
+from saanphaen.workflows.core.places.area_names import thai_area_name
+from saanphaen.workflows.core.typed_values.funding_sources import ASKED_OF
 from saanphaen.workflows.imports.readers.figures import PLACE
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation, quote_figures
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.model import Check
 from saanphaen.workflows.imports.readers.sheets import CellRef
-from saanphaen.workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup, thai_area_name
+from saanphaen.workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup
 from saanphaen.workflows.imports.readers.values.outliers import find_outliers
-from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
-from saanphaen.workflows.plans.content.objects.funders import ASKED_OF
 from saanphaen.workflows.plans.content.project_reader import headings
 from saanphaen.workflows.plans.content.project_reader.budget_parts import budget_parts
 from saanphaen.workflows.plans.content.project_reader.budgets import RowMoney, sum_row_money

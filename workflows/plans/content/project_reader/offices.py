@@ -10,11 +10,12 @@ from collections.abc import Sequence
 from itertools import chain, combinations, takewhile
 from typing import Final
 
+from saanphaen.workflows.core.names.abbreviations import expand_abbreviations
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.pipeline.validation import NONE
-from saanphaen.workflows.imports.readers.values.areas import AreaLookup, is_province, thai_area_name
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup, is_province
 from saanphaen.workflows.imports.readers.values.office_headings import is_office
-from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
 
 _OFFICE_LABEL: Final = re.compile(r"(?:ชื่อ)?(?:หน่วย(?:ดำเนิน)?งาน|ส่วนราชการ)(?:ที่|รับผิดชอบ|ขอ|เสนอ|หลัก)*(?: ?: ?| )")
 _RESPONSIBLE: Final = re.compile(r"(?:หมายเหตุ|[\s:*])*(?=หน่วย(?:ดำเนินงาน|งาน(?:ที่)?รับผิดชอบ))")

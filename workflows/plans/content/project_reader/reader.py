@@ -16,8 +16,9 @@ from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.core.thai import tidy
-from saanphaen.workflows.data.imports.garbage_collection import collector_paused
+from saanphaen.workflows.imports.garbage_collection import collector_paused
 from saanphaen.workflows.imports.readers.account.rules import AccountRules
 from saanphaen.workflows.imports.readers.columns import ColumnFields
 from saanphaen.workflows.imports.readers.errors import no_table
@@ -45,7 +46,7 @@ from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALU
 from saanphaen.workflows.imports.readers.sheets import CellRef, OpenedFile, Sheet, SheetRow, format_cell_value
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, named_scale, read_number
-from saanphaen.workflows.imports.readers.values.areas import AreaLookup, thai_area_name
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 from saanphaen.workflows.imports.readers.vocabulary.budget_headings import is_budget_extract
 from saanphaen.workflows.plans.content.project_reader import headings
 from saanphaen.workflows.plans.content.project_reader.duplicates import duplicate_findings

@@ -18,9 +18,10 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import Cache
 from saanphaen.workflows.core.richtext.blocks import Block
 from saanphaen.workflows.core.richtext.walk import has_content
+from saanphaen.workflows.core.typed_values.funding_sources import Funder, funder_of
 from saanphaen.workflows.plans.content.errors import SealBroken
 from saanphaen.workflows.plans.content.objects.codec import from_plain
-from saanphaen.workflows.plans.content.objects.funders import Funder, FunderTotals, funder_of, stated_source
+from saanphaen.workflows.plans.content.objects.funders import FunderTotals, stated_source
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label, numbered_issues
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
 from saanphaen.workflows.plans.content.objects.project_issues import issues_of

@@ -20,8 +20,8 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, Text, case, cast, func, null, select, tuple_
 from sqlalchemy.orm import Mapped, aliased
 
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.models import Offer, SealedAmount, SealedPick
-from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.projects.project_goals import Goal
 
 _YEAR_OFFSETS: Final = (-4, -3, -2, -1, 1, 2, 3, 4)  # the other years of a five-year plan

@@ -15,7 +15,7 @@ from typing import NamedTuple
 import orjson
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.organization.geography import NATION, areas_or_nation
+from saanphaen.workflows.core.places.geography import NATION, areas_or_nation
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.project_issues import issue_ids_of
 from saanphaen.workflows.plans.content.objects.tree import Content, Item

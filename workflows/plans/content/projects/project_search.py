@@ -17,13 +17,13 @@ from sqlalchemy import ColumnElement, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from saanphaen.engine import Cache, sought_words
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE
-from saanphaen.workflows.organization.geography import province_of, provinces_overlapping
+from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE
+from saanphaen.workflows.core.places.geography import province_of, provinces_overlapping
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, classify_reader
 from saanphaen.workflows.plans.access.visibility import Sight
 from saanphaen.workflows.plans.content.errors import SealBroken
 from saanphaen.workflows.plans.content.models import ContentFile, SealedAmount, SealedProject
-from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from saanphaen.workflows.plans.content.projects.budget_totals import (
     OMITTED_AMOUNT_MARKERS,

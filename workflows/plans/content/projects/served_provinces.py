@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from functools import lru_cache
 
-from saanphaen.workflows.imports.readers.values.areas import PROVINCE
-from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.core.places.area_names import PROVINCE
+from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.states import PlanLevel

@@ -6,9 +6,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from saanphaen.engine import fold
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.core.places.area_names import thai_area_name
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.objects.codec import to_plain
-from saanphaen.workflows.plans.content.objects.funders import Funder, funded_amounts
+from saanphaen.workflows.plans.content.objects.funders import funded_amounts
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Part

@@ -12,8 +12,8 @@ from saanphaen import engine
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.core.database.handler_context import ActorContext
 from saanphaen.workflows.core.personal_data.citizen_numbers import find_citizen_numbers
+from saanphaen.workflows.core.places.calendar_areas import proposed_due_day
 from saanphaen.workflows.organization.assignees import PUBLICATION_CHECK
-from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
 from saanphaen.workflows.plans.content.publication.errors import CitizenNumberInReason
 from saanphaen.workflows.plans.content.publication.models import PublicationDecision, PublicationTask, Ruling
 from saanphaen.workflows.plans.content.publication.queries import undecided_files

@@ -16,7 +16,7 @@ from enum import IntEnum
 from functools import cached_property, lru_cache
 from typing import Final
 
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT
+from saanphaen.workflows.core.places.area_names import DISTRICT
 from saanphaen.workflows.plans.content.models import SealedProject
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.tree import Content, Item

@@ -13,8 +13,9 @@ from functools import lru_cache
 from itertools import compress
 from typing import Final, cast
 
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, AreaLookup
-from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.core.places.area_names import DISTRICT
+from saanphaen.workflows.core.places.geography import provinces_overlapping
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 from saanphaen.workflows.plans.content.objects.tree import Content, Item

@@ -15,9 +15,10 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.errors import N_, DomainError
 from saanphaen.workflows.core.lazy_property import lazy_property
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.models import FunderAnswer
 from saanphaen.workflows.plans.content.objects.funder_proposals import needs_answer, proposed_funder, source_key
-from saanphaen.workflows.plans.content.objects.funders import FundedAmount, Funder, funded_amounts
+from saanphaen.workflows.plans.content.objects.funders import FundedAmount, funded_amounts
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.tree import Content, PlanFrame
 from saanphaen.workflows.plans.models import Document

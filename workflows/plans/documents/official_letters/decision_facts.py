@@ -24,6 +24,7 @@ from saanphaen.workflows.core.form_values import (
     without_marker,
 )
 from saanphaen.workflows.core.thai import MONTHS
+from saanphaen.workflows.core.typed_values.meeting_numbers import meeting_number
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.plans.documents.official_letters.context import (
@@ -45,7 +46,6 @@ from saanphaen.workflows.plans.editions.printed_documents import find_substitute
 from saanphaen.workflows.plans.editions.submission_package import build_submission_package, package_role_names
 from saanphaen.workflows.plans.models import Consultation, Decision, Observation, Sending
 from saanphaen.workflows.plans.models.decision import IS_CURRENT_DECISION
-from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
 from saanphaen.workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
 from saanphaen.workflows.plans.states import NATIONAL_BODIES, DecisionSubject, FileRole, PlanLevel
 

@@ -16,10 +16,10 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.form_values import day, split_into_points, text
+from saanphaen.workflows.core.names.name_order import name_order
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.organization.bodies import DecisionBody
 from saanphaen.workflows.organization.models import Unit
-from saanphaen.workflows.organization.name_order import name_order
 from saanphaen.workflows.organization.positions.capacities import holders_of
 from saanphaen.workflows.organization.positions.titles import position_title, position_titles
 from saanphaen.workflows.plans.consultation.organization_parties import KnownParties

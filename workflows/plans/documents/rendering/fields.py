@@ -13,11 +13,12 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import Any, Final
 
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.core.places.area_names import thai_area_name
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
 from saanphaen.workflows.plans.content.objects.kinds import Body, Guideline, Programme, Project
 from saanphaen.workflows.plans.content.objects.tree import Item
-from saanphaen.workflows.plans.content.objects.values import Alignment, Funder, Horizon, Kind, Part
+from saanphaen.workflows.plans.content.objects.values import Alignment, Horizon, Kind, Part
 from saanphaen.workflows.plans.content.projects.served_provinces import provinces_served
 from saanphaen.workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell
 from saanphaen.workflows.plans.documents.rendering.wording import (

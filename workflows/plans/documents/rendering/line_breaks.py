@@ -6,9 +6,9 @@ import re
 from functools import lru_cache
 from typing import Final
 
+from saanphaen.workflows.core.places.geography import provinces
+from saanphaen.workflows.core.richtext.word_diff import split_into_tokens
 from saanphaen.workflows.core.thai import MONTHS
-from saanphaen.workflows.organization.geography import provinces
-from saanphaen.workflows.plans.content.diff.word_diff import split_into_tokens
 
 # a zero-width space
 WORD_BOUNDARY: Final = "\u200b"

@@ -15,11 +15,12 @@ from decimal import Decimal
 from functools import cached_property
 from typing import Final
 
+from saanphaen.workflows.core.places.area_names import PROVINCE, thai_area_name
 from saanphaen.workflows.core.thai import MONTHS
+from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.data.periods import is_fiscal
-from saanphaen.workflows.imports.readers.values.areas import PROVINCE, thai_area_name
 from saanphaen.workflows.plans.content.checks.findings import Gap, classify_unparsed_text
-from saanphaen.workflows.plans.content.objects.funders import BUDGET_NAMES, Funder, funded_amounts, stated_source
+from saanphaen.workflows.plans.content.objects.funders import BUDGET_NAMES, funded_amounts, stated_source
 from saanphaen.workflows.plans.content.objects.issue_numbers import without_number
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Programme, Project, Target
 from saanphaen.workflows.plans.content.objects.project_issues import issues_of

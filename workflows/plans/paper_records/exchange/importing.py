@@ -19,11 +19,11 @@ from typing_extensions import override
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.core.letter_numbers import is_blank_letter_number
+from saanphaen.workflows.core.places.geography import cluster_of
 from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, command_of
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
 from saanphaen.workflows.organization.approvals.queries import waiting_request_about
 from saanphaen.workflows.organization.approvals.requests import AlreadyRequested
-from saanphaen.workflows.organization.geography import cluster_of
 from saanphaen.workflows.plans.content.offers.events import Act
 from saanphaen.workflows.plans.content.offers.queries import input_texts, offers_sent_by
 from saanphaen.workflows.plans.content.storage.sealing import store_sealed

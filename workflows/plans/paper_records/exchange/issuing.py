@@ -19,9 +19,9 @@ from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_dat
 from saanphaen.workflows.core.files.kinds import SEALED_PDF
 from saanphaen.workflows.core.files.store import FileStore
 from saanphaen.workflows.core.letter_numbers import is_blank_letter_number
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.organization.approvals.commands import Attachment
-from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 from saanphaen.workflows.plans.access.edition_access import Reader
 from saanphaen.workflows.plans.content.models import Offer

@@ -12,7 +12,7 @@ from typing import Final
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.money import to_fixed_baht
-from saanphaen.workflows.organization.geography import NATION, clusters, provinces
+from saanphaen.workflows.core.places.geography import NATION, clusters, provinces
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.rows import read_file
 from saanphaen.workflows.plans.content.offers.events import Act, Requested

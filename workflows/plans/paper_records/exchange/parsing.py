@@ -17,7 +17,7 @@ import orjson
 
 from saanphaen.engine import Cache
 from saanphaen.workflows.core.letter_numbers import is_blank_letter_number
-from saanphaen.workflows.organization.geography import NATION, clusters, provinces
+from saanphaen.workflows.core.places.geography import NATION, clusters, provinces
 from saanphaen.workflows.plans.content.errors import ChapterTooLarge, ContentRefused
 from saanphaen.workflows.plans.content.objects.codec import dumps, from_plain, validated_body
 from saanphaen.workflows.plans.content.objects.kinds import Body, Indicator, Project, Section

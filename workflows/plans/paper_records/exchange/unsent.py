@@ -12,7 +12,7 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.database.read_cache import once_per_reading
-from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 from saanphaen.workflows.plans.access.edition_access import Reader
 from saanphaen.workflows.plans.content.offers.events import Side

@@ -15,12 +15,12 @@ from typing import Final
 from sqlalchemy import ColumnElement, or_, select, true
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.typed_values.meeting_numbers import meeting_number
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.plans.access.visibility import Sight
 from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Cycle, CycleUnit, Decision, Document
 from saanphaen.workflows.plans.queries.registers import DecisionView, decision_views
-from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
 from saanphaen.workflows.plans.states import CycleState, DecisionSubject
 
 _MAX_DECISIONS_PER_TASK: Final = 200  # more than the number of provinces and clusters

@@ -8,8 +8,8 @@ from dataclasses import replace
 from typing import Final
 
 from saanphaen.engine import Problem, Process, Rule, Severity, expressions_in
+from saanphaen.workflows.core.places.geography import NATION, clusters, province_of, regions
 from saanphaen.workflows.organization.assignees import UNIT_VARIABLE, has_instances_per_unit
-from saanphaen.workflows.organization.geography import NATION, clusters, province_of, regions
 from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, expressions_read, names_read
 from saanphaen.workflows.processes.deploy_rules.playable.supplied_names import has_only_known_names, supplied_names
 

@@ -8,7 +8,7 @@ from typing import Final
 
 from saanphaen.engine import Actor, ProcessEngine, UnitOfWork
 from saanphaen.workflows.core.calendar import day_of, moment_of, read_calendar
-from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.participation.committees import agenda, meetings
 from saanphaen.workflows.participation.committees.errors import NotWaiting
 from saanphaen.workflows.participation.committees.models import Committee, Meeting

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from saanphaen.engine import SYSTEM, Actor, Task, UnitOfWork
 from saanphaen.workflows.core.calendar import day_of, read_calendar
-from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.participation.partnerships import commands, deliveries
 from saanphaen.workflows.participation.partnerships.choices import commitment_targets
 from saanphaen.workflows.participation.partnerships.command_support import Proof

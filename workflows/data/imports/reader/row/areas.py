@@ -12,6 +12,7 @@ from collections.abc import Mapping
 from functools import cached_property
 from typing import Final, NamedTuple
 
+from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE, TAMBON
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.data.imports.reader.headings import AREA_CODE, CATEGORY_LABEL, LOCAL_GOVERNMENT, REGION
 from saanphaen.workflows.data.imports.reader.layout import Layout
@@ -29,7 +30,6 @@ from saanphaen.workflows.data.imports.reader.locations import (
 )
 from saanphaen.workflows.imports.readers.figures import OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, TOTAL_LABEL
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 
 _WHOLE_AREA_LABEL: Final = re.compile(
     r"(?:ค่า)?เฉลี่ย(?P<of>.*)|ภาพรวม.*|(?:ทั้ง|ทุก)(?:จังหวัด|อำเภอ|ตำบล|ภาค).*|จังหวัด|(?i:all|average)"

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import NamedTuple
 
+from saanphaen.workflows.core.places.area_names import PROVINCE
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.data.imports.reader.headings import (
     CATEGORY_LABEL,
@@ -40,7 +41,6 @@ from saanphaen.workflows.data.imports.reader.series import (
 from saanphaen.workflows.data.imports.reader.sheet_context import SheetContext
 from saanphaen.workflows.data.imports.reader.table.areas import TableAreas
 from saanphaen.workflows.imports.readers.non_data_rows import BARE_TOTAL, TOTAL
-from saanphaen.workflows.imports.readers.values.areas import PROVINCE
 
 
 class RowLabels(NamedTuple):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE, TAMBON, thai_area_name
 from saanphaen.workflows.data.imports.reader.headings import AREA_CODE, REGION
 from saanphaen.workflows.data.imports.reader.layout import Layout
 from saanphaen.workflows.data.imports.reader.locations import (
@@ -28,7 +29,7 @@ from saanphaen.workflows.imports.readers.interpretation.model import Interpretat
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note
 from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.tables import SheetTable
-from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON, AreaLookup, thai_area_name
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 from saanphaen.workflows.imports.readers.values.office_headings import is_office
 
 

@@ -11,7 +11,7 @@ from dataclasses import replace
 from math import inf
 from typing import Final
 
-from saanphaen.workflows.core.province_table import NATION
+from saanphaen.workflows.core.places.province_table import NATION
 from saanphaen.workflows.data.imports.reader.context import FileContext
 from saanphaen.workflows.data.imports.reader.locations import (
     Location,

@@ -14,10 +14,10 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.core.typed_values.numbers import parse_baht, parse_indicator_value
 from saanphaen.workflows.core.typed_values.years import parse_year
 from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG
-from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 from saanphaen.workflows.plans.content.checks.finding_responses import record_answer
 from saanphaen.workflows.plans.content.checks.findings import ContentFinding
 from saanphaen.workflows.plans.content.objects.codec import is_storable_number

@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from functools import lru_cache
 
 from saanphaen.engine import fold
+from saanphaen.workflows.core.names.name_titles import split_title
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.imports.readers.values.name_titles import split_title
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import Final
 
 from saanphaen.engine import fold
-from saanphaen.workflows.imports.readers.values.name_titles import split_title
+from saanphaen.workflows.core.names.name_titles import split_title
 
 # A vowel that is written before its consonant is read and sorted after it: เกษม sorts under ก, not after ฮ.
 _VOWEL_FIRST: Final = re.compile("([เแโใไ])([ก-ฮ])")

@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import Final
 
-from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.core.places.geography import provinces
 
 _PROVINCIAL: Final[Mapping[str, str]] = {
     "พช": "พัฒนาชุมชน",

@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from functools import cache
 from typing import Final
 
-from saanphaen.workflows.core import province_table
-from saanphaen.workflows.core.province_table import province_rows, region_code
-from saanphaen.workflows.organization.errors import UnknownUnit
+from saanphaen.workflows.core.places import province_table
+from saanphaen.workflows.core.places.errors import UnknownUnit
+from saanphaen.workflows.core.places.province_table import province_rows, region_code
 
 NATION: Final = province_table.NATION
 CAPITAL: Final = "TH-10"

@@ -7,7 +7,7 @@ import datetime as dt
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import areas_with_own_hours, day_of, read_calendar
-from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.core.places.geography import areas_or_nation
 
 
 def areas_of(session: Session, unit: str) -> tuple[str, ...]:

@@ -1,0 +1,1 @@
+"""Thailand's provinces, clusters, districts and tambons, as shipped tables that need no database."""
