@@ -14,10 +14,10 @@ from saanphaen.workflows.budget.ledger.matching.groups import group_lines
 from saanphaen.workflows.budget.ledger.matching.pairing import LineChange, compare_statements
 from saanphaen.workflows.budget.ledger.matching.suggestions import load_match_targets
 from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
-from saanphaen.workflows.budget.readers.budget.reader import read_budget
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.imports.models import ImportKind
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
 from saanphaen.workflows.imports.reading import read_table
 from saanphaen.workflows.imports.store import add_import
 from tests.support.budget.ledger import funded_year

@@ -14,10 +14,10 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.core.places.districts import districts_of
 from saanphaen.workflows.core.places.geography import NATION, cluster_of, provinces_overlapping
 from saanphaen.workflows.data.errors import InvalidPeriod
-from saanphaen.workflows.data.imports.reader.periods import FISCAL, split_period
 from saanphaen.workflows.data.models import Measure, Series, SeriesValue, is_current, is_in_use
 from saanphaen.workflows.data.periods import require_period_kind
 from saanphaen.workflows.data.queries.series import series_order
+from saanphaen.workflows.imports.readers.kinds.statistics.periods import FISCAL, split_period
 
 _MAX_OFFERED: Final = 300
 

@@ -10,9 +10,9 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import Final
 
-from saanphaen.workflows.data.imports.reader import read_indicators
-from saanphaen.workflows.organization.staff_import.reader import read_staff
-from saanphaen.workflows.plans.content.project_reader import read_projects
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.timing import Work, alternate

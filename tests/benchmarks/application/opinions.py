@@ -21,12 +21,12 @@ from saanphaen.engine import SystemClock
 from saanphaen.web.participation.opinions.report_files import load_report_content
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.spreadsheets import ExportSheet, as_workbook
+from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
 from saanphaen.workflows.participation.opinions.answers.report import answer_row_index
 from saanphaen.workflows.participation.opinions.errors import OpinionsUnanswered, RoundNotOpen
 from saanphaen.workflows.participation.opinions.intake.importing import RowOutcome, import_opinions, import_rows_of
 from saanphaen.workflows.participation.opinions.process.unanswered_check import tally_opinions
 from saanphaen.workflows.participation.opinions.register import NewOpinion, add_opinions
-from saanphaen.workflows.participation.readers.opinions import read_opinions
 from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.documents.rendering.pdf import as_pdf
 from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle

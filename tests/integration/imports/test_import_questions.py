@@ -11,15 +11,15 @@ from saanphaen.workflows.deadlines.holidays.imports import open_holidays
 from saanphaen.workflows.deadlines.holidays.stored_imports import HolidayReader, load_holidays
 from saanphaen.workflows.imports.errors import QuestionsOpen
 from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 from saanphaen.workflows.imports.reading import read_table
 from saanphaen.workflows.imports.store import add_import
 from saanphaen.workflows.organization.approvals import changes
 from saanphaen.workflows.organization.staff_import import applying as staff
 from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices
-from saanphaen.workflows.organization.staff_import.reader import read_staff
 from saanphaen.workflows.participation.opinions.intake import importing as opinions
 from saanphaen.workflows.participation.opinions.rounds import get_round
-from saanphaen.workflows.participation.readers.opinions import read_opinions
 from saanphaen.workflows.plans.content.imports import applying as content
 from saanphaen.workflows.plans.content.imports.reading import read_list
 from saanphaen.workflows.plans.states import OpinionChannel

@@ -8,10 +8,10 @@ import pytest
 from sqlalchemy import select
 
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 from saanphaen.workflows.organization.models import PositionAppointment
 from saanphaen.workflows.organization.positions.dates import last_day
 from saanphaen.workflows.organization.staff_import.answers import lasting_answers
-from saanphaen.workflows.organization.staff_import.reader import read_staff
 from tests.integration.organization.conftest import CLERK, NOW
 from tests.support.imports.list_files import PEOPLE
 from tests.support.organization import staff_list_pages as pages

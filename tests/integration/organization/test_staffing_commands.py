@@ -21,6 +21,7 @@ from saanphaen.web.organization.accounts.models import Account, AccountAction, I
 from saanphaen.web.organization.staffing.staff_import.command import ImportStaffList, Selection, StaffImportPreview
 from saanphaen.web.organization.staffing.staff_import.store import dump_staff, load_staff, save_choice
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 from saanphaen.workflows.imports.store import ParsedFile, add_import
 from saanphaen.workflows.organization.approvals import changes
 from saanphaen.workflows.organization.approvals.commands import command_of
@@ -35,7 +36,6 @@ from saanphaen.workflows.organization.positions.dates import end_of_day, start_o
 from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
 from saanphaen.workflows.organization.staff_import.applying import preview_staff_import
 from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices
-from saanphaen.workflows.organization.staff_import.reader import read_staff
 from saanphaen.workflows.organization.staffing.accounts import connect_accounts
 from saanphaen.workflows.organization.staffing.appointments import (
     AddMember,

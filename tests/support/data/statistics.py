@@ -7,7 +7,7 @@ import io
 from lxml import html
 from openpyxl import Workbook
 
-from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 
 HOTELS = "รายการ,หน่วย,2565,2566\nโรงแรม,แห่ง,120,130\n"
 OUTPUT = "จังหวัด|ผลผลิต (ตัน);ลำปาง|100;น่าน|200"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from saanphaen.workflows.plans.content.document_reader.reader import read_text
+from saanphaen.workflows.imports.readers.kinds.word_documents.reader import read_text
 from tests.support.files.word_files import BOLD, document, p, r
 
 GALLERY = '<w:docPartGallery w:val="Table of Contents"/>'

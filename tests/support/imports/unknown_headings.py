@@ -3,12 +3,12 @@
 from collections import Counter
 from dataclasses import replace
 
-from saanphaen.workflows.budget.readers.budget.reader import read_budget
-from saanphaen.workflows.budget.readers.progress.reader import read_progress
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
+from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from saanphaen.workflows.imports.readers.sheets import SheetRow
-from saanphaen.workflows.plans.content.project_reader import read_projects
 
 NONSENSE = "ฮฮฬฬ"
 READERS = {"projects": read_projects, "budget": read_budget, "progress": read_progress, "indicators": read_indicators}

@@ -3,9 +3,9 @@
 import datetime as dt
 from dataclasses import replace
 
+from saanphaen.workflows.imports.readers.kinds.staff import StaffList
 from saanphaen.workflows.organization.staff_import.applying import import_staff_list, preview_staff_import
 from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices
-from saanphaen.workflows.organization.staff_import.reader import StaffList
 
 CELLS = ("title", "name", "position", "unit", "email", "start", "end")
 

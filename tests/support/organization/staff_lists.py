@@ -6,9 +6,9 @@ import datetime as dt
 from dataclasses import replace
 
 from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine, StaffList
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices, propose
-from saanphaen.workflows.organization.staff_import.reader import StaffLine, StaffList
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownOffice, KnownTerm, RegisterSnapshot
 
 LAMPANG = "TH-52"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from saanphaen.web.plans.projects.importing.store import dump_text, load_text
 from saanphaen.workflows.core.richtext.blocks import Block, Run
-from saanphaen.workflows.plans.content.document_reader.reader import read_text
+from saanphaen.workflows.imports.readers.kinds.word_documents.reader import read_text
 from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices, TextProposal, propose_text
 from saanphaen.workflows.plans.content.imports.paragraphs import text_of
 from saanphaen.workflows.plans.content.objects.kinds import Section

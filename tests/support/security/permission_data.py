@@ -30,6 +30,7 @@ from saanphaen.workflows.deadlines.conversation.models import CaseFile
 from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
 from saanphaen.workflows.imports.models import ImportKind
 from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine, StaffList
 from saanphaen.workflows.imports.store import ParsedFile, add_import
 from saanphaen.workflows.install import units_for_cycle
 from saanphaen.workflows.notifications.kinds import MessageKind
@@ -45,7 +46,6 @@ from saanphaen.workflows.organization.positions.acting_orders import ActingKind,
 from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment, register_person
 from saanphaen.workflows.organization.roles import IN_PROVINCES, ROLES, group
 from saanphaen.workflows.organization.safeguards.two_person_rule import save_rule
-from saanphaen.workflows.organization.staff_import.reader import StaffLine, StaffList
 from saanphaen.workflows.organization.units import add_unit
 from saanphaen.workflows.participation.opinions.intake import receipts
 from saanphaen.workflows.plans.content.objects.annual_values import Evidence, Request

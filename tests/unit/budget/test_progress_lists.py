@@ -2,8 +2,8 @@
 
 import pytest
 
-from saanphaen.workflows.budget.readers.progress.reader import read_progress
-from saanphaen.workflows.budget.readers.progress.records import latest_lines
+from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.budget.progress.records import latest_lines
 from tests.support.budget.progress_files import FIRST, HEAD, fair, sheet, weir
 from tests.support.imports.list_files import workbook
 

@@ -8,11 +8,11 @@ import pytest
 from click.testing import CliRunner
 
 from saanphaen.web.cli.importing.read import command
-from saanphaen.workflows.budget.readers.budget.reader import read_budget
-from saanphaen.workflows.budget.readers.spending.reader import read_spending
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
-from saanphaen.workflows.plans.content.project_reader import read_projects
+from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
+from saanphaen.workflows.imports.readers.kinds.budget.spending.reader import read_spending
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from tests.support.budget.spending import report_file, report_rows
 from tests.support.imports.list_files import delimited_text, workbook
 

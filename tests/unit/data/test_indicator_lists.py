@@ -7,8 +7,8 @@ from decimal import Decimal
 
 import pytest
 
-from saanphaen.workflows.data.imports.reader import IndicatorList, read_indicators
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.kinds.statistics import IndicatorList, read_indicators
 from tests.support.imports.list_files import INDICATORS, csv_text, workbook
 
 HEADS, *ROWS = INDICATORS

@@ -6,7 +6,7 @@ import datetime as dt
 
 import pytest
 
-from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from tests.support.imports.list_files import csv_text, workbook
 
 TITLE = "ประชากร (คน)"

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from tests.support.imports.list_files import csv_text
 
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from saanphaen.workflows.data.imports.reader.examples import pick_table_examples
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.kinds.statistics.examples import pick_table_examples
 from tests.support.data.statistics import OUTPUT, codes, read_statistics
 
 COUNTS = "จังหวัด|จำนวน;ลำปาง|100;น่าน|200"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 
 
 def read(text, **choices):

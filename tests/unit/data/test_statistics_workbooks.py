@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from tests.support.data.statistics import merged_workbook
 
 CASES = {

@@ -5,14 +5,14 @@ from decimal import Decimal
 
 import pytest
 
-from saanphaen.workflows.budget.readers.budget.reader import read_budget
-from saanphaen.workflows.budget.readers.progress.reader import read_progress, read_year_list
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.imports import codec
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
-from saanphaen.workflows.plans.content.project_reader import read_projects
-from saanphaen.workflows.plans.content.project_reader.rows import ProjectSheetReader
+from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
+from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress, read_year_list
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.projects.rows import ProjectSheetReader
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from saanphaen.workflows.plans.documents.forms import Format, render_forms
 from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
 from tests.support.imports.list_files import csv_text, workbook

@@ -9,7 +9,7 @@ from saanphaen.web.core.text.imports.causes import notices
 from saanphaen.web.core.text.imports.word_documents import document_notices
 from saanphaen.workflows.imports.readers.causes import group_by_cause
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from saanphaen.workflows.plans.content.document_reader.reader import read_text
+from saanphaen.workflows.imports.readers.kinds.word_documents.reader import read_text
 from tests.support.files.word_files import document, p, r
 
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from saanphaen.workflows.budget.readers.budget.reader import read_budget
-from saanphaen.workflows.budget.readers.progress.reader import read_progress
-from saanphaen.workflows.plans.content.project_reader import read_projects
+from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
+from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from tests.support.imports.list_files import workbook
 
 ROWS = (("โครงการซ่อมฝาย", 120_000), ("โครงการขุดสระ", 85_000))

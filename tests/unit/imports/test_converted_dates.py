@@ -6,8 +6,8 @@ import pytest
 
 from saanphaen.web.core.text.areas import find_area
 from saanphaen.workflows.deadlines.holidays.imports import read_holidays
-from saanphaen.workflows.organization.staff_import.reader import read_staff
-from saanphaen.workflows.participation.readers.opinions import read_opinions
+from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 from tests.support.imports.list_files import workbook
 
 each_kind = pytest.mark.parametrize("kind", ["staff", "opinions", "holidays"])

@@ -2,9 +2,9 @@
 
 import pytest
 
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
-from saanphaen.workflows.plans.content.project_reader import read_projects
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 
 
 def reasons(reading):

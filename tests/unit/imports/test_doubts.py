@@ -7,14 +7,14 @@ import pytest
 from saanphaen.web.cli.language import use_language
 from saanphaen.web.core.text.imports.doubts import doubt_lines
 from saanphaen.web.core.text.imports.interpretation_questions import QUESTIONS
-from saanphaen.workflows.budget.readers.budget.reader import read_budget
-from saanphaen.workflows.budget.readers.progress.reader import read_progress
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.data.subscriptions.saved_choices import carries_over
 from saanphaen.workflows.imports.readers.findings import AMOUNT_DOUBTS
+from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
+from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from saanphaen.workflows.imports.readers.pipeline.doubts import correction_of
 from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice
-from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import workbook
 
 YEARS = "ชื่อโครงการ|ปี 2571 (บาท)|ปี 2572 (บาท)|ปี 2573 (บาท)"

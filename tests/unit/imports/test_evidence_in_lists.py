@@ -5,13 +5,13 @@ import io
 import pytest
 from PIL import Image
 
-from saanphaen.workflows.budget.readers.budget.reader import read_budget
-from saanphaen.workflows.budget.readers.progress.reader import read_progress
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
+from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 from saanphaen.workflows.imports.readers.sheets import CellRef
-from saanphaen.workflows.organization.staff_import.reader import read_staff
-from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import workbook
 
 PROGRESS = (["โครงการ", "งบประมาณ", "เบิกจ่าย"], ["ฝาย", 500_000, 20_000], ["ถนน", 700_000, 30_000])

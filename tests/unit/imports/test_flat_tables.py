@@ -2,15 +2,15 @@
 
 import pytest
 
-from saanphaen.workflows.budget.readers.budget.reader import read_budget
-from saanphaen.workflows.budget.readers.progress.reader import read_progress
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.formats import collector
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
-from saanphaen.workflows.organization.staff_import.reader import read_staff
-from saanphaen.workflows.participation.readers.opinions.reader import read_opinions
-from saanphaen.workflows.plans.content.project_reader import read_projects
+from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
+from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.participation.opinions.reader import read_opinions
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from tests.support.imports.list_files import csv_text, open_document, web_page, workbook
 
 HEADER = "ปีงบประมาณ,ชื่อโครงการ,หน่วยงาน,งบประมาณ (บาท)"

@@ -4,17 +4,17 @@ from decimal import Decimal
 
 import pytest
 
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.findings import Code, RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, InterpretationOutcome, RowRole
+from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
 from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice, normalize
 from saanphaen.workflows.imports.readers.sheets import CellRef, MarkedCell, MarkKind, OpenedFile, Sheet, SheetRow
-from saanphaen.workflows.organization.staff_import.reader import read_staff
-from saanphaen.workflows.participation.readers.opinions import read_opinions
-from saanphaen.workflows.plans.content.project_reader import read_projects
 
 HEADER = "ที่|ชื่อโครงการ|งบประมาณ 2571 (บาท)"
 ROWS = ("1|โครงการถนน|500000", "2|โครงการฝาย|300000", "3|โครงการตลาด|250000")

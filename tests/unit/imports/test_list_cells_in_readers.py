@@ -5,13 +5,13 @@ from decimal import Decimal
 import pytest
 
 from saanphaen.web.core.text.areas import find_area
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.deadlines.holidays.imports import read_holidays
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
-from saanphaen.workflows.organization.staff_import.reader import read_staff
-from saanphaen.workflows.participation.readers.opinions import read_opinions
+from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from saanphaen.workflows.plans.content.imports.workbook import read_workbook
-from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.formatted_files import (
     FORMATTED,
     HEADINGS,

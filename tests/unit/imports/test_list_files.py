@@ -11,8 +11,8 @@ import pytest
 from saanphaen.web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from saanphaen.workflows.imports.readers.formats.format_detection import decode, open_file
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 from saanphaen.workflows.imports.readers.sheets import MAX_ROWS, CellRange, Value
-from saanphaen.workflows.organization.staff_import.reader import read_staff
 from tests.support.imports.list_files import (
     HEADS,
     OLE,

@@ -14,15 +14,15 @@ from zipfile import ZIP_DEFLATED, ZipFile
 import pytest
 
 from saanphaen.web.core.text.areas import find_area
-from saanphaen.workflows.budget.readers.budget.reader import read_budget
-from saanphaen.workflows.budget.readers.progress.reader import read_progress
-from saanphaen.workflows.budget.readers.spending.reader import read_spending
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.deadlines.holidays.imports import decode, read_lines
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
-from saanphaen.workflows.organization.staff_import.reader import read_staff
-from saanphaen.workflows.participation.readers.opinions import read_opinions
-from saanphaen.workflows.plans.content.project_reader import read_projects
+from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
+from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.budget.spending.reader import read_spending
+from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from tests.support.budget.budget_files import EXTRACT, PRINTED
 from tests.support.budget.progress_files import FIRST
 from tests.support.budget.spending import report_file, report_rows

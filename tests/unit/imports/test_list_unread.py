@@ -6,14 +6,14 @@ import pytest
 
 from saanphaen.web.cli.language import use_language
 from saanphaen.web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.imports.readers.hidden_data import unread_content_findings
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from saanphaen.workflows.imports.readers.sheets import MAX_COLUMNS
-from saanphaen.workflows.organization.staff_import.reader import read_staff
-from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports import list_files as files
 from tests.support.imports.list_files import open_document, rewritten, workbook
 

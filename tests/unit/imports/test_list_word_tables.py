@@ -7,8 +7,8 @@ import pytest
 
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from saanphaen.workflows.imports.readers.sheets import MarkKind
-from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.files.word_files import document, p, r, table
 
 HEADER = ("ที่", "ชื่อโครงการ", "ปี 2571 (บาท)")

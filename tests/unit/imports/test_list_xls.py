@@ -9,9 +9,9 @@ import xlwt
 
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from saanphaen.workflows.imports.readers.formats.format_detection import load_file, open_file
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.word_documents.reader import read_text
 from saanphaen.workflows.imports.readers.sheets import MAX_FILE_BYTES, MAX_ROWS, CellRange, MarkKind
-from saanphaen.workflows.plans.content.document_reader.reader import read_text
-from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_layouts import xls
 
 

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import pytest
 
-from saanphaen.workflows.budget.readers.budget.reader import read_budget
-from saanphaen.workflows.budget.readers.progress.reader import read_progress
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.imports import codec
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
+from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from saanphaen.workflows.imports.readers.masking import mask_cells
 from saanphaen.workflows.imports.readers.sheets import OpenedFile
 from saanphaen.workflows.imports.readers.values.amounts import read_amount
-from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import csv_text, workbook
 
 NAMES = ("ซ่อมฝายห้วยใส", "ขุดลอกสระ", "ปรับปรุงลานตากข้าว", "ติดตั้งไฟทาง")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from saanphaen.workflows.plans.content.project_reader import read_projects
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from tests.support.imports.list_files import workbook
 
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
-from saanphaen.workflows.plans.content.project_reader import read_projects
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from tests.support.imports.list_files import delimited_text
 
 

@@ -10,18 +10,18 @@ from alembic.operations import Operations
 from sqlalchemy import create_engine, select, text
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.imports.models import RememberedChoice
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from saanphaen.workflows.imports.remembered_choices import (
     RecalledChoices,
     forget_choices,
     recall_choices,
     remember_choices,
 )
-from saanphaen.workflows.participation.readers.opinions import read_opinions
-from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import workbook
 
 NOW = dt.datetime(2026, 12, 1, tzinfo=dt.UTC)

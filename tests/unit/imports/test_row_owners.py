@@ -3,15 +3,15 @@
 import pytest
 
 from saanphaen.workflows.budget.action_plans.screening.reader import read_screening
-from saanphaen.workflows.budget.readers.budget.reader import read_budget
-from saanphaen.workflows.budget.readers.progress.reader import read_progress, read_year_list
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
+from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress, read_year_list
+from saanphaen.workflows.imports.readers.kinds.participation.stakeholders import read_stakeholders
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from saanphaen.workflows.imports.readers.owners.selection import MAX_LISTED_OWNERS
-from saanphaen.workflows.organization.staff_import.reader import read_staff
-from saanphaen.workflows.participation.readers.stakeholders import read_stakeholders
-from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import workbook
 
 HEAD = "โครงการ,ปีงบประมาณ,งบประมาณ,เบิกจ่าย"

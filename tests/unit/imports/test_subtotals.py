@@ -8,13 +8,13 @@ import xlwt
 from openpyxl import load_workbook
 from openpyxl.styles import Font
 
-from saanphaen.workflows.budget.readers.budget.reader import read_budget
-from saanphaen.workflows.budget.readers.progress.reader import read_progress
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
+from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from saanphaen.workflows.imports.readers.subtotals import evidence
 from saanphaen.workflows.imports.readers.subtotals.finder import find_subtotals
 from saanphaen.workflows.imports.readers.subtotals.model import AmountRow
-from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import workbook
 from tests.support.imports.list_layouts import xls
 

@@ -3,20 +3,20 @@
 import pytest
 
 from saanphaen.workflows.budget.action_plans.screening.reader import read_screening
-from saanphaen.workflows.budget.readers.budget.reader import read_budget
-from saanphaen.workflows.budget.readers.progress.reader import read_progress
 from saanphaen.workflows.core.typed_values.numbers import parse_baht
-from saanphaen.workflows.data.imports.reader import read_indicators
-from saanphaen.workflows.data.imports.reader.periods import split_period
 from saanphaen.workflows.deadlines.holidays.imports import read_holidays
 from saanphaen.workflows.imports.readers.formats.format_codes import printed_unit
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
+from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.goal_trees.reader import read_tree
+from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
+from saanphaen.workflows.imports.readers.kinds.participation.stakeholders import read_stakeholders
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
+from saanphaen.workflows.imports.readers.kinds.statistics.periods import split_period
 from saanphaen.workflows.imports.readers.pasted import read_lines
-from saanphaen.workflows.imports.readers.trees.reader import read_tree
-from saanphaen.workflows.organization.staff_import.reader import read_staff
-from saanphaen.workflows.participation.readers.opinions import read_opinions
-from saanphaen.workflows.participation.readers.stakeholders import read_stakeholders
-from saanphaen.workflows.plans.content.project_reader import read_projects
 
 
 def in_lampang(read):

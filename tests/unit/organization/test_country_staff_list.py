@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 
 from saanphaen.workflows.core.places.geography import NATION
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.staff_import.national_bodies import find_national_body, may_be_national
 from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices, propose
 from saanphaen.workflows.organization.staff_import.questions import QuestionKind
-from saanphaen.workflows.organization.staff_import.reader import read_staff
 from saanphaen.workflows.organization.staff_import.reasons import StaffImportReason
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownOffice, KnownPerson, RegisterSnapshot
 from tests.support.organization.staff_lists import (

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from saanphaen.workflows.imports.readers.findings import Code, RowLocation
-from saanphaen.workflows.organization.staff_import.reader import read_staff
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 from saanphaen.workflows.organization.staff_import.rejected_rows import as_workbook
 from tests.support.imports.list_files import workbook
 

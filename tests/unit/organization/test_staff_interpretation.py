@@ -3,7 +3,7 @@
 import pytest
 
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
-from saanphaen.workflows.organization.staff_import.reader import mask_staff, read_staff
+from saanphaen.workflows.imports.readers.kinds.staff import mask_staff, read_staff
 from tests.support.imports.list_files import struck_out, workbook
 
 HEADS = ("ที่", "ชื่อ-สกุล", "ตำแหน่ง")

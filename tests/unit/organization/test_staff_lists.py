@@ -8,7 +8,7 @@ from collections.abc import Sequence
 import pytest
 
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from saanphaen.workflows.organization.staff_import.reader import StaffLine, StaffList, read_staff
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine, StaffList, read_staff
 from saanphaen.workflows.organization.staff_import.rejected_rows import as_workbook
 from tests.support.imports.list_files import HEADS, PEOPLE, Rows, delimited_text, workbook
 

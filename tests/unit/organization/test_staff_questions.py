@@ -2,7 +2,7 @@
 
 import pytest
 
-from saanphaen.workflows.organization.staff_import.reader import read_staff
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 from tests.support.imports.list_files import workbook
 
 ROWS = (("ที่", "ชื่อ - สกุล", "ตำแหน่ง"), (1, "นายปลา ว่ายน้ำ", "นิติกร"), (2, "นางกุ้ง ก้ามโต", "นิติกร"))

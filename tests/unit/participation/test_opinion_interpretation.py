@@ -3,8 +3,8 @@
 import pytest
 
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.kinds.participation.opinions import mask_opinions, read_opinions
 from saanphaen.workflows.participation.opinions.intake.importing import import_rows_of
-from saanphaen.workflows.participation.readers.opinions import mask_opinions, read_opinions
 from saanphaen.workflows.plans.states import OpinionChannel
 from tests.support.imports.list_files import csv_text, workbook
 

@@ -6,9 +6,12 @@ import pytest
 
 from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from saanphaen.workflows.participation.readers.opinions import read_opinions
-from saanphaen.workflows.participation.readers.opinions.sender_names import SenderNames, contains_full_name
-from saanphaen.workflows.participation.readers.opinions.vocabulary import CHANNEL_VOCABULARY, SECTORS
+from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
+from saanphaen.workflows.imports.readers.kinds.participation.opinions.sender_names import (
+    SenderNames,
+    contains_full_name,
+)
+from saanphaen.workflows.imports.readers.kinds.participation.opinions.vocabulary import CHANNEL_VOCABULARY, SECTORS
 from tests.support.imports import list_files
 from tests.support.imports.list_files import csv_text, open_document, web_page, workbook
 

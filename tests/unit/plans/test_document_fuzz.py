@@ -17,7 +17,7 @@ from saanphaen.web.core.text.imports.word_documents import describe_unreadable_d
 from saanphaen.web.plans.projects.importing.store import dump_text
 from saanphaen.web.plans.projects.importing.word_preview import summarise_text_import
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
-from saanphaen.workflows.plans.content.document_reader.reader import read_text
+from saanphaen.workflows.imports.readers.kinds.word_documents.reader import read_text
 from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices, propose_text
 from saanphaen.workflows.plans.content.objects.tree import Content
 from tests.support.files.fuzzing import LONGEST, SEED, damaged

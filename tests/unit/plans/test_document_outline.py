@@ -7,9 +7,9 @@ from click.testing import CliRunner
 
 from saanphaen.web.cli.importing.read import command
 from saanphaen.web.plans.projects.importing.store import dump_text, load_text
+from saanphaen.workflows.imports.readers.kinds.word_documents.outline import lookalikes, with_levels
+from saanphaen.workflows.imports.readers.kinds.word_documents.reader import read_text
 from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice
-from saanphaen.workflows.plans.content.document_reader.outline import lookalikes, with_levels
-from saanphaen.workflows.plans.content.document_reader.reader import read_text
 from tests.support.files.word_files import BOLD, document, p, r, table
 from tests.support.files.word_text import TEXT, bold
 

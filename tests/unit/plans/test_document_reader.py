@@ -9,7 +9,7 @@ from saanphaen.web.core.text.imports.word_documents import describe_note, descri
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.formats.docx import elements
 from saanphaen.workflows.imports.readers.formats.docx.passages import NoteCode, PassageNote, TextFragment
-from saanphaen.workflows.plans.content.document_reader.reader import is_document, read_text
+from saanphaen.workflows.imports.readers.kinds.word_documents.reader import is_document, read_text
 from tests.support.files.word_files import BOLD, PICTURE, document, p, r, table
 from tests.support.files.word_text import GALLERY, TEXT, begun, bold, field, headings, lines, notes
 from tests.support.imports.list_files import HEADS, open_document, rewritten, strict, workbook

@@ -6,8 +6,8 @@ import pytest
 
 from saanphaen.workflows.core.typed_values.number_words import spelled_baht
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from saanphaen.workflows.imports.readers.values.amounts import read_money
-from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import csv_text, workbook
 
 TITLE, HEAD = "บัญชีโครงการ ประจำปีงบประมาณ พ.ศ. 2571 (หน่วย : บาท)", "ที่|โครงการ|หน่วยงาน|งบประมาณ"

@@ -6,7 +6,7 @@ import pytest
 
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from saanphaen.workflows.plans.content.project_reader import ProjectLine, ProjectList, read_projects
+from saanphaen.workflows.imports.readers.kinds.projects import ProjectLine, ProjectList, read_projects
 from tests.support.imports.list_files import PROJECT_HEADS as HEADS
 from tests.support.imports.list_files import PROJECTS, csv_text, open_document, web_page, workbook
 

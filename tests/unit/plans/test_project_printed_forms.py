@@ -2,7 +2,7 @@
 
 import pytest
 
-from saanphaen.workflows.plans.content.project_reader import read_projects
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from tests.support.imports.list_files import csv_text, workbook
 
 HEADER = ("ที่|โครงการ|เป้าหมาย|งบประมาณ||หน่วยงาน", "||(ผลผลิตของ|2571|2572|รับผิดชอบ", "||โครงการ)|(บาท)|(บาท)|หลัก")

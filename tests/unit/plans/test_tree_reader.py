@@ -4,7 +4,7 @@ import datetime as dt
 
 import pytest
 
-from saanphaen.workflows.imports.readers.trees.reader import read_tree
+from saanphaen.workflows.imports.readers.kinds.goal_trees.reader import read_tree
 from tests.support.imports.list_files import workbook
 
 HEAD, WITH_PARENT = ("รหัส", "ชื่อ"), ("รหัส", "ชื่อ", "รหัสแม่")

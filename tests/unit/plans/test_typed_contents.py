@@ -3,7 +3,7 @@
 import pytest
 
 from saanphaen.workflows.imports.readers.formats.docx.passages import PassageKind
-from saanphaen.workflows.plans.content.document_reader.reader import read_text
+from saanphaen.workflows.imports.readers.kinds.word_documents.reader import read_text
 from tests.support.files.word_files import document, p, r, table
 
 BREAK = '<w:p><w:r><w:br w:type="page"/></w:r></w:p>'

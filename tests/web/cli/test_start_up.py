@@ -51,7 +51,7 @@ def test_two_threads_can_be_the_first_to_use_the_statistics_reader():
     script = """
 import sys, threading, time
 from concurrent.futures import ThreadPoolExecutor
-package = "saanphaen.workflows.data.imports.reader"
+package = "saanphaen.workflows.imports.readers.kinds.statistics"
 is_loading = threading.Event()
 class SlowFinder:
     def find_spec(self, name, *_):
@@ -61,12 +61,12 @@ class SlowFinder:
 sys.meta_path.insert(0, SlowFinder())
 loading = ThreadPoolExecutor().submit(exec, f"from {package} import read_indicators", {})
 is_loading.wait()
-from saanphaen.workflows.data.imports.reader.periods import split_period
+from saanphaen.workflows.imports.readers.kinds.statistics.periods import split_period
 loading.result()"""
 
     _, modules = output_and_modules(script)
 
-    assert "saanphaen.workflows.data.imports.reader.reader" in modules
+    assert "saanphaen.workflows.imports.readers.kinds.statistics.reader" in modules
 
 
 def test_a_seal_is_checked_without_the_areas(sqlite_url):

@@ -13,10 +13,10 @@ from saanphaen.web.participation.stakeholders.labels import KINDS
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.kinds.participation.stakeholders import mask_except_phones, read_stakeholders
 from saanphaen.workflows.organization.directory.vacancies import count_vacancies
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.structure.offices import close_office
-from saanphaen.workflows.participation.readers.stakeholders import mask_except_phones, read_stakeholders
 from saanphaen.workflows.participation.stakeholders import commands
 from saanphaen.workflows.participation.stakeholders.classification import district_names
 from saanphaen.workflows.participation.stakeholders.errors import OfficeManaged

@@ -141,7 +141,7 @@ def import_(
     from saanphaen.web.cli.importing.common import report_unreadable, unanswered_error
     from saanphaen.web.cli.importing.content_reports import print_list_import, print_text_import
     from saanphaen.workflows.imports.readers.formats.format_detection import load_file
-    from saanphaen.workflows.plans.content.document_reader.reader import is_document
+    from saanphaen.workflows.imports.readers.kinds.word_documents.reader import is_document
 
     with use_language(language), report_unreadable(file):
         content = load_file(file)
@@ -365,9 +365,9 @@ def _import_text(
     from saanphaen.workflows.imports.models import ImportKind
     from saanphaen.workflows.imports.preparation import require_unchanged, until_current
     from saanphaen.workflows.imports.readers.errors import FileUnreadable
+    from saanphaen.workflows.imports.readers.kinds.word_documents.outline import with_levels
+    from saanphaen.workflows.imports.readers.kinds.word_documents.reader import read_text
     from saanphaen.workflows.imports.store import ParsedFile
-    from saanphaen.workflows.plans.content.document_reader.outline import with_levels
-    from saanphaen.workflows.plans.content.document_reader.reader import read_text
     from saanphaen.workflows.plans.content.imports.applying import import_target_version, preview_text
     from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
 

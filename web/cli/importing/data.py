@@ -26,7 +26,7 @@ _json_option = click.option("--json", "as_json", is_flag=True, help="Print the r
 
 def _parse_area(_context: click.Context, _option: click.Parameter, text: str | None) -> str:
     from saanphaen.workflows.core.places.area_names import PROVINCE
-    from saanphaen.workflows.data.imports.reader.locations import locate, locate_code
+    from saanphaen.workflows.imports.readers.kinds.statistics.locations import locate, locate_code
 
     if text is None:
         return ""

@@ -22,10 +22,10 @@ if TYPE_CHECKING:
 
     from saanphaen.web.cli.importing.people_choices import StaffImportFlags
     from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+    from saanphaen.workflows.imports.readers.kinds.staff import StaffList
     from saanphaen.workflows.imports.store import ParsedFile
     from saanphaen.workflows.organization.staff_import.applying import StaffImportResult
     from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices, StaffImportProposal
-    from saanphaen.workflows.organization.staff_import.reader import StaffList
 
 
 @click.group("people")

@@ -14,6 +14,7 @@ from saanphaen.web.organization.staffing.staff_import.labels import (
     describe_rejected_line,
 )
 from saanphaen.workflows.core.names.name_keys import name_key
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine
 from saanphaen.workflows.organization.staff_import.answers import choice_from_keys, line_keys
 from saanphaen.workflows.organization.staff_import.office_matching import RENAME
 from saanphaen.workflows.organization.staff_import.preview import LineState, StaffImportChoices, StaffImportProposal
@@ -22,7 +23,6 @@ from saanphaen.workflows.organization.staff_import.questions import (
     grant_role_answer,
     secretary_only_answer,
 )
-from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.secretary import SECRETARY
 from saanphaen.workflows.organization.structure.office_names import tidy
 

@@ -19,17 +19,17 @@ from saanphaen.workflows.core.numbers import format_trimmed
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
-    from saanphaen.workflows.data.imports.reader import IndicatorLine, IndicatorList
-    from saanphaen.workflows.data.imports.reader.series import ValueCell
     from saanphaen.workflows.deadlines.holidays.imports import HolidayList
     from saanphaen.workflows.imports.readers.errors import FileUnreadable
     from saanphaen.workflows.imports.readers.findings import ReaderFinding, RowLocation
     from saanphaen.workflows.imports.readers.interpretation.choices import Choices
     from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
+    from saanphaen.workflows.imports.readers.kinds.participation.opinions import OpinionLine, OpinionList
+    from saanphaen.workflows.imports.readers.kinds.projects import ProjectLine, ProjectList
+    from saanphaen.workflows.imports.readers.kinds.staff import StaffLine, StaffList
+    from saanphaen.workflows.imports.readers.kinds.statistics import IndicatorLine, IndicatorList
+    from saanphaen.workflows.imports.readers.kinds.statistics.series import ValueCell
     from saanphaen.workflows.imports.readers.pipeline.driver import Reading
-    from saanphaen.workflows.organization.staff_import.reader import StaffLine, StaffList
-    from saanphaen.workflows.participation.readers.opinions import OpinionLine, OpinionList
-    from saanphaen.workflows.plans.content.project_reader import ProjectLine, ProjectList
 
 
 @click.group("read")
@@ -60,7 +60,7 @@ def _list_command(function: Callable[..., None]) -> click.Command:
 @_list_command
 def staff(*, file: Path, province: str, **options: Any) -> None:
     """Preview a staff list (Excel, LibreOffice, CSV or HTML)."""
-    from saanphaen.workflows.organization.staff_import.reader import read_staff
+    from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 
     def read(content: bytes, choices: Choices) -> StaffList:
         return read_staff(content, province=province, name=file.name, choices=choices)
@@ -72,7 +72,7 @@ def staff(*, file: Path, province: str, **options: Any) -> None:
 def projects(*, file: Path, province: str, **options: Any) -> None:
     """Preview a project list with its yearly budgets."""
     from saanphaen.workflows.core.places.geography import provinces_overlapping
-    from saanphaen.workflows.plans.content.project_reader import read_projects
+    from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 
     def read(content: bytes, choices: Choices) -> ProjectList:
         return read_projects(content, province=province, members=provinces_overlapping(province), choices=choices)
@@ -87,7 +87,7 @@ def budget(*, file: Path, province: str, **options: Any) -> None:
     Only the lines of one fiscal year and one province or cluster (such as NU1) are read. JSON amounts are in satang.
     """
     from saanphaen.web.cli.importing.read_budget import line_as_json, show_lines
-    from saanphaen.workflows.budget.readers.budget.reader import read_budget
+    from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
 
     def read(content: bytes, choices: Choices) -> Reading[Any]:
         return read_budget(content, province=province, choices=choices)
@@ -102,7 +102,7 @@ def progress(*, file: Path, province: str, **options: Any) -> None:
     JSON amounts are in satang. The field `committed` is as written, and `unpaid` is its part that is not yet paid.
     """
     from saanphaen.web.cli.importing.read_progress import line_as_json, show_lines
-    from saanphaen.workflows.budget.readers.progress.reader import read_progress
+    from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
 
     def read(content: bytes, choices: Choices) -> Reading[Any]:
         return read_progress(content, province=province, choices=choices)
@@ -116,8 +116,8 @@ def indicators(*, file: Path, province: str, **options: Any) -> None:
     from saanphaen.web.core.text.imports.data_imports import example_sentence
     from saanphaen.workflows.core.places.geography import provinces_overlapping
     from saanphaen.workflows.data.imports.measure_choices import with_measure_choices
-    from saanphaen.workflows.data.imports.reader import read_indicators
-    from saanphaen.workflows.data.imports.reader.examples import pick_table_examples
+    from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
+    from saanphaen.workflows.imports.readers.kinds.statistics.examples import pick_table_examples
 
     def read(content: bytes, choices: Choices) -> IndicatorList:
         parsed = read_indicators(content, province=province, members=provinces_overlapping(province), choices=choices)
@@ -146,7 +146,7 @@ def opinions(*, file: Path, province: str, **options: Any) -> None:
 
     Columns with people's names and personal numbers are discarded.
     """
-    from saanphaen.workflows.participation.readers.opinions import read_opinions
+    from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
 
     def read(content: bytes, choices: Choices) -> OpinionList:
         return read_opinions(content, choices=choices)
@@ -189,9 +189,9 @@ def documents(
     from saanphaen.web.cli.importing.read_documents import show_text, text_as_json
     from saanphaen.web.core.text.imports.word_documents import describe_unreadable_document
     from saanphaen.workflows.imports.readers.errors import FileUnreadable
+    from saanphaen.workflows.imports.readers.kinds.word_documents.outline import with_levels
+    from saanphaen.workflows.imports.readers.kinds.word_documents.reader import read_text
     from saanphaen.workflows.imports.readers.sheets import MAX_FILE_BYTES
-    from saanphaen.workflows.plans.content.document_reader.outline import with_levels
-    from saanphaen.workflows.plans.content.document_reader.reader import read_text
 
     metadata = {"kind": "documents", "province": province}
     with use_language(language), file.open("rb") as stream:
@@ -229,9 +229,9 @@ def spending(
     """Preview the Comptroller General's weekly spending report."""
     from saanphaen.web.cli.importing.read_spending import file_as_json, show_file
     from saanphaen.web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
-    from saanphaen.workflows.budget.readers.spending.reader import read_spending
     from saanphaen.workflows.imports.readers.errors import FileUnreadable
     from saanphaen.workflows.imports.readers.formats.format_detection import load_file
+    from saanphaen.workflows.imports.readers.kinds.budget.spending.reader import read_spending
 
     metadata = {"kind": "spending", "province": province}
     with use_language(language):

@@ -8,9 +8,9 @@ from flask_babel import gettext as _
 
 from saanphaen.web.cli.output import print_table
 from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
-from saanphaen.workflows.budget.readers.budget.reader import BudgetLine
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import BudgetLine
 
 
 def line_as_json(line: BudgetLine) -> Mapping[str, object]:

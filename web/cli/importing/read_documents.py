@@ -25,7 +25,7 @@ from saanphaen.workflows.imports.readers.formats.docx.passages import (
     PassageNote,
     Text,
 )
-from saanphaen.workflows.plans.content.document_reader.outline import outline_of
+from saanphaen.workflows.imports.readers.kinds.word_documents.outline import outline_of
 
 
 def show_text(text: Text) -> None:

@@ -8,10 +8,10 @@ from flask_babel import gettext as _
 
 from saanphaen.web.cli.output import print_table
 from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
-from saanphaen.workflows.budget.readers.progress.records import ProgressLine
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.core.numbers import format_trimmed
 from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.kinds.budget.progress.records import ProgressLine
 
 
 def line_as_json(line: ProgressLine) -> Mapping[str, object]:

@@ -11,9 +11,9 @@ from saanphaen.web.core.text.areas import area_name
 from saanphaen.web.core.text.formatting import short_date
 from saanphaen.web.core.text.imports.spending import spending_message
 from saanphaen.web.core.text.imports.spending_sources import describe_sources
-from saanphaen.workflows.budget.readers.spending.layout import AMOUNTS
-from saanphaen.workflows.budget.readers.spending.reader import SpendingFile, SpendingLine
 from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.imports.readers.kinds.budget.spending.layout import AMOUNTS
+from saanphaen.workflows.imports.readers.kinds.budget.spending.reader import SpendingFile, SpendingLine
 
 
 def file_as_json(file: SpendingFile) -> Mapping[str, object]:

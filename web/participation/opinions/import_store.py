@@ -51,7 +51,7 @@ class OpinionReader(TableReader):
 
     @override
     def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
-        from saanphaen.workflows.participation.readers.opinions import read_opinions
+        from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
 
         source = self.mask(opened, choices)
         opinion_list = read_opinions(source, choices=choices)
@@ -60,7 +60,7 @@ class OpinionReader(TableReader):
 
     @override
     def mask(self, opened: OpenedFile, choices: Choices, /) -> OpenedFile:
-        from saanphaen.workflows.participation.readers.opinions import mask_opinions
+        from saanphaen.workflows.imports.readers.kinds.participation.opinions import mask_opinions
 
         return mask_opinions(opened, choices)
 

@@ -18,6 +18,7 @@ from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.core.typed_values.dates import read_date
 from saanphaen.workflows.core.typed_values.numbers import parse_baht
 from saanphaen.workflows.core.typed_values.years import parse_year
+from saanphaen.workflows.imports.readers.kinds.projects.headings import BRIEF_FIELDS
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 from saanphaen.workflows.plans.content.editing.form_fields import TICKED
 from saanphaen.workflows.plans.content.imports.lines import MONEY, TOTAL
@@ -26,7 +27,6 @@ from saanphaen.workflows.plans.content.objects.codec import clean_content_text
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import YEARS, Code, Kind, Link, Part, Party, Place, Stage
-from saanphaen.workflows.plans.content.project_reader.headings import BRIEF_FIELDS
 from saanphaen.workflows.plans.content.projects.coordinates import format_coordinates, read_point
 
 # The long text fields of a project's brief, such as its reason and objectives.

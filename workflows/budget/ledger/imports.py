@@ -34,7 +34,6 @@ from saanphaen.workflows.budget.ledger.statements import (
 )
 from saanphaen.workflows.budget.ledger.states import Expense, StatementKind
 from saanphaen.workflows.budget.ledger.typed.manual_entry import record_typed_statement
-from saanphaen.workflows.budget.readers.budget.reader import BudgetLine, read_budget
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.core.fiscal_years import to_common_year
@@ -45,6 +44,7 @@ from saanphaen.workflows.imports.readers.cells.editing import values_at, with_va
 from saanphaen.workflows.imports.readers.findings import ReaderFinding
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
 from saanphaen.workflows.imports.readers.interpretation.model import StatedDate
+from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import BudgetLine, read_budget
 from saanphaen.workflows.imports.readers.masking import mask_cells
 from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind
 from saanphaen.workflows.imports.readers.sheets import OpenedFile

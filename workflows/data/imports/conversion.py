@@ -16,11 +16,6 @@ from typing import Final
 from saanphaen.workflows.core.places.province_table import NATION
 from saanphaen.workflows.data.areas import ESTABLISHED
 from saanphaen.workflows.data.errors import InvalidPeriod
-from saanphaen.workflows.data.imports.reader import IndicatorLine, IndicatorList
-from saanphaen.workflows.data.imports.reader.locations import Location, LocationLevel, members_of
-from saanphaen.workflows.data.imports.reader.missing_values import missing_reason
-from saanphaen.workflows.data.imports.reader.periods import ParsedPeriod
-from saanphaen.workflows.data.imports.reader.series import ValueCell
 from saanphaen.workflows.data.imports.sources import SourceNotes
 from saanphaen.workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
 from saanphaen.workflows.data.periods import period_kind_of
@@ -33,6 +28,11 @@ from saanphaen.workflows.imports.readers.interpretation.choices import (
     InterpretationChoice,
 )
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
+from saanphaen.workflows.imports.readers.kinds.statistics import IndicatorLine, IndicatorList
+from saanphaen.workflows.imports.readers.kinds.statistics.locations import Location, LocationLevel, members_of
+from saanphaen.workflows.imports.readers.kinds.statistics.missing_values import missing_reason
+from saanphaen.workflows.imports.readers.kinds.statistics.periods import ParsedPeriod
+from saanphaen.workflows.imports.readers.kinds.statistics.series import ValueCell
 from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 

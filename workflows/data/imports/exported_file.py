@@ -14,9 +14,6 @@ from saanphaen.workflows.core.spreadsheets import unescape
 from saanphaen.workflows.core.typed_values.dates import read_date
 from saanphaen.workflows.core.typed_values.missing_values import Missing
 from saanphaen.workflows.data.errors import InvalidPeriod
-from saanphaen.workflows.data.imports.reader.locations import locate_code
-from saanphaen.workflows.data.imports.reader.missing_values import missing_reason
-from saanphaen.workflows.data.imports.reader.periods import split_period
 from saanphaen.workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
 from saanphaen.workflows.data.periods import period_kind_of
 from saanphaen.workflows.data.states import Status
@@ -25,6 +22,9 @@ from saanphaen.workflows.imports.readers.errors import no_table
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from saanphaen.workflows.imports.readers.hidden_data import unread_content_findings
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.kinds.statistics.locations import locate_code
+from saanphaen.workflows.imports.readers.kinds.statistics.missing_values import missing_reason
+from saanphaen.workflows.imports.readers.kinds.statistics.periods import split_period
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, SheetRow, format_cell_value
 from saanphaen.workflows.imports.readers.values.amounts import read_number
 

@@ -13,8 +13,6 @@ from dataclasses import replace
 from typing import Final
 
 from saanphaen.workflows.core.thai import canonical, tidy
-from saanphaen.workflows.data.imports.reader import IndicatorLine, IndicatorList
-from saanphaen.workflows.data.imports.reader.headings import MEASURE
 from saanphaen.workflows.imports.readers.findings import Code
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
@@ -24,6 +22,8 @@ from saanphaen.workflows.imports.readers.interpretation.choices import (
     choice_key,
 )
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.kinds.statistics import IndicatorLine, IndicatorList
+from saanphaen.workflows.imports.readers.kinds.statistics.headings import MEASURE
 from saanphaen.workflows.imports.readers.pipeline.driver import question_finding
 from saanphaen.workflows.imports.readers.pipeline.validation import NONE
 from saanphaen.workflows.imports.readers.sheets import CellRef, column_to_letters

@@ -9,9 +9,6 @@ from __future__ import annotations
 from collections import defaultdict
 from dataclasses import replace
 
-from saanphaen.workflows.data.imports.reader import IndicatorLine, IndicatorList
-from saanphaen.workflows.data.imports.reader.headings import CATEGORY_LABEL, MEASURE
-from saanphaen.workflows.data.imports.reader.measures import split_unit
 from saanphaen.workflows.data.imports.table import DataOptions
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
 from saanphaen.workflows.imports.readers.interpretation.choices import (
@@ -22,6 +19,9 @@ from saanphaen.workflows.imports.readers.interpretation.choices import (
     get_chosen_value,
 )
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
+from saanphaen.workflows.imports.readers.kinds.statistics import IndicatorLine, IndicatorList
+from saanphaen.workflows.imports.readers.kinds.statistics.headings import CATEGORY_LABEL, MEASURE
+from saanphaen.workflows.imports.readers.kinds.statistics.measures import split_unit
 from saanphaen.workflows.imports.readers.pipeline.driver import question_finding
 from saanphaen.workflows.imports.readers.pipeline.validation import NONE
 from saanphaen.workflows.imports.readers.sheets import CellRef

@@ -23,7 +23,7 @@ from saanphaen.workflows.imports.reading import TableReader, read_table
 from saanphaen.workflows.imports.store import ParsedFile
 
 if TYPE_CHECKING:
-    from saanphaen.workflows.data.imports.reader import IndicatorList
+    from saanphaen.workflows.imports.readers.kinds.statistics import IndicatorList
 
 __all__ = ["DataOptions", "DataReader", "read_file"]
 
@@ -53,9 +53,9 @@ class DataReader(TableReader):
     def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
         from saanphaen.workflows.data.imports.conversion import convert, with_province_notice, with_repeat_question
         from saanphaen.workflows.data.imports.exported_file import read_export
-        from saanphaen.workflows.data.imports.reader.examples import pick_table_examples
-        from saanphaen.workflows.data.imports.reader.locations import members_of
         from saanphaen.workflows.data.imports.sources import SourceNotes
+        from saanphaen.workflows.imports.readers.kinds.statistics.examples import pick_table_examples
+        from saanphaen.workflows.imports.readers.kinds.statistics.locations import members_of
 
         if table := read_export(opened, self._options):
             return ParsedFile(with_province_notice(table, self.catalogue).dump(), rows=len(table.series))
@@ -96,8 +96,8 @@ class DataReader(TableReader):
         self, source: OpenedFile, choices: Choices, omitted_subject_keys: Collection[str] = ()
     ) -> IndicatorList:
         from saanphaen.workflows.data.imports.naming import with_names
-        from saanphaen.workflows.data.imports.reader import read_indicators
-        from saanphaen.workflows.data.imports.reader.locations import members_of
+        from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
+        from saanphaen.workflows.imports.readers.kinds.statistics.locations import members_of
 
         is_large = sum(len(sheet.rows) for sheet in source.sheets) > MAX_ROWS_READ_IN_FULL
         indicators = read_indicators(

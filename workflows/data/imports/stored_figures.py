@@ -22,9 +22,6 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.numbers import format_trimmed
 from saanphaen.workflows.data.comparison import is_jump
-from saanphaen.workflows.data.imports.reader import IndicatorLine, IndicatorList
-from saanphaen.workflows.data.imports.reader.examples import lines_by_table
-from saanphaen.workflows.data.imports.reader.series import ValueCell
 from saanphaen.workflows.data.matching import SeriesMatcher
 from saanphaen.workflows.data.measures import find_measure
 from saanphaen.workflows.data.observations import Observation
@@ -36,6 +33,9 @@ from saanphaen.workflows.imports.readers.interpretation.choices import (
     split_key,
 )
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.kinds.statistics import IndicatorLine, IndicatorList
+from saanphaen.workflows.imports.readers.kinds.statistics.examples import lines_by_table
+from saanphaen.workflows.imports.readers.kinds.statistics.series import ValueCell
 from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
 from saanphaen.workflows.imports.readers.sheets import CellRef
 

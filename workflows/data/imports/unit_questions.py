@@ -6,10 +6,10 @@ import re
 from dataclasses import replace
 from typing import Final
 
-from saanphaen.workflows.data.imports.reader import IndicatorList
 from saanphaen.workflows.data.imports.table import DataOptions
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
+from saanphaen.workflows.imports.readers.kinds.statistics import IndicatorList
 from saanphaen.workflows.imports.readers.pipeline.validation import NONE
 
 _UNSTATED_UNIT_CHOICE: Final = re.compile(rf"(\d+/)?{NONE}")

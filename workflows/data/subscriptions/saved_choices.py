@@ -10,11 +10,11 @@ import json
 from dataclasses import asdict, dataclass, field, replace
 from typing import Final
 
-from saanphaen.workflows.data.imports.reader.measures import is_only_status
 from saanphaen.workflows.data.subscriptions.queries import TableStatus
 from saanphaen.workflows.imports.layouts import header_layouts
 from saanphaen.workflows.imports.models import ImportState
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, split_key
+from saanphaen.workflows.imports.readers.kinds.statistics.measures import is_only_status
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 from saanphaen.workflows.imports.store import ParsedFile, choices_of, options_of
 

@@ -21,9 +21,6 @@ from saanphaen.workflows.core.calendar.shipped_holidays import NATION, is_non_go
 from saanphaen.workflows.core.thai import canonical, tidy
 from saanphaen.workflows.core.typed_values.dates import month_number
 from saanphaen.workflows.deadlines.holidays.icalendar import read_occurrences, unfold_lines
-from saanphaen.workflows.deadlines.holidays.reader.context import HolidayTableContext
-from saanphaen.workflows.deadlines.holidays.reader.headings import FIELDS, field_of, find_holiday_tables, headed_tables
-from saanphaen.workflows.deadlines.holidays.reader.lines import AreaOf, HolidayLine, HolidayProblem, kind_named
 from saanphaen.workflows.imports.readers.cells.preparation import prepare_cells
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, too_large
 from saanphaen.workflows.imports.readers.findings import ReaderFinding
@@ -32,6 +29,14 @@ from saanphaen.workflows.imports.readers.formats.format_detection import decode_
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices, reads_hidden
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
+from saanphaen.workflows.imports.readers.kinds.holidays.context import HolidayTableContext
+from saanphaen.workflows.imports.readers.kinds.holidays.headings import (
+    FIELDS,
+    field_of,
+    find_holiday_tables,
+    headed_tables,
+)
+from saanphaen.workflows.imports.readers.kinds.holidays.lines import AreaOf, HolidayLine, HolidayProblem, kind_named
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
 from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
 from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
@@ -146,7 +151,7 @@ def _read_sheets(
     opened: OpenedFile, interpreter: Interpreter, *, area_of: AreaOf, area: str | None
 ) -> Reading[HolidayLine]:
     """Read the holiday tables of all sheets. Tables are detected only in sheets that seem to list days."""
-    from saanphaen.workflows.deadlines.holidays.reader.rows import HolidayReader
+    from saanphaen.workflows.imports.readers.kinds.holidays.rows import HolidayReader
 
     findings: list[ReaderFinding] = []
     dated_sheet_names = {sheet.name for sheet in dated_sheets(opened.sheets)}

@@ -13,11 +13,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
 from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine
 from saanphaen.workflows.organization.staff_import.missing_staff import COMPLETE_LIST
 from saanphaen.workflows.organization.staff_import.people_matching import DIFFERENT_PERSON
 from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices
 from saanphaen.workflows.organization.staff_import.questions import SKIP_LINES
-from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.rejected_rows import is_rejected_rows_file
 from saanphaen.workflows.organization.staff_import.spellings import KEEP
 from saanphaen.workflows.organization.staff_import.start_dates import START_PREFIX

@@ -18,6 +18,7 @@ from saanphaen.engine import Actor
 from saanphaen.workflows.core.calendar import day_of, moment_of
 from saanphaen.workflows.core.errors import CHANGED_MEANWHILE, N_, DomainError
 from saanphaen.workflows.imports.errors import require_answered
+from saanphaen.workflows.imports.readers.kinds.staff import StaffList
 from saanphaen.workflows.organization.models import (
     Position,
     PositionAppointment,
@@ -49,7 +50,6 @@ from saanphaen.workflows.organization.staff_import.preview import (
     propose,
 )
 from saanphaen.workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm
-from saanphaen.workflows.organization.staff_import.reader import StaffList
 from saanphaen.workflows.organization.staff_import.register_loading import load_register_snapshot, work_in
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm
 from saanphaen.workflows.organization.structure.offices import (

@@ -12,6 +12,7 @@ from dataclasses import replace
 
 from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.imports.readers.budget_names import units_named_exactly
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine
 from saanphaen.workflows.organization.staff_import.national_bodies import (
     find_national_body,
     may_be_national,
@@ -21,7 +22,6 @@ from saanphaen.workflows.organization.staff_import.national_bodies import (
 )
 from saanphaen.workflows.organization.staff_import.office_matching import PositionMatches, match_positions
 from saanphaen.workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
-from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 from saanphaen.workflows.organization.staff_import.register_snapshot import RegisterSnapshot
 from saanphaen.workflows.organization.staff_import.role_matching import is_acting, office_in_job_title

@@ -7,7 +7,7 @@ import re
 from typing import Final
 
 from saanphaen.workflows.core.typed_values.dates import read_date
-from saanphaen.workflows.organization.staff_import.reader import StaffLine
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine
 
 _HEADING: Final = re.compile("หมายเหตุ|remark|note", re.IGNORECASE)
 _TRANSFER_OUT: Final = "(?<!รับ)(?:ย้าย|โอน)(?!มา)"

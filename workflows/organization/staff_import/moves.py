@@ -11,10 +11,10 @@ from typing import Final
 
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.names.name_keys import NameKey
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine
 from saanphaen.workflows.organization.positions.dates import end_of_day, start_of_day
 from saanphaen.workflows.organization.staff_import.people_matching import ListedPerson
 from saanphaen.workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
-from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
 from saanphaen.workflows.organization.structure.office_names import tidy

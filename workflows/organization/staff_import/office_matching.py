@@ -14,6 +14,7 @@ from typing import Final
 
 from saanphaen.workflows.core.names.name_keys import name_key
 from saanphaen.workflows.core.places.geography import provinces
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine
 from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind, group, split_group
 from saanphaen.workflows.organization.staff_import.national_bodies import find_national_body, may_be_national
 from saanphaen.workflows.organization.staff_import.pairs.offices import open_offices, suggest_offices
@@ -24,7 +25,6 @@ from saanphaen.workflows.organization.staff_import.questions import (
     grant_role_answer,
     secretary_only_answer,
 )
-from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownOffice, RegisterSnapshot
 from saanphaen.workflows.organization.staff_import.role_matching import (

@@ -13,6 +13,7 @@ from typing import Final
 from saanphaen.engine import fold
 from saanphaen.workflows.core.names.name_keys import NameKey, name_key
 from saanphaen.workflows.imports.pairing import DIFFERENT, pair_records
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine
 from saanphaen.workflows.organization.roles import needs_known_identity, split_group
 from saanphaen.workflows.organization.staff_import.pairs.people import (
     MALE_TITLE,
@@ -22,7 +23,6 @@ from saanphaen.workflows.organization.staff_import.pairs.people import (
     new_record,
 )
 from saanphaen.workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
-from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownPerson, RegisterSnapshot
 from saanphaen.workflows.organization.staff_import.spellings import ask_spelling, keeps_register

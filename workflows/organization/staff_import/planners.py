@@ -19,6 +19,7 @@ from typing import Final
 
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.places.geography import province_of, provinces
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine
 from saanphaen.workflows.organization.roles import ROLES, UnitKind, role_of, split_group
 from saanphaen.workflows.organization.staff_import.office_matching import PositionMatches
 from saanphaen.workflows.organization.staff_import.people_matching import PeopleMatches
@@ -28,7 +29,6 @@ from saanphaen.workflows.organization.staff_import.questions import (
     StaffImportQuestion,
     grant_role_answer,
 )
-from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
 from saanphaen.workflows.organization.staff_import.role_matching import full_title, office_in_job_title

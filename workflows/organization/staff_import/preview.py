@@ -18,6 +18,7 @@ from functools import cached_property
 from saanphaen.workflows.core.names.name_keys import NameKey, name_key
 from saanphaen.workflows.core.places.geography import province_of
 from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine, StaffList
 from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.organization.staff_import.country_matching import match_country
@@ -44,7 +45,6 @@ from saanphaen.workflows.organization.staff_import.proposed_term import (
     ProposedTerms,
 )
 from saanphaen.workflows.organization.staff_import.questions import LEAVE_VACANT, QuestionKind, StaffImportQuestion
-from saanphaen.workflows.organization.staff_import.reader import StaffLine, StaffList
 from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
 from saanphaen.workflows.organization.staff_import.rejected_rows import is_rejected_rows_file

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from saanphaen.workflows.core import spreadsheets
-from saanphaen.workflows.organization.staff_import.reader import REASON_HEADINGS, StaffLine
+from saanphaen.workflows.imports.readers.kinds.staff import REASON_HEADINGS, StaffLine
 
 
 def is_rejected_rows_file(lines: Sequence[StaffLine]) -> bool:

@@ -15,6 +15,7 @@ from itertools import pairwise
 from typing import Final
 
 from saanphaen.workflows.core.calendar import moment_of
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine
 from saanphaen.workflows.organization.positions.dates import end_of_day, last_day
 from saanphaen.workflows.organization.roles import role_of, split_group
 from saanphaen.workflows.organization.staff_import.departure_remarks import last_day_in, remark_of
@@ -25,7 +26,6 @@ from saanphaen.workflows.organization.staff_import.proposed_term import (
     ProposedTerms,
 )
 from saanphaen.workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
-from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
 from saanphaen.workflows.organization.staff_import.returning_staff import ask_for_returns

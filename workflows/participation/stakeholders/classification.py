@@ -10,11 +10,11 @@ from saanphaen.workflows.core.names.abbreviations import expand_abbreviations
 from saanphaen.workflows.core.places.districts import districts_of
 from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.kinds.participation.opinions.vocabulary import SECTORS as SECTOR_WORDS
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.structure.office_names import read_office
 from saanphaen.workflows.organization.structure.offices import SECTORS
-from saanphaen.workflows.participation.readers.opinions.vocabulary import SECTORS as SECTOR_WORDS
 
 KINDS: Final = {
     "women": "สตรี|แม่บ้าน|ผู้หญิง|women",

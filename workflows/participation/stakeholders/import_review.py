@@ -15,11 +15,11 @@ from typing import Final
 
 from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.kinds.participation.opinions.vocabulary import SECTORS
+from saanphaen.workflows.imports.readers.kinds.participation.stakeholders import StakeholderLine
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.structure.office_names import office_name_key, read_office
 from saanphaen.workflows.organization.structure.similar_offices import SimilarOffices, without_head_title
-from saanphaen.workflows.participation.readers.opinions.vocabulary import SECTORS
-from saanphaen.workflows.participation.readers.stakeholders import StakeholderLine
 from saanphaen.workflows.participation.stakeholders import classification
 from saanphaen.workflows.participation.stakeholders.errors import InvalidStakeholder
 from saanphaen.workflows.participation.stakeholders.queries import Stakeholder

@@ -17,15 +17,15 @@ from saanphaen.workflows.imports.errors import PreviewOutdated
 from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.readers.findings import ReaderFinding
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
-from saanphaen.workflows.imports.readers.sheets import OpenedFile
-from saanphaen.workflows.imports.reading import TableReader
-from saanphaen.workflows.imports.store import ParsedFile, mark_applied, require_ready
-from saanphaen.workflows.organization.structure.office_listener import announce_offices
-from saanphaen.workflows.participation.readers.stakeholders import (
+from saanphaen.workflows.imports.readers.kinds.participation.stakeholders import (
     StakeholderLine,
     mask_except_phones,
     read_stakeholders,
 )
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.reading import TableReader
+from saanphaen.workflows.imports.store import ParsedFile, mark_applied, require_ready
+from saanphaen.workflows.organization.structure.office_listener import announce_offices
 from saanphaen.workflows.participation.stakeholders.commands import entry_version
 from saanphaen.workflows.participation.stakeholders.import_review import REJECTED, StakeholderImportReview
 from saanphaen.workflows.participation.stakeholders.permissions import access_of

@@ -57,7 +57,7 @@ class TreeReader(TableReader):
 
     @override
     def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
-        from saanphaen.workflows.imports.readers.trees.reader import read_tree
+        from saanphaen.workflows.imports.readers.kinds.goal_trees.reader import read_tree
 
         source = self.mask(opened, choices)
         tree = read_tree(source, choices)

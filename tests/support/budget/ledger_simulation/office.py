@@ -33,7 +33,6 @@ from saanphaen.workflows.budget.project_changes.commands import send_change, wit
 from saanphaen.workflows.budget.project_changes.paper_resolution import RecordChangeDecision, RecordSignedOrder
 from saanphaen.workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
 from saanphaen.workflows.budget.project_changes.values import ProjectChangeStep
-from saanphaen.workflows.budget.readers.progress.records import ProgressLine
 from saanphaen.workflows.budget.report_withdrawal import withdraw_report
 from saanphaen.workflows.budget.withdrawals.repeats import find_repeats
 from saanphaen.workflows.core.calendar import day_of
@@ -41,6 +40,7 @@ from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.imports.codec import dump
 from saanphaen.workflows.imports.models import ImportKind
 from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.kinds.budget.progress.records import ProgressLine
 from saanphaen.workflows.imports.store import ParsedFile, add_import
 from saanphaen.workflows.organization.approvals import changes
 from tests.support.budget.action_plans import ActionOffice

@@ -7,7 +7,7 @@ from decimal import Decimal
 
 import pytest
 
-from saanphaen.workflows.plans.content.document_reader.reader import read_text
+from saanphaen.workflows.imports.readers.kinds.word_documents.reader import read_text
 from saanphaen.workflows.plans.content.new_plan.copying import detach_with_parts, shift_years
 from saanphaen.workflows.plans.content.objects.citations import baseline_from
 from saanphaen.workflows.plans.content.objects.codec import dumps, to_plain, validated_body

@@ -2,11 +2,11 @@
 
 import pytest
 
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from saanphaen.workflows.plans.content.imports.preview import propose_list_import
 from saanphaen.workflows.plans.content.imports.reading import read_list
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.tree import Content
-from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.plans.content_files import AROUND, proposal_lines
 from tests.unit.plans.content.plans import FRAME
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from saanphaen.workflows.core.richtext.blocks import Run
-from saanphaen.workflows.plans.content.document_reader.reader import read_text
+from saanphaen.workflows.imports.readers.kinds.word_documents.reader import read_text
 from saanphaen.workflows.plans.content.imports.chapter_pairs import KEEP_NAME
 from saanphaen.workflows.plans.content.imports.paragraphs import Keep, text_of
 from saanphaen.workflows.plans.content.objects.tree import Content

@@ -15,7 +15,7 @@ from saanphaen.workflows.core.richtext.grid import grid
 from saanphaen.workflows.core.richtext.numbering import list_labels
 from saanphaen.workflows.core.richtext.walk import cell_text
 from saanphaen.workflows.imports.readers.formats.docx import body as word_body
-from saanphaen.workflows.plans.content.document_reader.reader import read_text
+from saanphaen.workflows.imports.readers.kinds.word_documents.reader import read_text
 from saanphaen.workflows.plans.content.imports.paragraphs import text_of
 from tests.support.files.word_files import document, p, r, table
 from tests.support.files.word_text import TEXT, begun, bold, field, headings, lines, notes

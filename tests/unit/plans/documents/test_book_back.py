@@ -14,7 +14,7 @@ from saanphaen.workflows.core.files.reencoding import reencode
 from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, Run
 from saanphaen.workflows.core.richtext.grid import build_cell, build_table
 from saanphaen.workflows.core.richtext.walk import map_blocks
-from saanphaen.workflows.plans.content.document_reader.reader import read_text
+from saanphaen.workflows.imports.readers.kinds.word_documents.reader import read_text
 from saanphaen.workflows.plans.content.imports.edited_book import make_chapter_bookmark
 from saanphaen.workflows.plans.content.imports.paragraphs import blocks_from_passages, text_of
 from saanphaen.workflows.plans.content.objects.kinds import Section

@@ -13,9 +13,9 @@ from saanphaen.web.plans.checks.comparison.summaries import summarize_changes
 from saanphaen.web.plans.writing.editor import editor_facts
 from saanphaen.workflows.core.richtext.blocks import Align, Block, BlockKind, Live, Run
 from saanphaen.workflows.core.richtext.grid import build_cell, build_table
+from saanphaen.workflows.imports.readers.kinds.word_documents.reader import read_text
 from saanphaen.workflows.plans.content.diff.file_comparison import compare_content_files
 from saanphaen.workflows.plans.content.diff.substance import has_changed_tables
-from saanphaen.workflows.plans.content.document_reader.reader import read_text
 from saanphaen.workflows.plans.content.imports.edited_book import merge_book_edits
 from saanphaen.workflows.plans.content.live.building import number_row, number_table
 from saanphaen.workflows.plans.documents.forms import lay_out_book

@@ -2,9 +2,9 @@
 
 import pytest
 
+from saanphaen.workflows.imports.readers.kinds.projects.duplicates import find_duplicates, project_identity
 from saanphaen.workflows.plans.content.objects.kinds import Issue, Project
 from saanphaen.workflows.plans.content.objects.values import Party
-from saanphaen.workflows.plans.content.project_reader.duplicates import find_duplicates, project_identity
 from saanphaen.workflows.plans.content.similarity.similar_pairs import areas_of, find_similar_pairs
 from tests.support.organization.demo_people import browser_of
 from tests.support.pages.edit_forms import send_edit_form

@@ -57,7 +57,6 @@ from saanphaen.workflows.budget.monitoring.progress_sheet.preview import (
 from saanphaen.workflows.budget.monitoring.progress_sheet.projects import SHEET_UID_PREFIX
 from saanphaen.workflows.budget.monitoring.progress_sheet.target_choices import MAX_FOUND, TargetChoices
 from saanphaen.workflows.budget.monitoring.undo_progress import imported_records
-from saanphaen.workflows.budget.readers.progress.records import sum_known_amounts
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.fiscal_years import fiscal_year
@@ -65,6 +64,7 @@ from saanphaen.workflows.imports.drafts import draft_of, update_draft
 from saanphaen.workflows.imports.errors import PreviewOutdated
 from saanphaen.workflows.imports.models import ImportKind, ImportState, StoredImport
 from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.imports.readers.kinds.budget.progress.records import sum_known_amounts
 from saanphaen.workflows.imports.readers.values.figure_dates import agreed_day, usable_day
 from saanphaen.workflows.imports.store import outcome_of
 from saanphaen.workflows.organization.approvals.undo import load_undo_record

@@ -7,8 +7,8 @@ from flask_babel import gettext as _
 from saanphaen.web.core.text.formatting import short_date
 from saanphaen.web.core.text.imports.interpretation import value_label
 from saanphaen.web.core.text.imports.interpretation_labels import ORIGINS
-from saanphaen.workflows.budget.readers.spending.reader import SpendingFile
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
+from saanphaen.workflows.imports.readers.kinds.budget.spending.reader import SpendingFile
 
 
 def describe_sources(file: SpendingFile) -> list[tuple[str, str]]:

@@ -29,6 +29,7 @@ from saanphaen.web.organization.staffing.staff_import.pairs import (
     side_by_side,
 )
 from saanphaen.workflows.imports.pairing import with_pair
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine
 from saanphaen.workflows.organization.staff_import.departure_remarks import remark_of
 from saanphaen.workflows.organization.staff_import.people_matching import differing_fields, written_name
 from saanphaen.workflows.organization.staff_import.preview import LineState, StaffImportChoices, StaffImportProposal
@@ -39,7 +40,6 @@ from saanphaen.workflows.organization.staff_import.questions import (
     StaffImportQuestion,
     grant_role_answer,
 )
-from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm
 
 LINES_PER_PAGE: Final = 100

@@ -14,6 +14,7 @@ from saanphaen.workflows.imports.codec import build, dump, parse
 from saanphaen.workflows.imports.drafts import draft_of, record_keys, with_draft
 from saanphaen.workflows.imports.models import ImportKind, ImportState, StoredImport
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine, StaffList, mask_staff, read_staff
 from saanphaen.workflows.imports.readers.sheets import OpenedFile
 from saanphaen.workflows.imports.reading import TableReader
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied, options_of, recent_imports
@@ -26,7 +27,6 @@ from saanphaen.workflows.organization.staff_import.answers import (
 )
 from saanphaen.workflows.organization.staff_import.applying import StaffImportResult
 from saanphaen.workflows.organization.staff_import.preview import LineState, StaffImportChoices
-from saanphaen.workflows.organization.staff_import.reader import StaffLine, StaffList, mask_staff, read_staff
 from saanphaen.workflows.organization.staff_import.report import StaffImportReport, report_of
 
 _REUSABLE_ANSWERS: Final = "said"

@@ -53,8 +53,8 @@ from saanphaen.workflows.organization.structure.installation_scope import served
 
 if TYPE_CHECKING:
     from saanphaen.web.organization.staffing.staff_import.store import StaffReader
+    from saanphaen.workflows.imports.readers.kinds.staff import StaffList
     from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices, StaffImportProposal
-    from saanphaen.workflows.organization.staff_import.reader import StaffList
 
 MAX_NAMES_SHOWN: Final = 100
 """The maximum number of people who are named below the totals of an import."""

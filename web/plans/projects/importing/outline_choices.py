@@ -9,8 +9,8 @@ from typing import Any
 
 from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.readers.formats.docx.passages import Text
+from saanphaen.workflows.imports.readers.kinds.word_documents.outline import lookalikes, with_levels
 from saanphaen.workflows.imports.store import options_of
-from saanphaen.workflows.plans.content.document_reader.outline import lookalikes, with_levels
 
 
 @dataclass(frozen=True, slots=True)

@@ -35,10 +35,10 @@ from saanphaen.workflows.imports.readers.formats.docx.passages import (
     TextFragment,
 )
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.kinds.word_documents.refused_images import without_images
 from saanphaen.workflows.imports.readers.sheets import OpenedFile
 from saanphaen.workflows.imports.reading import TableReader
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied
-from saanphaen.workflows.plans.content.document_reader.refused_images import without_images
 from saanphaen.workflows.plans.content.history.undo_import import recording_content
 from saanphaen.workflows.plans.content.imports.applying import apply_list_import, apply_text_import, preview_list_import
 from saanphaen.workflows.plans.content.imports.lines import (

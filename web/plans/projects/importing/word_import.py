@@ -102,7 +102,7 @@ class TextImporter(PlanImporter):
 
     @override
     def read(self, _read: Reading, _name: str, file: bytes, /) -> ParsedFile:
-        from saanphaen.workflows.plans.content.document_reader.reader import read_text
+        from saanphaen.workflows.imports.readers.kinds.word_documents.reader import read_text
 
         self._uploaded = read_text(file)
         return ParsedFile(dump_text(self._uploaded))
@@ -121,7 +121,7 @@ class TextImporter(PlanImporter):
         from saanphaen.web.core.text.imports import word_outline
         from saanphaen.web.plans.projects.importing import word_preview, word_questions
         from saanphaen.web.plans.projects.importing.outline_choices import OutlineChoices
-        from saanphaen.workflows.plans.content.document_reader.outline import (
+        from saanphaen.workflows.imports.readers.kinds.word_documents.outline import (
             lookalikes,
             outline_of,
             possible_headings,
@@ -162,7 +162,7 @@ class TextImporter(PlanImporter):
         """Work out the import, or only the form's answers if the user must see the preview again."""
         from saanphaen.web.plans.projects.importing.outline_choices import OutlineChoices
         from saanphaen.web.plans.projects.importing.word_questions import with_saved_answers, with_sent_answers
-        from saanphaen.workflows.plans.content.document_reader.outline import with_levels
+        from saanphaen.workflows.imports.readers.kinds.word_documents.outline import with_levels
         from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices
 
         form = ChapterChoices()

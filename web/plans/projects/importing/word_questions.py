@@ -13,7 +13,7 @@ from flask_babel import gettext as _
 
 from saanphaen.workflows.core.thai import shortened
 from saanphaen.workflows.imports.pairing import DIFFERENT, with_pair
-from saanphaen.workflows.plans.content.document_reader.heading_clues import heading_without_number
+from saanphaen.workflows.imports.readers.kinds.word_documents.heading_clues import heading_without_number
 from saanphaen.workflows.plans.content.imports.chapter_pairs import KEEP_NAME
 from saanphaen.workflows.plans.content.imports.chapters import ImportedChapter, TextImportChoices, TextProposal
 from saanphaen.workflows.plans.content.imports.paragraphs import Keep, blocks_from_passages, text_of

@@ -22,7 +22,7 @@ from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied, require_ready
 
 if TYPE_CHECKING:
-    from saanphaen.workflows.budget.readers.spending.reader import SpendingFile
+    from saanphaen.workflows.imports.readers.kinds.budget.spending.reader import SpendingFile
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +43,7 @@ def read_report(
     with_hidden: bool = False,
 ) -> ParsedFile:
     """Read an upload. Raise `FileUnreadable` unless it has a possible date and includes the importing unit."""
-    from saanphaen.workflows.budget.readers.spending.reader import invalid_report_error, read_spending
+    from saanphaen.workflows.imports.readers.kinds.budget.spending.reader import invalid_report_error, read_spending
 
     file = read_spending(content, sheet_name=sheet_name, money_unit=money_unit, as_of=as_of, with_hidden=with_hidden)
     if days := file.notices.get("several_dates"):
@@ -61,7 +61,7 @@ def read_report(
 
 def load_report_preview(stored: StoredImport) -> tuple[SpendingFile, int, NationalReport]:
     """Return an import's file, its fiscal year (B.E.) and the report that it would add."""
-    from saanphaen.workflows.budget.readers.spending.reader import SpendingFile
+    from saanphaen.workflows.imports.readers.kinds.budget.spending.reader import SpendingFile
 
     file = build(parse(stored.content), SpendingFile)
     assert file.as_of is not None

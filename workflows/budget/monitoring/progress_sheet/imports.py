@@ -54,7 +54,6 @@ from saanphaen.workflows.budget.monitoring.reports.sheet_progress import (
     report_fields,
 )
 from saanphaen.workflows.budget.monitoring.reports.status import reports_in_force
-from saanphaen.workflows.budget.readers.progress.records import ProgressLine
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.recorded_dates import start_of_fiscal_year, why_not_record_date
 from saanphaen.workflows.core.errors import DomainError
@@ -66,6 +65,7 @@ from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.readers.findings import ReaderFinding
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
 from saanphaen.workflows.imports.readers.interpretation.model import StatedDate
+from saanphaen.workflows.imports.readers.kinds.budget.progress.records import ProgressLine
 from saanphaen.workflows.imports.readers.sheets import OpenedFile
 from saanphaen.workflows.imports.reading import TableReader
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied, require_ready
@@ -103,7 +103,7 @@ class ProgressSheetReader(TableReader):
 
     @override
     def read(self, opened: OpenedFile, kind: str, choices: Choices, /) -> ParsedFile:
-        from saanphaen.workflows.budget.readers.progress.reader import read_progress, read_year_list
+        from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress, read_year_list
 
         unit = self._unit
         year = self._year
@@ -118,7 +118,7 @@ class ProgressSheetReader(TableReader):
 
     @override
     def mask(self, opened: OpenedFile, _choices: Choices, /) -> OpenedFile:
-        from saanphaen.workflows.budget.readers.progress.headings import TABLE_KIND
+        from saanphaen.workflows.imports.readers.kinds.budget.progress.headings import TABLE_KIND
 
         return mask_except_codes(opened, TABLE_KIND)
 

@@ -18,7 +18,7 @@ from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_p
 from saanphaen.workflows.budget.ledger.models import YearActivity, YearProject
 from saanphaen.workflows.budget.ledger.states import ProjectState
 from saanphaen.workflows.budget.ledger.years import activities_of
-from saanphaen.workflows.budget.readers.progress.records import ProgressLine
+from saanphaen.workflows.imports.readers.kinds.budget.progress.records import ProgressLine
 from saanphaen.workflows.imports.readers.tables import plain_heading
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 

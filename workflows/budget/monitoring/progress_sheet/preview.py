@@ -30,13 +30,13 @@ from saanphaen.workflows.budget.monitoring.progress_sheet.matching import (
     index_rows_by_key,
 )
 from saanphaen.workflows.budget.monitoring.progress_sheet.projects import new_projects
-from saanphaen.workflows.budget.readers.progress.records import (
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.imports.readers.kinds.budget.progress.records import (
     ProgressLine,
     earlier_periods,
     latest_lines,
     sum_known_amounts,
 )
-from saanphaen.workflows.core.fiscal_years import to_common_year
 
 # The actions for an unmatched row: add it as a project, ignore it, or count it only in the year's total.
 NEW = "new"

@@ -15,8 +15,8 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.ledger.projects_from_plan import project_row
 from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
-from saanphaen.workflows.budget.readers.progress.records import ProgressLine
 from saanphaen.workflows.core.places.area_names import DISTRICT
+from saanphaen.workflows.imports.readers.kinds.budget.progress.records import ProgressLine
 from saanphaen.workflows.plans.content.linking.source_editions import source_for_year
 from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
 from saanphaen.workflows.plans.content.objects.kinds import Issue, Project

@@ -8,7 +8,7 @@ from typing import Final
 from saanphaen.engine import fold
 from saanphaen.workflows.budget.ledger.matching.similarity import ComparableName, TermIndex
 from saanphaen.workflows.budget.monitoring.progress_sheet.matching import RowTarget, RowTargets
-from saanphaen.workflows.budget.readers.progress.records import ProgressLine
+from saanphaen.workflows.imports.readers.kinds.budget.progress.records import ProgressLine
 
 _MAX_LISTED: Final = 200
 MAX_FOUND: Final = 20

@@ -13,8 +13,8 @@ from typing import Final
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.names.name_keys import name_key
 from saanphaen.workflows.imports.pairing import Record, name_likeness, pair_records
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine
 from saanphaen.workflows.organization.roles import split_group
-from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownOffice, RegisterSnapshot
 from saanphaen.workflows.organization.structure.similar_offices import distinctive_part, respelling_likeness
 

@@ -10,10 +10,10 @@ from typing import Final
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.names.name_keys import NameKey, name_key
 from saanphaen.workflows.imports.pairing import Record
+from saanphaen.workflows.imports.readers.kinds.staff import StaffLine
 from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
 from saanphaen.workflows.organization.positions.dates import last_day
 from saanphaen.workflows.organization.roles import split_group
-from saanphaen.workflows.organization.staff_import.reader import StaffLine
 from saanphaen.workflows.organization.staff_import.register_snapshot import KnownPerson, KnownTerm, RegisterSnapshot
 from saanphaen.workflows.organization.staff_import.role_matching import NON_IMPORTABLE_ROLES
 from saanphaen.workflows.organization.structure.office_names import tidy

@@ -48,7 +48,7 @@ from saanphaen.workflows.plans.states import OpinionChannel
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
-    from saanphaen.workflows.participation.readers.opinions import OpinionList
+    from saanphaen.workflows.imports.readers.kinds.participation.opinions import OpinionList
 
 MAX_SUBJECT_LENGTH: Final = 1_000
 _BATCH_SIZE: Final = 500

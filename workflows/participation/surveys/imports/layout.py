@@ -11,8 +11,8 @@ from typing import Final
 
 from saanphaen.workflows.core.spreadsheets import unescape
 from saanphaen.workflows.core.thai import tidy, to_arabic_digits
-from saanphaen.workflows.data.imports.reader.measures import is_unit, split_unit
 from saanphaen.workflows.imports.readers.cells.ditto import is_ditto
+from saanphaen.workflows.imports.readers.kinds.statistics.measures import is_unit, split_unit
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL_WORD
 from saanphaen.workflows.imports.readers.sheets import Sheet, Value, column_to_letters, format_cell_value

@@ -17,10 +17,10 @@ from typing import Final
 
 from saanphaen.workflows.core.places.area_names import DISTRICT as DISTRICT_DIGITS
 from saanphaen.workflows.core.thai import comparison_key, shortened, to_arabic_digits
+from saanphaen.workflows.imports.readers.kinds.participation.opinions.ratings import is_no_comment
+from saanphaen.workflows.imports.readers.kinds.participation.opinions.vocabulary import SECTORS
 from saanphaen.workflows.imports.readers.tables import plain_heading
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup
-from saanphaen.workflows.participation.readers.opinions.ratings import is_no_comment
-from saanphaen.workflows.participation.readers.opinions.vocabulary import SECTORS
 from saanphaen.workflows.participation.surveys.errors import ColumnRepeated
 from saanphaen.workflows.participation.surveys.imports.layout import (
     SUMMARY,

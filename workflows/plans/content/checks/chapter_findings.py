@@ -19,10 +19,15 @@ from saanphaen.workflows.core.richtext.blocks import Block, Row, Table
 from saanphaen.workflows.core.richtext.numbering import CAPTION_LABELS, number_book
 from saanphaen.workflows.core.richtext.walk import cell_text, once_per_row, run_text, texts
 from saanphaen.workflows.core.thai import canonical, shortened, tidy
+from saanphaen.workflows.imports.readers.kinds.word_documents.captions import is_unit_line
+from saanphaen.workflows.imports.readers.kinds.word_documents.mentions import (
+    Label,
+    Mention,
+    doubtful_mentions,
+    mentions_in,
+)
 from saanphaen.workflows.imports.readers.personal_numbers import PLACEHOLDERS, find_personal_number
 from saanphaen.workflows.plans.content.checks.finding_types import ContentFinding, Gap
-from saanphaen.workflows.plans.content.document_reader.captions import is_unit_line
-from saanphaen.workflows.plans.content.document_reader.mentions import Label, Mention, doubtful_mentions, mentions_in
 from saanphaen.workflows.plans.content.objects.kinds import Section
 from saanphaen.workflows.plans.content.objects.tree import Content, PlanFrame
 
@@ -87,7 +92,7 @@ def _wrong_totals(
 
     A merged amount counts once, but a merged heading applies to each of its columns.
     """
-    from saanphaen.workflows.plans.content.document_reader.totals import wrong_totals
+    from saanphaen.workflows.imports.readers.kinds.word_documents.totals import wrong_totals
 
     column_indexes = {column: index for index, column in enumerate(columns)}
     cells = [[""] * len(columns) for _row in rows]

@@ -27,9 +27,9 @@ from saanphaen.workflows.imports.readers.formats.docx.bookmarks import (
     parse_chapter_mark,
 )
 from saanphaen.workflows.imports.readers.formats.docx.passages import EMPTY_PASSAGE, LOSSES, Passage, Text, TextFragment
-from saanphaen.workflows.plans.content.document_reader.blocks import chapter_blocks
-from saanphaen.workflows.plans.content.document_reader.heading_clues import heading_without_number
-from saanphaen.workflows.plans.content.document_reader.mentions import Label, mentions_in
+from saanphaen.workflows.imports.readers.kinds.word_documents.blocks import chapter_blocks
+from saanphaen.workflows.imports.readers.kinds.word_documents.heading_clues import heading_without_number
+from saanphaen.workflows.imports.readers.kinds.word_documents.mentions import Label, mentions_in
 from saanphaen.workflows.plans.content.errors import ContentRefused
 from saanphaen.workflows.plans.content.imports.chapter_pairs import (
     KEEP_NAME,

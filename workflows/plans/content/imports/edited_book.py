@@ -40,8 +40,8 @@ from saanphaen.workflows.imports.readers.formats.docx.bookmarks import (
 from saanphaen.workflows.imports.readers.formats.docx.grid import row_as_text
 from saanphaen.workflows.imports.readers.formats.docx.passages import MISSING_FIGURE, Passage, TextFragment
 from saanphaen.workflows.imports.readers.formats.docx.runs import merge_pieces
-from saanphaen.workflows.plans.content.document_reader.blocks import chapter_blocks
-from saanphaen.workflows.plans.content.document_reader.heading_clues import heading_without_number
+from saanphaen.workflows.imports.readers.kinds.word_documents.blocks import chapter_blocks
+from saanphaen.workflows.imports.readers.kinds.word_documents.heading_clues import heading_without_number
 from saanphaen.workflows.plans.content.imports.paragraphs import (
     ParagraphConflict,
     RewrittenText,

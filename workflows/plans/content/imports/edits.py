@@ -15,6 +15,7 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.imports.readers.kinds.projects.headings import POINT, STRATEGY
 from saanphaen.workflows.plans.content.imports.lines import (
     ACTIVITIES,
     MONEY,
@@ -33,7 +34,6 @@ from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indi
 from saanphaen.workflows.plans.content.objects.name_matching import is_link_target
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Kind, Part, Place, Stage
-from saanphaen.workflows.plans.content.project_reader.headings import POINT, STRATEGY
 from saanphaen.workflows.plans.content.storage.change_log import Entry, Log
 from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
 

@@ -12,6 +12,7 @@ from dataclasses import replace
 
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.imports.pairing import Record, pair_records
+from saanphaen.workflows.imports.readers.kinds.projects.records import ProjectLine
 from saanphaen.workflows.plans.content.imports.lines import (
     ACTIVITIES,
     MONEY,
@@ -31,7 +32,6 @@ from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.objects.values import Stage
-from saanphaen.workflows.plans.content.project_reader.records import ProjectLine
 from saanphaen.workflows.plans.content.storage.working_copy import new_uid
 
 _WithOfficeAndPlace = Callable[[ListRow, Activity, RowOutcome], Activity]

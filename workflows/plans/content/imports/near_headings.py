@@ -8,7 +8,7 @@ from typing import Final
 
 from saanphaen.engine import fold
 from saanphaen.workflows.imports.pairing import name_likeness
-from saanphaen.workflows.plans.content.document_reader.heading_clues import heading_without_number
+from saanphaen.workflows.imports.readers.kinds.word_documents.heading_clues import heading_without_number
 from saanphaen.workflows.plans.content.new_plan.dated_tables import read_applicable_rows
 from saanphaen.workflows.plans.content.objects.tree import PlanFrame
 

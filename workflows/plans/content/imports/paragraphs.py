@@ -23,8 +23,8 @@ from saanphaen.workflows.core.richtext.walk import cell_text, full_text, has_con
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.pairing import Record, pair_records, replaced_places
 from saanphaen.workflows.imports.readers.formats.docx.passages import Passage
-from saanphaen.workflows.plans.content.document_reader.blocks import chapter_blocks
-from saanphaen.workflows.plans.content.document_reader.mentions import Label, renumbered
+from saanphaen.workflows.imports.readers.kinds.word_documents.blocks import chapter_blocks
+from saanphaen.workflows.imports.readers.kinds.word_documents.mentions import Label, renumbered
 from saanphaen.workflows.plans.content.objects.codec import dump_bytes, from_plain, to_plain
 from saanphaen.workflows.plans.content.objects.merging import by_id, merged_order
 

@@ -13,6 +13,7 @@ from functools import cache
 from typing import Any, Final, TypeVar
 
 from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.imports.readers.kinds.projects.headings import BRIEF_FIELDS, POINT, STRATEGY
 from saanphaen.workflows.plans.content.imports.lines import (
     ACTIVITIES,
     Doubt,
@@ -40,7 +41,6 @@ from saanphaen.workflows.plans.content.objects.name_matching import (
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.unmatched_names import link_targets_for
 from saanphaen.workflows.plans.content.objects.values import Kind, Link, Part, Party, Place
-from saanphaen.workflows.plans.content.project_reader.headings import BRIEF_FIELDS, POINT, STRATEGY
 from saanphaen.workflows.plans.content.projects.coordinates import format_coordinates, read_point
 from saanphaen.workflows.plans.content.storage.working_copy import new_uid
 from saanphaen.workflows.plans.references.models import TreeNode

@@ -17,18 +17,20 @@ from saanphaen.workflows.core.money import to_baht
 from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.core.places.geography import provinces_overlapping
 from saanphaen.workflows.data.imports.measure_choices import with_measure_choices
-from saanphaen.workflows.data.imports.reader import read_indicators
 from saanphaen.workflows.imports.readers.columns import ColumnFields
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason, no_table
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.kinds.projects import read_projects
+from saanphaen.workflows.imports.readers.kinds.projects.records import ProjectLine
+from saanphaen.workflows.imports.readers.kinds.staff import read_staff
+from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from saanphaen.workflows.imports.readers.pipeline.driver import with_fewer_doubts
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, format_cell_value, join_truncated
 from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, would_lose_digits
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 from saanphaen.workflows.imports.readers.vocabulary.budget_headings import is_budget_extract
-from saanphaen.workflows.organization.staff_import.reader import read_staff
 from saanphaen.workflows.plans.content.imports.lines import (
     FILE_KINDS,
     MONEY,
@@ -43,8 +45,6 @@ from saanphaen.workflows.plans.content.imports.lines import (
 from saanphaen.workflows.plans.content.imports.listed_activities import with_activity_rows
 from saanphaen.workflows.plans.content.imports.workbook import is_exported_workbook, read_workbook
 from saanphaen.workflows.plans.content.objects.tree import PlanFrame
-from saanphaen.workflows.plans.content.project_reader import read_projects
-from saanphaen.workflows.plans.content.project_reader.records import ProjectLine
 from saanphaen.workflows.plans.states import is_action_key
 
 _TEXT_FIELDS = ("set", "name", "issue", "programme", "indicator", "unit", "place", "source")

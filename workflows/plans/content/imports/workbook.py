@@ -18,6 +18,7 @@ from saanphaen.workflows.core.money import to_baht
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.imports.readers.cells.preparation import prepare_exported
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.kinds.projects.headings import POINT, STRATEGY
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, column_to_letters, format_cell_value
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_amount, read_number
 from saanphaen.workflows.imports.readers.values.scales import in_unit
@@ -50,7 +51,6 @@ from saanphaen.workflows.plans.content.objects.kinds import (
 )
 from saanphaen.workflows.plans.content.objects.name_matching import is_link_target
 from saanphaen.workflows.plans.content.objects.tree import Content
-from saanphaen.workflows.plans.content.project_reader.headings import POINT, STRATEGY
 
 _UID = "uid"
 _STAMP = "stamp"

@@ -17,15 +17,15 @@ from functools import cached_property, lru_cache
 from typing import Final
 
 from saanphaen.workflows.core.places.area_names import DISTRICT
-from saanphaen.workflows.plans.content.models import SealedProject
-from saanphaen.workflows.plans.content.objects.kinds import Project
-from saanphaen.workflows.plans.content.objects.tree import Content, Item
-from saanphaen.workflows.plans.content.objects.values import Place
-from saanphaen.workflows.plans.content.project_reader.duplicates import (
+from saanphaen.workflows.imports.readers.kinds.projects.duplicates import (
     ProjectIdentity,
     find_duplicates,
     project_identity,
 )
+from saanphaen.workflows.plans.content.models import SealedProject
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Place
 from saanphaen.workflows.plans.content.projects.summaries import ProjectSummary
 from saanphaen.workflows.plans.content.similarity.similar_names import extract_trigrams, trigram_bitmap
 from saanphaen.workflows.plans.content.similarity.similar_pairs import areas_of, classify_by_location, work_description

@@ -15,10 +15,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Cache
+from saanphaen.workflows.imports.readers.kinds.projects.duplicates import name_without_places
 from saanphaen.workflows.plans.content.models import SealedProject
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
-from saanphaen.workflows.plans.content.project_reader.duplicates import name_without_places
 
 T = TypeVar("T")
 

@@ -15,18 +15,18 @@ from typing import Final, cast
 
 from saanphaen.workflows.core.places.area_names import DISTRICT
 from saanphaen.workflows.core.places.geography import provinces_overlapping
-from saanphaen.workflows.imports.readers.values.areas import AreaLookup
-from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
-from saanphaen.workflows.plans.content.objects.name_matching import matching_key
-from saanphaen.workflows.plans.content.objects.tree import Content, Item
-from saanphaen.workflows.plans.content.objects.values import Likeness, Part, Place
-from saanphaen.workflows.plans.content.project_reader.duplicates import (
+from saanphaen.workflows.imports.readers.kinds.projects.duplicates import (
     NUMBERED_PHASE,
     ProjectIdentity,
     find_duplicates,
     name_without_places,
     project_identity,
 )
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Likeness, Part, Place
 
 _MAX_NEIGHBOUR_DISTANCE: Final = 0.01  # degrees, about a kilometre
 _MAX_COMPARED: Final = 30

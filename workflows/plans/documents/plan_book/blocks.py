@@ -23,7 +23,7 @@ from saanphaen.workflows.core.richtext.grid import PlacedCell, build_table, iter
 from saanphaen.workflows.core.richtext.numbering import BookNumbering, Caption, number_book
 from saanphaen.workflows.core.richtext.walk import cell_text, run_text
 from saanphaen.workflows.imports.readers.formats.docx.bookmarks import live_block_mark
-from saanphaen.workflows.plans.content.document_reader.captions import is_unit_line
+from saanphaen.workflows.imports.readers.kinds.word_documents.captions import is_unit_line
 from saanphaen.workflows.plans.documents.plan_book.text import is_blank, paragraphs_of, picture_of, source_of
 from saanphaen.workflows.plans.documents.rendering.filled_forms import SMALL_TEXT_SCALE, TEXT_WIDTH, Cell, Table
 from saanphaen.workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import Final
 
-from saanphaen.workflows.plans.content.document_reader.mentions import Label, doubtful_mentions, mentions_in
+from saanphaen.workflows.imports.readers.kinds.word_documents.mentions import Label, doubtful_mentions, mentions_in
 from saanphaen.workflows.plans.documents.errors import NotPrinted, PrintProblem
 from saanphaen.workflows.plans.documents.rendering.filled_forms import Table
 from saanphaen.workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph

@@ -1,0 +1,355 @@
+"""Reads the measure, unit and period from an imported table's titles, and the footnote marks from its cells.
+
+The measure is the name of the statistic. A title can also contain a division (a phrase such as "by sex"), a span (a
+part of the year) and an edition date (when the table was made or revised). These must not be mistaken for the measure
+or for the period of the values.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field, replace
+from functools import lru_cache
+from typing import Final, NamedTuple
+
+from saanphaen.workflows.core.places.area_names import PROVINCE
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.numbers import (
+    MULTIPLIER_WORD,
+    SCALE_WORD,
+    multiplier_of,
+    with_thai_multipliers,
+)
+from saanphaen.workflows.imports.readers.kinds.statistics.divisions import split_division
+from saanphaen.workflows.imports.readers.kinds.statistics.locations import locate
+from saanphaen.workflows.imports.readers.kinds.statistics.periods import (
+    FISCAL,
+    NO_PERIOD,
+    ParsedPeriod,
+    begins_with_period,
+    combine_periods,
+    is_only_dates,
+    split_period,
+    split_span,
+    without_months,
+    without_period,
+)
+from saanphaen.workflows.imports.readers.kinds.statistics.title_periods import (
+    PeriodClue,
+    agreed_period,
+    clues_in_line,
+    rival_periods,
+)
+from saanphaen.workflows.imports.readers.non_data_rows import is_note
+from saanphaen.workflows.imports.readers.sheets import normalize_full_width
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.imports.readers.values.areas import is_province
+from saanphaen.workflows.imports.readers.values.as_of import AS_OF
+from saanphaen.workflows.imports.readers.values.office_headings import is_office
+
+_UNITS: Final = (
+    rf"(?:{MULTIPLIER_WORD}*(?:บาท|คน|ราย|ครัวเรือน|ครอบครัว|แห่ง|ไร่|ตัน|กิโล[ก-๙]+|กก\.?|กม\.?|เมตร|ลิตร"
+    r"|ตาราง[ก-๙]+|ตร\.[ก-๙.]+"
+    r"|ลูกบาศก์เมตร|ลบ\.[ก-๙.]*|จุด|ครั้ง|วัน|คืน|ปี|ตัว|คัน|คดี|เรื่อง|หมู่บ้าน|ชุมชน|กลุ่ม|แปลง|ห้อง|หลัง|เตียง|คะแนน|เท่า|ระดับ|หน่วย|ชิ้น|เครื่อง"
+    r"|เลขหมาย|เที่ยว|โครงการ|ผลิตภัณฑ์|มิลลิ[ก-๙]+|มม\.|ไมโคร[ก-๙]+|องศา[ก-๙]*|เมกะวัตต์|ดอลลาร์[ก-๙]*)"
+    rf"|ร้อยละ|เปอร์เซ็นต์|%|percent|(?:{SCALE_WORD} |1,?000 )?(?:baht|persons?|คน|บาท|ไร่|ตัน)"
+    r"|kg|tons?|rai)(?:(?: ?/|-| ?ต่อ).{1,30})?|(?:อัตรา)?ต่อ.{1,30}"
+)
+# Matches any unit after the word "unit" (group `called`), or a known unit in brackets (group `known`).
+_UNIT: Final = re.compile(
+    r"\(? ?(?:หน่วย(?:นับ|วัด)?|unit) ?(?::|=|เป็น| ) ?(?P<called>[^():]{1,40}?) ?(?:\)"
+    rf"|$)|[(\[] ?(?P<known>{_UNITS})(?:(?<=[ก-๙.])[ :]{{1,3}}[a-z][a-z. ]{{1,30}})? ?[)\]]",
+    re.IGNORECASE,
+)
+_UNIT_ALONE: Final = re.compile(_UNITS, re.IGNORECASE)
+_WITH_UNIT: Final = re.compile(rf"(ร้อยละ) ?[\d.]+|[\d,.]+ ?({_UNITS})")
+CONTINUED: Final = re.compile(r" ?\((?:ต่อ|cont(?:inued|'?d)?\.?)\)", re.IGNORECASE)
+_PROVISIONAL: Final = (
+    r"เบื้องต้น|ประมาณการ|คาดการณ์|ชั่วคราว|ไม่เป็นทางการ|ยังไม่(?:ครบ|สมบูรณ์|ยืนยัน)|provisional|preliminary|estimate"
+)
+_FORECAST: Final = r"พยากรณ์|คาดการณ์|ประมาณการ|คาดประมาณ|forecast|estimate|project(?:ed|ion)"
+FORECAST: Final = re.compile(_FORECAST, re.IGNORECASE)
+NOT_FINAL: Final = re.compile(_PROVISIONAL, re.IGNORECASE)
+_FOOTNOTE_MARK: Final = re.compile(
+    rf" ?(?:\(?(?P<sign>\*+|(?<![a-z])[pe](?![a-z])|(?:(?<= )|(?<=^25\d\d))\d/)\)?"
+    rf"|\(?(?P<word>(?:ข้อมูล|ตัวเลข)?(?:{_PROVISIONAL})"
+    rf"|(?<![ก-๙a-z])(?:ข้อมูล|ตัวเลข|ค่า)?(?:{_FORECAST}))\)?)$",
+    re.IGNORECASE,
+)
+_TABLE_NUMBER: Final = re.compile(
+    r"(?:ตาราง(?:ที่)?|table|ตัวชี้วัด(?=ที่| ?[:\d])(?:ที่)?) ?[\d.-]* ?:? ?(?:แสดง)?", re.IGNORECASE
+)
+_AS_OF: Final = re.compile(rf"(?:{AS_OF}|ตั้งแต่ต้นปี).*")
+_EDITION: Final = re.compile(
+    r"(?:ผล|การ|ข้อมูล)*(?:พยากรณ์|คาดการณ์|ประมาณการ|ปรับปรุง|ครั้งที่|รอบที่|รอบ(?=เดือน|ไตรมาส)|เผยแพร่|ประกาศ|จัดทำ|ประมวลผล|พิมพ์|ฉบับ"
+    r"|(?:สำรวจ|รายงาน)?เมื่อ|\b(?:updated?|revised|forecast|released?|published|round|edition)\b)"
+    r"(?:ล่าสุด|ข้อมูล|ครั้งที่|รอบที่|รอบ|เมื่อ|ใน|ณ|วันที่|ประจำ|\b(?:in|on|of)\b|[\s:]|\d\d?\b)*",
+    re.IGNORECASE,
+)
+"""The words before the date on which a table was made."""
+_AFTER_DATE: Final = re.compile(r"\d{4}\)?(?: ?เวลา ?[\d.:]+(?: ?น\.)?)?(\D*)$")
+# Leading words that add nothing to a name, such as "of", "in" and "data".
+_FILLER: Final = re.compile(rf"^(?:ของ|ใน|เขต|พื้นที่|ระหว่าง|ตั้งแต่|ช่วง|ประจำ|ข้อมูล|ตัวเลข|ผล|พยากรณ์|{_PROVISIONAL})+")
+_PARENTHESES: Final = re.compile(r"\(([^()]*)\)")
+_BASE_YEAR: Final = re.compile(
+    r"\(?(?:(?:ปีฐาน|ปีอ้างอิง|ราคาคงที่|(?:base|reference) year)[ปีพศ. =]{0,10}\d{4}(?: ?= ?100)?|(?:ปี ?)?\d{4} ?= ?100)\)?",
+    re.IGNORECASE,
+)
+_AREA_MENTION: Final = re.compile(r"(?:^| |ของ|ใน)(?:(?:อำเภอ|อ\.)[ก-๙]+|(?:จังหวัด|จ\.) ?(?P<province>[ก-๙]+))")
+_PLACEHOLDER_NAME: Final = re.compile(r"(?:sheet|แผ่น(?:งาน)?|ชีต|data|ข้อมูล|ตัวชี้วัด)? ?[\d.]*", re.IGNORECASE)
+_MULTIPLIER: Final = re.compile(f"{SCALE_WORD}+", re.IGNORECASE)
+_PERCENT: Final = re.compile(r"ร้อยละ(?! ?\d)|(?<!\d)(?<!\d )%|เปอร์เซ็นต์|percent", re.IGNORECASE)
+_RATIO: Final = re.compile(r"อัตรา|สัดส่วน|ดัชนี|ต่อหัว|growth|share|per capita", re.IGNORECASE)
+RANK: Final = re.compile(r"(?:อันดับ|ลำดับ)(?:ที่)?|rank(?:ing)?", re.IGNORECASE)
+_MAX_TEXT_LENGTH: Final = 500
+PERCENT: Final = "ร้อยละ"
+PROVISIONAL_MARK: Final = "p"
+"""The mark that needs no note to mean provisional."""
+ESTIMATE_MARK: Final = "e"
+
+
+@dataclass(frozen=True, slots=True)
+class Title:
+    """The parsed title of a table or of a group of its rows."""
+
+    measure: str | None = None
+    unit: str | None = None
+    period: ParsedPeriod = NO_PERIOD
+    span: str = ""
+    """The part of the year that the values cover."""
+    lines: tuple[str, ...] = ()
+    """The text of each line without areas, periods and units. `measure` is one of these lines."""
+    rivals: tuple[PeriodClue, ...] = field(default=(), compare=False)
+    """The other periods that the file gives for the same values."""
+    has_edition_date: bool = False
+    """Whether the title says when the table was made."""
+
+    def with_fallback(self, other: Title) -> Title:
+        """Return this title, with its missing parts taken from another."""
+        dated = self if any(self.period) else other
+        named = self if self.measure else other
+        return replace(dated, measure=named.measure, lines=named.lines, unit=self.unit or other.unit)
+
+
+def split_unit(text: str) -> tuple[str, str | None]:
+    """Split a text into its other words and the unit that it names, such as `(บาท)` or `หน่วย: ไร่`."""
+    match = _UNIT.search(normalize_full_width(text[:_MAX_TEXT_LENGTH]))
+    if match is None:
+        return text, None
+    return " ".join(f"{text[: match.start()]} {text[match.end() :]}".split()), match["called"] or match["known"]
+
+
+def shared_unit(values: Iterable[str]) -> str | None:
+    """Return the unit that all the cells include with their number, as in `6 แห่ง` or `ร้อยละ 3`."""
+    units = set()
+    for text in values:
+        if match := _WITH_UNIT.fullmatch(text):
+            units.add(match[1] or match[2])
+        elif not is_blank_cell(text):
+            return None
+    return units.pop() if len(units) == 1 else None
+
+
+@lru_cache(maxsize=256)
+def unit_multiplier(unit: str | None) -> int:
+    """Return the factor that a unit includes, such as 1,000 for `พันคน`."""
+    match = _MULTIPLIER.match(unit or "")
+    return multiplier_of(with_thai_multipliers(match[0])) if match else 1
+
+
+@lru_cache(maxsize=1_024)
+def unit_for_measure(name: str, inherited: str | None) -> str | None:
+    """Return the unit of a measure in a table that states one. Percentages, ratios and ranks do not share it."""
+    rank = RANK.match(name)
+    if rank and not re.match(r" ?\d{1,3}(?!\d)", name[rank.end() :]):  # "อันดับ 1 จีน" labels an ordinary value
+        return None
+    if inherited and not is_percentage(inherited):
+        if is_percentage(name):
+            return PERCENT
+        if _RATIO.search(name) and unit_multiplier(inherited) > 1:
+            return None
+    return inherited
+
+
+def is_percentage(text: str) -> bool:
+    """Return whether a name or unit says that its values are percentages."""
+    return _PERCENT.search(text) is not None
+
+
+def is_unit(text: str) -> bool:
+    """Return whether a text is nothing but a unit."""
+    return _UNIT_ALONE.fullmatch(text) is not None
+
+
+def split_mark(text: str) -> tuple[str, str | None]:
+    """Split a year or value into its text and its trailing footnote mark, if it has one."""
+    match = _FOOTNOTE_MARK.search(text) if len(text) <= _MAX_TEXT_LENGTH else None
+    if match is None:
+        return text, None
+    if FORECAST.search(match["word"] or "") or (match["sign"] or "").lower() == ESTIMATE_MARK:
+        return text[: match.start()], ESTIMATE_MARK
+    return text[: match.start()], PROVISIONAL_MARK if match["word"] or match["sign"].isalpha() else match["sign"]
+
+
+def is_only_status(text: str) -> bool:
+    """Return whether a text only says that values are provisional or estimates."""
+    rest, mark = split_mark(text)
+    return not rest and mark in (PROVISIONAL_MARK, ESTIMATE_MARK) and len(text) > 1
+
+
+def read_titles(texts: Sequence[str]) -> Title:
+    """Parse the title lines of a table.
+
+    If several lines name a measure, Thai lines are preferred, then lines with a table number or a unit, and then the
+    lowest line. The period is the first that a line states, and those that contradict it are its rivals.
+    """
+    # Each candidate is (is Thai, has a table number or unit, line number, name), so the largest is the best.
+    measures: list[tuple[bool, bool, int, str]] = []
+    unit = None
+    clues: list[PeriodClue] = []
+    as_of = PeriodClue(NO_PERIOD, "")
+    span = ""
+    additions: list[str] = []
+    cleaned_titles = _without_editions([canonical(text)[:_MAX_TEXT_LENGTH] for text in texts])
+    for line_number, text in enumerate(cleaned_titles.texts):
+        rest, named_unit = split_unit(CONTINUED.sub("", text))
+        unit = named_unit or (text if is_unit(text) else unit)
+        if date := _AS_OF.search(text):
+            as_of = PeriodClue(ParsedPeriod(split_period(date[0])[0].year), texts[line_number])
+        if not text or is_note([text]) or is_unit(text) or is_only_status(text):
+            continue
+        table_prefix = _TABLE_NUMBER.match(rest)
+        rest = rest[table_prefix.end() :] if table_prefix else rest
+        base_years = _BASE_YEAR.findall(rest)  # A base year belongs to the name, and is not the year of the values.
+        dated = _BASE_YEAR.sub("", _AS_OF.sub("", rest))
+        clues += clues_in_line(dated, texts[line_number])
+        rest = without_period(dated)
+        span = span or split_span(_AS_OF.sub("", text))[1]
+        rest, trailing_words = split_division(_repair_brackets(rest))
+        rest = _AREA_MENTION.sub(_without_area, rest).strip(" :,-")
+        is_publisher = is_office(rest) and not (table_prefix or named_unit or trailing_words is not None)
+        if date and rest and not is_publisher and (ending := _AFTER_DATE.search(split_unit(date[0])[0])):
+            trailing_words = " ".join(filter(None, (trailing_words, *split_division(ending[1]))))
+        additions += filter(None, [_extra_title_words(trailing_words or "")])
+        if is_only_dates(rest) and any(map(str.isalpha, rest)):
+            additions.append(" ".join(rest.split()))  # Dates can tell tables apart, but do not name a measure.
+        elif (
+            not _PLACEHOLDER_NAME.fullmatch(rest)
+            and any(map(str.isalpha, rest))
+            and not is_publisher
+            and not names_area(rest)
+        ):
+            measures.append(
+                (
+                    not rest.isascii(),
+                    bool(table_prefix or named_unit),
+                    line_number,
+                    " ".join([*rest.split(), *base_years]),
+                )
+            )
+    is_fiscal = any(map(FISCAL.search, texts))
+    period = agreed_period(clues, is_fiscal=is_fiscal)
+    period = period if period.year else combine_periods(period, as_of.period)
+    rivals = [*rival_periods(period, clues, is_fiscal=is_fiscal), *cleaned_titles.rivals]
+    # Values are often reported after their year, but only a forecast is older than its year.
+    if 0 < as_of.period.year < period.year - is_fiscal and not any(map(FORECAST.search, texts)):
+        rivals.append(as_of)
+    is_thai, _is_marked, _number, measure = max(measures, default=(False, False, 0, None))
+    measure = measure or next(iter(additions), None)
+    lines = tuple(dict.fromkeys([*(candidate[-1] for candidate in measures if candidate[0] == is_thai), *additions]))
+    return Title(
+        measure, unit, period, span, lines, tuple(rivals), cleaned_titles.has_edition_date or any(as_of.period)
+    )
+
+
+def _repair_brackets(text: str) -> str:
+    """Repair the brackets of a title from which a date was removed."""
+    return re.sub(r"\( ?\)", "", text.rstrip() + ")" * (text.count("(") - text.count(")")))
+
+
+def _extra_title_words(text: str) -> str:
+    """Return what a title says after its division or date, besides areas, periods and the status of its values."""
+    text = _AREA_MENTION.sub(_without_area, split_span(text)[0])
+    parts = ((word, _FILLER.sub("", word)) for word in re.split(r"[\s:,()]+", text))
+    words = " ".join(word for word, core in parts if core.isdecimal() or (core and not names_area(core)))
+    words = re.sub(r"^(?:ของ|และ|[\s./-])+|[\s/-]+$", "", words)
+    is_thai = re.search("[ก-๙]", words) is not None  # Otherwise it translates the title.
+    return " ".join(words.split()) if (is_thai or words.isupper()) and not names_area(words) else ""
+
+
+class _CleanedTitles(NamedTuple):
+    """Title lines without the dates of their edition. The other fields are those of `Title`."""
+
+    texts: list[str]
+    rivals: list[PeriodClue]
+    has_edition_date: bool
+
+
+def _without_editions(texts: Sequence[str]) -> _CleanedTitles:
+    """Remove the dates that are not the period of the values, such as the round of a forecast.
+
+    A date belongs to the edition if words such as `ปรับปรุง` (revised) introduce it. A date is doubtful if it is
+    separate from the year of the title, either in a forecast or among words that do not explain it.
+    """
+    cleaned = list(texts)
+    rivals = []
+    has_edition_date = False
+    is_forecast = any(FORECAST.search(text) for text in texts if not is_note([text]))
+    for line_number, text in enumerate(texts):
+        if is_note([text]) or split_span(text)[1]:
+            continue
+        bracketed = [match.span() for match in _PARENTHESES.finditer(text) if not _BASE_YEAR.fullmatch(match[0])]
+        editions = [match for match in _EDITION.finditer(text) if begins_with_period(text[match.end() :])]
+        separate_ranges = [*bracketed, *_second_date(text)]
+        # Try the character ranges that may hold such a date, and handle only the first that does.
+        for start, end in [
+            *bracketed,
+            *((match.start(), len(text)) for match in editions[:1]),
+            *separate_ranges,
+            (0, len(text)),
+        ]:
+            part = _AS_OF.sub("", text[start:end])
+            rest = f"{text[:start]} {text[end:]}".strip()
+            period, words = split_period(part.strip("()"))
+            others = [
+                split_period(_AS_OF.sub("", title))[0]
+                for title in (*cleaned[:line_number], rest, *cleaned[line_number + 1 :])
+            ]
+            years = {other.year for other in others if other.year and not any(other[1:])}
+            is_introduced = any(start <= match.start() < min(end, start + 2) for match in editions)
+            # `period[1:]` is the quarter, month and day.
+            if not any(period) or not (any(period[1:]) or is_introduced):
+                continue
+            if is_introduced and (years or (start, end) in bracketed):
+                cleaned[line_number] = rest
+                has_edition_date = True
+            elif is_introduced and any(period[1:]):
+                cleaned[line_number] = without_months(text)
+                rivals.append(PeriodClue(period, text))
+            elif years and period.year and period.year not in years and not any(map(FISCAL.search, texts)):
+                cleaned[line_number] = rest or words
+                rivals.append(PeriodClue(period, text))
+            elif years and "ประจำ" not in part and (is_forecast or (words and (start, end) in separate_ranges)):
+                cleaned[line_number] = rest if (start, end) in separate_ranges else without_months(text)
+                rivals.append(PeriodClue(combine_periods(period, ParsedPeriod(min(years))), text))
+            else:
+                continue
+            break
+    return _CleanedTitles(cleaned, rivals, has_edition_date)
+
+
+def _second_date(text: str) -> list[tuple[int, int]]:
+    """Return the character range after a title's first year if it has another year, or else an empty list."""
+    years = [*re.finditer(r"(?<![\d/-])(?:25|20)\d\d(?:/\d+)?", text)]
+    return [(years[0].end(), len(text))] if years[1:] and "(" not in text else []
+
+
+def names_area(text: str) -> bool:
+    """Return whether a text certainly names an area."""
+    return locate(text, (PROVINCE,), ()).is_certain
+
+
+def _without_area(match: re.Match[str]) -> str:
+    """Return a space in place of a matched area, unless the supposed province does not exist."""
+    return " " if match["province"] is None or is_province(match["province"]) else match[0]

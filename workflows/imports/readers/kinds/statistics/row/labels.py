@@ -1,0 +1,121 @@
+"""Completes the row labels that a statistical table writes only once for a group, or wraps over several rows."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Final
+
+from saanphaen.workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.kinds.statistics.headings import (
+    DIMENSION,
+    MEASURE,
+    SOURCE,
+    STATUS,
+    UNIT,
+)
+from saanphaen.workflows.imports.readers.kinds.statistics.layout import Layout
+from saanphaen.workflows.imports.readers.kinds.statistics.row.total_scope import LabelledGroups
+from saanphaen.workflows.imports.readers.non_data_rows import BARE_TOTAL, TOTAL, TOTAL_LABEL, WHOLE_TABLE_WORD
+from saanphaen.workflows.imports.readers.values.amounts import read_number
+
+_CONJUNCTIONS: Final = ("และ", "หรือ", "and ", "or ")
+
+
+class LabelTracker:
+    """Remembers the last label of each column."""
+
+    def __init__(self, rows: RowReader) -> None:
+        self._rows = rows
+        self._last: dict[int, str] = {}
+        self._groups: defaultdict[int, LabelledGroups] = defaultdict(LabelledGroups)
+
+    def begin_group(self, position: int, text: str, layout: Layout) -> None:
+        """Apply the label of a row without values to the rows below it."""
+        self._last |= {position: text} | {other: "" for other in layout.sublabel_columns if other > position}
+
+    def labels_of_row(self, cells: RowCells, layout: Layout) -> dict[int, str]:
+        """Return the labels of a row by column. An empty cell repeats the one above it while the group continues."""
+        labels: dict[int, str] = {}
+        has_new_label = has_typed_label = False
+        last_label_column = max(
+            (position for position in cells.texts if layout.label_fields.get(position, SOURCE) not in (SOURCE, STATUS)),
+            default=-1,
+        )
+        for position, field in layout.label_fields.items():
+            if field == ROW_NUMBER:
+                continue
+            text = self._rows.text(cells, position, field)
+            if (
+                text is None
+                and position not in cells.texts
+                and field != STATUS
+                and position not in layout.indented_area_columns
+                and self._rows.may_fill_down(position, names_owner=field == OF_PROVINCE)
+            ):
+                continues = not has_new_label and (
+                    field in (UNIT, SOURCE) or (position < last_label_column and not has_typed_label)
+                )
+                if position in layout.fill_down_columns and not any(map(TOTAL.fullmatch, cells.texts.values())):
+                    continues = True
+                is_required = field in (MEASURE, YEAR) and not (has_typed_label and position in layout.sublabel_columns)
+                text = self._last.get(position) if continues or is_required else None
+                text = text if text and self._rows.repeats_above(cells.at, position) else None
+            if field in (MEASURE, DIMENSION) or position in layout.area_columns:
+                # "ไม่ระบุ" (unspecified) is a label.
+                text = text or (cells.texts[position] if cells.texts.get(position, "").startswith("ไม่") else None)
+                has_new_label = has_new_label or (text or "") != self._last.get(position)
+                has_typed_label = has_typed_label or position in cells.texts
+            has_typed_label = has_typed_label or (position + 1 in layout.sublabel_columns and position in cells.texts)
+            is_only_total = position + 1 in layout.sublabel_columns and all(
+                map(BARE_TOTAL.fullmatch, layout.column_meanings.samples[position])
+            )
+            self._last[position] = "" if is_only_total else text or ""
+            if text:
+                labels[position] = text
+        return self._without_foreign_labels(labels, cells, layout)
+
+    def _without_foreign_labels(self, labels: dict[int, str], cells: RowCells, layout: Layout) -> dict[int, str]:
+        """Remove from a total the labels that it took from the row above, if it adds up several labels."""
+        columns = [position for position in labels if layout.label_fields[position] in (MEASURE, DIMENSION)]
+        if not columns:
+            return labels
+        typed = (cells.texts.get(position, "") for position in layout.label_fields)
+        total = next(filter(TOTAL_LABEL.match, typed), None)
+        value = read_number(cells.values.get(next(iter(layout.value_headings))))
+        for position in columns:
+            groups = self._groups[position]
+            if total is None:
+                groups.add_row(labels[position], value)
+                continue
+            is_stated = position in cells.texts or self._rows.is_merged(cells, position)
+            if not groups.close(value, is_grand_total=bool(WHOLE_TABLE_WORD.search(total))) and not is_stated:
+                del labels[position]
+        return labels
+
+
+def join_wrapped_labels(rows: Sequence[RowCells], layout: Layout, interpreter: Interpreter) -> list[RowCells]:
+    """Join a label that begins with a conjunction to the one above it, if only one of the two rows has values."""
+    columns = layout.columns_of(MEASURE, DIMENSION)
+    joined: list[RowCells] = []
+    for row in rows:
+        joined.append(row)
+        position, rest = next(iter(row.texts.items()))
+        if len(joined) == 1 or row.is_record or position in layout.value_headings or not rest.startswith(_CONJUNCTIONS):
+            continue
+        above = joined[-2]
+        start = max((column for column in columns if column <= position and column in above.texts), default=None)
+        retained, dropped = (above, row) if layout.value_headings.keys().isdisjoint(row.texts) else (row, above)
+        if start is None or layout.value_headings.keys() & dropped.texts or interpreter.chosen_role(dropped.at):
+            continue
+        label = {start: f"{above.texts[start]} {rest}"}
+        texts = {column: text for column, text in row.texts.items() if column != position} | {**above.texts} | label
+        values = {**dropped.values, **retained.values, **label}
+        joined[-2:] = [
+            replace(retained, texts=dict(sorted(texts.items())), values={column: values[column] for column in texts})
+        ]
+        interpreter.roles[dropped.at] = RowRole.HEADING
+    return joined

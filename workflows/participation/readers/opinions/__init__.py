@@ -1,6 +1,0 @@
-"""Reads lists of opinions."""
-
-from saanphaen.workflows.participation.readers.opinions.masking import mask_opinions
-from saanphaen.workflows.participation.readers.opinions.reader import OpinionLine, OpinionList, read_opinions
-
-__all__ = ["OpinionLine", "OpinionList", "mask_opinions", "read_opinions"]
