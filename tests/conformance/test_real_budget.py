@@ -17,7 +17,7 @@ from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.imports.models import ImportKind
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
-from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
+from saanphaen.workflows.imports.readers.kinds.budget.statements.reader import read_budget
 from saanphaen.workflows.imports.reading import read_table
 from saanphaen.workflows.imports.store import add_import
 from tests.support.budget.ledger import funded_year

@@ -4,8 +4,8 @@ from collections import Counter
 from dataclasses import replace
 
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
-from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.budget.statements.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from saanphaen.workflows.imports.readers.sheets import SheetRow

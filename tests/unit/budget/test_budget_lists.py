@@ -9,7 +9,7 @@ import pytest
 from saanphaen.workflows.core.places.province_table import province_rows
 from saanphaen.workflows.imports.readers.budget_names import units_named
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
-from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import BudgetLine, read_budget
+from saanphaen.workflows.imports.readers.kinds.budget.statements.reader import BudgetLine, read_budget
 from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from saanphaen.workflows.imports.readers.pipeline.driver import Reading
 from tests.support.budget.budget_files import EXTRACT, FARMING, PIPE_3, PIPE_7, PRINTED, SERVICES, WATER

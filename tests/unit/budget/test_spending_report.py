@@ -9,8 +9,8 @@ from click.testing import CliRunner
 
 from saanphaen.web.cli.importing.read import command
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
-from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.budget.spending.reader import read_spending
+from saanphaen.workflows.imports.readers.kinds.budget.statements.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from tests.support.budget.spending import report_file, report_rows

@@ -9,8 +9,8 @@ from saanphaen.web.core.text.imports.doubts import doubt_lines
 from saanphaen.web.core.text.imports.interpretation_questions import QUESTIONS
 from saanphaen.workflows.data.subscriptions.saved_choices import carries_over
 from saanphaen.workflows.imports.readers.findings import AMOUNT_DOUBTS
-from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.budget.statements.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from saanphaen.workflows.imports.readers.pipeline.doubts import correction_of

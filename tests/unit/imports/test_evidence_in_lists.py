@@ -7,8 +7,8 @@ from PIL import Image
 
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
-from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.budget.statements.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 from saanphaen.workflows.imports.readers.sheets import CellRef

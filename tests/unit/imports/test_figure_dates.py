@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.budget.statements.reader import read_budget
 from saanphaen.workflows.imports.readers.values.figure_dates import agreed_day, dates_of_figures
 from tests.support.imports.list_files import workbook
 

@@ -5,8 +5,8 @@ import pytest
 from saanphaen.workflows.budget.action_plans.screening.reader import read_screening
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
-from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress, read_year_list
+from saanphaen.workflows.imports.readers.kinds.budget.statements.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.participation.stakeholders import read_stakeholders
 from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from saanphaen.workflows.imports.readers.kinds.staff import read_staff

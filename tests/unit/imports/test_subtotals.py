@@ -9,8 +9,8 @@ from openpyxl import load_workbook
 from openpyxl.styles import Font
 
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
-from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.budget.statements.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from saanphaen.workflows.imports.readers.subtotals import evidence
 from saanphaen.workflows.imports.readers.subtotals.finder import find_subtotals

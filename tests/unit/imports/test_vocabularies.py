@@ -7,8 +7,8 @@ from saanphaen.workflows.core.typed_values.numbers import parse_baht
 from saanphaen.workflows.deadlines.holidays.imports import read_holidays
 from saanphaen.workflows.imports.readers.formats.format_codes import printed_unit
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
-from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.kinds.budget.statements.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.goal_trees.reader import read_tree
 from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
 from saanphaen.workflows.imports.readers.kinds.participation.stakeholders import read_stakeholders

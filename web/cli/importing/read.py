@@ -87,7 +87,7 @@ def budget(*, file: Path, province: str, **options: Any) -> None:
     Only the lines of one fiscal year and one province or cluster (such as NU1) are read. JSON amounts are in satang.
     """
     from saanphaen.web.cli.importing.read_budget import line_as_json, show_lines
-    from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import read_budget
+    from saanphaen.workflows.imports.readers.kinds.budget.statements.reader import read_budget
 
     def read(content: bytes, choices: Choices) -> Reading[Any]:
         return read_budget(content, province=province, choices=choices)

@@ -10,7 +10,7 @@ from saanphaen.web.cli.output import print_table
 from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import BudgetLine
+from saanphaen.workflows.imports.readers.kinds.budget.statements.reader import BudgetLine
 
 
 def line_as_json(line: BudgetLine) -> Mapping[str, object]:

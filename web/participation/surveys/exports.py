@@ -24,9 +24,9 @@ from saanphaen.web.plans.documents.printed_downloads import download_print
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.files.kinds import XLSX
 from saanphaen.workflows.core.spreadsheets import ExportSheet, Value, as_workbook
+from saanphaen.workflows.imports.readers.kinds.participation.survey_replies.reader import NUMBER_HEADING
 from saanphaen.workflows.participation.documents.surveys import printed_form
 from saanphaen.workflows.participation.surveys.imports.mapping import SECTOR_ORDER
-from saanphaen.workflows.participation.surveys.imports.reading import NUMBER_HEADING
 from saanphaen.workflows.participation.surveys.models import Survey
 from saanphaen.workflows.participation.surveys.queries import districts_of, written_answers
 from saanphaen.workflows.participation.surveys.questions import QuestionKind, SurveyQuestion

@@ -44,7 +44,7 @@ from saanphaen.workflows.imports.readers.cells.editing import values_at, with_va
 from saanphaen.workflows.imports.readers.findings import ReaderFinding
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
 from saanphaen.workflows.imports.readers.interpretation.model import StatedDate
-from saanphaen.workflows.imports.readers.kinds.budget.budget.reader import BudgetLine, read_budget
+from saanphaen.workflows.imports.readers.kinds.budget.statements.reader import BudgetLine, read_budget
 from saanphaen.workflows.imports.readers.masking import mask_cells
 from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind
 from saanphaen.workflows.imports.readers.sheets import OpenedFile

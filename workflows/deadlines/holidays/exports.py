@@ -10,7 +10,7 @@ from saanphaen.workflows.core import spreadsheets
 from saanphaen.workflows.core.calendar.icalendar_files import icalendar_bytes
 from saanphaen.workflows.core.calendar.queries import StoredHoliday
 from saanphaen.workflows.core.calendar.shipped_holidays import HolidayKind, SeedHoliday
-from saanphaen.workflows.deadlines.holidays.icalendar import ANNOUNCED_ON, AREA, KIND
+from saanphaen.workflows.imports.readers.kinds.holidays.icalendar import ANNOUNCED_ON, AREA, KIND
 
 _Holiday = TypeVar("_Holiday", bound=StoredHoliday | SeedHoliday)
 

@@ -20,7 +20,6 @@ from typing import Final
 from saanphaen.workflows.core.calendar.shipped_holidays import NATION, is_non_government_holiday
 from saanphaen.workflows.core.thai import canonical, tidy
 from saanphaen.workflows.core.typed_values.dates import month_number
-from saanphaen.workflows.deadlines.holidays.icalendar import read_occurrences, unfold_lines
 from saanphaen.workflows.imports.readers.cells.preparation import prepare_cells
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, too_large
 from saanphaen.workflows.imports.readers.findings import ReaderFinding
@@ -36,6 +35,7 @@ from saanphaen.workflows.imports.readers.kinds.holidays.headings import (
     find_holiday_tables,
     headed_tables,
 )
+from saanphaen.workflows.imports.readers.kinds.holidays.icalendar import read_occurrences, unfold_lines
 from saanphaen.workflows.imports.readers.kinds.holidays.lines import AreaOf, HolidayLine, HolidayProblem, kind_named
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
 from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret

@@ -8,8 +8,8 @@ from openpyxl import Workbook, load_workbook
 from openpyxl.styles import Font
 
 from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.readers.kinds.participation.survey_replies.reader import read_replies
 from saanphaen.workflows.participation.surveys.imports.mapping import convert_replies, infer_question, suggest_uses
-from saanphaen.workflows.participation.surveys.imports.reading import read_replies
 from saanphaen.workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
 from tests.support.imports.list_files import struck_out
 from tests.support.participation.surveys import HEADINGS, PROBLEMS, csv_file, form_rows, results_of, submit

@@ -19,6 +19,7 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.imports.codec import build, dump, parse
 from saanphaen.workflows.imports.drafts import draft_of, update_draft
 from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.readers.kinds.participation.survey_replies.reader import ReplyFile, read_replies
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied, options_of
 from saanphaen.workflows.participation.surveys.commands import create_survey, lock_survey, set_questions
 from saanphaen.workflows.participation.surveys.imports.mapping import (
@@ -29,7 +30,6 @@ from saanphaen.workflows.participation.surveys.imports.mapping import (
     require_distinct,
     suggest_uses,
 )
-from saanphaen.workflows.participation.surveys.imports.reading import ReplyFile, read_replies
 from saanphaen.workflows.participation.surveys.models import Survey, SurveyReply
 from saanphaen.workflows.participation.surveys.queries import get_survey, surveys_of
 from saanphaen.workflows.participation.surveys.replies import NewReply, store_replies

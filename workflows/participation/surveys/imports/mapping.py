@@ -19,17 +19,17 @@ from saanphaen.workflows.core.places.area_names import DISTRICT as DISTRICT_DIGI
 from saanphaen.workflows.core.thai import comparison_key, shortened, to_arabic_digits
 from saanphaen.workflows.imports.readers.kinds.participation.opinions.ratings import is_no_comment
 from saanphaen.workflows.imports.readers.kinds.participation.opinions.vocabulary import SECTORS
-from saanphaen.workflows.imports.readers.tables import plain_heading
-from saanphaen.workflows.imports.readers.values.areas import AreaLookup
-from saanphaen.workflows.participation.surveys.errors import ColumnRepeated
-from saanphaen.workflows.participation.surveys.imports.layout import (
+from saanphaen.workflows.imports.readers.kinds.participation.survey_replies.layout import (
     SUMMARY,
     TICK_OPTIONS,
     TICKED,
     ReplyColumn,
     tick_answers,
 )
-from saanphaen.workflows.participation.surveys.imports.reading import ReplyFile, unnumbered
+from saanphaen.workflows.imports.readers.kinds.participation.survey_replies.reader import ReplyFile, unnumbered
+from saanphaen.workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
+from saanphaen.workflows.participation.surveys.errors import ColumnRepeated
 from saanphaen.workflows.participation.surveys.queries import districts_of, provinces_in
 from saanphaen.workflows.participation.surveys.questions import (
     MAX_LABEL_LENGTH,

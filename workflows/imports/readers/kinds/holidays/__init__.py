@@ -1,1 +1,1 @@
-"""These modules find and read the holiday tables of a spreadsheet."""
+"""Reads holidays from the tables of a spreadsheet, or from an iCalendar file."""

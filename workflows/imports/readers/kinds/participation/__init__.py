@@ -1,1 +1,1 @@
-"""These modules read lists of opinions and stakeholders."""
+"""These modules read lists of opinions and stakeholders, and the replies to surveys."""

@@ -35,18 +35,18 @@ from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole, StatedDate
-from saanphaen.workflows.imports.readers.kinds.budget.budget.outline import (
+from saanphaen.workflows.imports.readers.kinds.budget.progress import headings, periods, split_rows
+from saanphaen.workflows.imports.readers.kinds.budget.progress.extra_columns import read_optional_columns
+from saanphaen.workflows.imports.readers.kinds.budget.progress.figures import Figures
+from saanphaen.workflows.imports.readers.kinds.budget.progress.records import ProgressLine, sum_known_amounts
+from saanphaen.workflows.imports.readers.kinds.budget.statements.outline import (
     BudgetRowLevel,
     OutlineEntry,
     assign_roles,
     budget_row_level,
     subtotal_checks,
 )
-from saanphaen.workflows.imports.readers.kinds.budget.budget.rows import BULLET, is_total
-from saanphaen.workflows.imports.readers.kinds.budget.progress import headings, periods, split_rows
-from saanphaen.workflows.imports.readers.kinds.budget.progress.extra_columns import read_optional_columns
-from saanphaen.workflows.imports.readers.kinds.budget.progress.figures import Figures
-from saanphaen.workflows.imports.readers.kinds.budget.progress.records import ProgressLine, sum_known_amounts
+from saanphaen.workflows.imports.readers.kinds.budget.statements.rows import BULLET, is_total
 from saanphaen.workflows.imports.readers.kinds.budget.unit_codes import rows_of_other_units
 from saanphaen.workflows.imports.readers.kinds.projects.headings import parse_group_heading
 from saanphaen.workflows.imports.readers.kinds.projects.offices import office_clues, office_in, office_within

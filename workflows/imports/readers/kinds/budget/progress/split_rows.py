@@ -13,7 +13,7 @@ from typing import Final
 from saanphaen.workflows.core.money import SATANG_PER_BAHT, format_fixed_baht
 from saanphaen.workflows.core.numbers import format_plain
 from saanphaen.workflows.imports.readers.figures import RowCells
-from saanphaen.workflows.imports.readers.kinds.budget.budget.rows import is_total
+from saanphaen.workflows.imports.readers.kinds.budget.statements.rows import is_total
 from saanphaen.workflows.imports.readers.tables import plain_heading
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
 

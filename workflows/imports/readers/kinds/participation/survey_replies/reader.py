@@ -18,15 +18,15 @@ from saanphaen.workflows.imports.readers.errors import no_table
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.imports.readers.formats.zip_archives import ZipPackage
 from saanphaen.workflows.imports.readers.kinds.participation.opinions.ratings import is_closed_question
-from saanphaen.workflows.imports.readers.sheets import MarkKind, Sheet, name_cells
-from saanphaen.workflows.imports.readers.tables import plain_heading
-from saanphaen.workflows.participation.surveys.imports.layout import (
+from saanphaen.workflows.imports.readers.kinds.participation.survey_replies.layout import (
     NUMBER_COLUMN,
     TIME_COLUMN,
     ReplyColumn,
     columns_of,
     find_header_row,
 )
+from saanphaen.workflows.imports.readers.sheets import MarkKind, Sheet, name_cells
+from saanphaen.workflows.imports.readers.tables import plain_heading
 
 NUMBER_HEADING: Final = "ลำดับ"
 _PERSONAL_WORDS: Final = (

@@ -49,8 +49,8 @@ from saanphaen.workflows.imports.readers.vocabulary.budget_headings import (
 )
 
 if TYPE_CHECKING:
-    from saanphaen.workflows.imports.readers.kinds.budget.budget.outline import OutlineEntry
-    from saanphaen.workflows.imports.readers.kinds.budget.budget.rows import TableRows
+    from saanphaen.workflows.imports.readers.kinds.budget.statements.outline import OutlineEntry
+    from saanphaen.workflows.imports.readers.kinds.budget.statements.rows import TableRows
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -104,7 +104,7 @@ class _BudgetReader:
         self._satang = 0
 
     def read(self, opened: OpenedFile) -> Reading[BudgetLine]:
-        from saanphaen.workflows.imports.readers.kinds.budget.budget.rows import TableRows
+        from saanphaen.workflows.imports.readers.kinds.budget.statements.rows import TableRows
 
         interpreter = self._interpreter
         for sheet in opened.sheets:
@@ -168,7 +168,7 @@ class _BudgetReader:
         return self._interpreter.ask(choice, reason, text=name).value
 
     def _read_table(self, rows: TableRows) -> None:
-        from saanphaen.workflows.imports.readers.kinds.budget.budget.outline import assign_roles, subtotal_checks
+        from saanphaen.workflows.imports.readers.kinds.budget.statements.outline import assign_roles, subtotal_checks
         from saanphaen.workflows.imports.readers.kinds.budget.unit_codes import rows_of_other_units
 
         self._interpreter.dates += rows.dates
@@ -214,7 +214,7 @@ class _BudgetReader:
         The title names the unit of a table whose rows name none. A cluster's provinces have budgets of their own, so
         their rows match only below the cluster's title.
         """
-        from saanphaen.workflows.imports.readers.kinds.budget.budget.outline import BudgetRowLevel
+        from saanphaen.workflows.imports.readers.kinds.budget.statements.outline import BudgetRowLevel
 
         records = []
         headings = {}
@@ -244,7 +244,7 @@ def _lines_of(rows: TableRows, entry: OutlineEntry) -> Iterator[BudgetLine]:
 
     A row that only names a category takes its text from its parent row.
     """
-    from saanphaen.workflows.imports.readers.kinds.budget.budget.outline import BudgetRowLevel
+    from saanphaen.workflows.imports.readers.kinds.budget.statements.outline import BudgetRowLevel
 
     text_entry = entry.parent if entry.level is BudgetRowLevel.CATEGORY and entry.parent else entry
     columns = [column for column in rows.money if entry.amounts.get(column.at)] or rows.money[:1]

@@ -22,7 +22,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
-from saanphaen.workflows.imports.readers.kinds.budget.budget.outline import OutlineEntry, budget_row_level
+from saanphaen.workflows.imports.readers.kinds.budget.statements.outline import OutlineEntry, budget_row_level
 from saanphaen.workflows.imports.readers.kinds.projects.suggested_choices import TableGuesses
 from saanphaen.workflows.imports.readers.kinds.projects.units import IMPOSSIBLE_BAHT, decide_scales, unit_clues
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, TOTAL_LABEL
