@@ -1,6 +1,7 @@
 """Years with many projects, and a count of the work that the database does for them."""
 
 import datetime as dt
+import re
 from contextlib import contextmanager
 from types import SimpleNamespace
 
@@ -33,8 +34,8 @@ def large_year(office, count, fiscal_year):
 
 @contextmanager
 def database_work(engine):
-    """Count the statements, the rows that SQLite returns, and the times that statements' lines are read."""
-    work = SimpleNamespace(statements=0, rows=0, line_reads=0)
+    """Count the statements, the rows that SQLite returns, and the reads of statements' lines, and name the tables."""
+    work = SimpleNamespace(statements=0, rows=0, line_reads=0, tables=set())
 
     def count_row(_cursor, row):
         work.rows += 1
@@ -42,6 +43,7 @@ def database_work(engine):
 
     def count_statement(connection, cursor, statement, *_):
         work.statements += 1
+        work.tables.update(re.findall(r"(?:FROM|JOIN) ([a-z_]+)", statement))
         work.line_reads += statement.startswith("SELECT budget_line.id, budget_line.statement_id")
         if connection.dialect.name == "sqlite":
             cursor.row_factory = count_row

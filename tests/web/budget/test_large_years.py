@@ -7,7 +7,10 @@ import pytest
 
 from saanphaen.web.budget.monitoring.progress_sheet.views import SheetImporter
 from saanphaen.web.budget.statements.importer import BudgetImporter
+from saanphaen.workflows.budget.contracts.commands import record_contract
 from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.balances.revision import ledger_revision
+from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
 from saanphaen.workflows.budget.ledger.errors import BudgetChanged
 from saanphaen.workflows.budget.ledger.funds import reserve_funds
 from saanphaen.workflows.budget.ledger.models import BudgetYear
@@ -15,6 +18,7 @@ from saanphaen.workflows.budget.ledger.shares import confirm_shares
 from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from saanphaen.workflows.budget.ledger.years import set_screening
 from saanphaen.workflows.budget.monitoring.releases.commands import prepare_release, publish_year_progress
+from saanphaen.workflows.budget.monitoring.reports.recording import Spending
 from saanphaen.workflows.budget.monitoring.year_end.commands import reverse_year_end, settle_year
 from saanphaen.workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision
 from saanphaen.workflows.core.calendar import day_of
@@ -117,6 +121,23 @@ def test_a_transaction_sees_its_own_changes_and_rollbacks(office):
         assert position().activities[weir_id].allotted == 9
         confirm_shares(uow, year.id, {line.id: {paving: line.amount}})
         assert (position().activities[paving].act, position().activities[paving].allotted) == (10 * MILLION, 9)
+
+
+def test_the_revision_watches_every_table_that_a_position_comes_from(office):
+    year = large_year(office, FEW, 2569)
+    with office.engine.unit_of_work() as uow:
+        record_contract(
+            uow, year.projects["2569-1"], Terms(100, dt.date(2025, 10, 1), shares={ShareKey(2569, "a1"): 100})
+        )
+        report(uow, year, "2569-2", percent=30, spending={year.activities["a2"]: Spending(MILLION, MILLION)})
+
+    with database_work(office.engine) as deriving, office.engine.reading() as read:
+        load_year_position(read.session, year.id)
+    with database_work(office.engine) as watching, office.engine.reading() as read:
+        ledger_revision(read.session, year.id)
+
+    assert {"budget_contract_share", "budget_reported_spending"} <= deriving.tables
+    assert deriving.tables - watching.tables == {"budget_line"}  # Lines are written only with their statement.
 
 
 @pytest.mark.both_databases

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.ledger.models import (
     BudgetYear,
+    ContractShare,
     ContractVersion,
     LedgerStatement,
     Movement,
@@ -44,10 +45,12 @@ def _counts_query() -> Executable:
     """Count the year's entries. Contracts can come from other years, and links between years leave an event there."""
     other = BudgetYear.__table__.alias("other_year")
     years_of_unit = select(other.c.id).where(other.c.unit == BudgetYear.unit).correlate(BudgetYear)
+    contracts_of_unit = select(ContractVersion.id).where(ContractVersion.year_id.in_(years_of_unit))
     own_tables = (LedgerStatement, Withdrawal, Share, Movement, Reservation, YearEnd, ReportedSpending)
     conditions = [
         *(table.year_id == BudgetYear.id for table in own_tables),
         ContractVersion.year_id.in_(years_of_unit),
+        ContractShare.version_id.in_(contracts_of_unit),  # A compensation adds shares to an existing version.
         YearEvent.year_id.in_(years_of_unit.where(other.c.id != BudgetYear.id)),
     ]
     counts = (select(func.count()).where(condition).correlate(BudgetYear).scalar_subquery() for condition in conditions)
