@@ -46,7 +46,7 @@ from saanphaen.workflows.core.search.terms import Translate
 from saanphaen.workflows.data.area import AREA as DATA
 from saanphaen.workflows.deadlines.area import AREA as DEADLINES
 from saanphaen.workflows.deadlines.area import calendar_recalculation_job
-from saanphaen.workflows.deadlines.recalculation import Recounting
+from saanphaen.workflows.deadlines.recalculation import DueDateRecalculationJob
 from saanphaen.workflows.notifications.area import AREA as NOTIFICATIONS
 from saanphaen.workflows.organization.approvals.commands import register
 from saanphaen.workflows.organization.approvals.undo import UndoImport
@@ -356,7 +356,7 @@ def units_for_cycle(session: Session, codes: Sequence[str], at: dt.datetime) -> 
     return [unit_of_cycle(session, code, at) for code in codes]
 
 
-def recounting() -> Recounting:
+def recalculation_job() -> DueDateRecalculationJob:
     """Return the scheduled job that recalculates open due dates after the holiday calendar changes."""
     return calendar_recalculation_job()
 

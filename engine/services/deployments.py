@@ -110,7 +110,7 @@ class Deployments:
 
     def check_proposed(self, files: Files) -> list[Problem]:
         """Return the problems of a draft. They are those of `deploy`, but a path without an end event is an error."""
-        return self._apply_gate(self._validate(files), files, also_blocking=OPEN_WAYS)
+        return self._require_valid(self._validate(files), files, also_blocking=OPEN_WAYS)
 
     def deploy(
         self, files: Files, *, note: str = "", version_tag: str | None = None, author: str | None = None
@@ -131,7 +131,7 @@ class Deployments:
             NotAuthorized: The actor lacks permission.
         """
         result = self._validate_permitted(files)
-        problems = self._apply_gate(result, files)
+        problems = self._require_valid(result, files)
         return self._store(dataclasses.replace(result, problems=tuple(problems)), files, note, version_tag, author)
 
     def deploy_approved(
@@ -151,7 +151,7 @@ class Deployments:
         check_target(tx, "deploy", processes=processes, decisions=decisions)
         return result
 
-    def _apply_gate(self, result: GateResult, files: Files, *, also_blocking: Collection[str] = ()) -> list[Problem]:
+    def _require_valid(self, result: GateResult, files: Files, *, also_blocking: Collection[str] = ()) -> list[Problem]:
         """Return the problems of validated files as the application's `Ports` judge them."""
         problems = blocking_problems(self._tx, result, files, also_blocking)
         return apply_proposal_rules(self._tx, self, result, files, problems)

@@ -16,7 +16,7 @@ from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
 from saanphaen.workflows.organization.safeguards.two_person_rule import (
     ALWAYS_TWO_PERSON,
     TWO_PERSON_DEFAULTS,
-    SecondPersonNeeded,
+    ApprovalNeeded,
     actions_needing_approval,
     save_rule,
 )
@@ -109,7 +109,7 @@ def test_the_write_behind_a_command_cannot_be_used_directly(uow, action, build):
                 "a rule that one person saved removes nothing"
             )
         else:
-            with pytest.raises(SecondPersonNeeded):
+            with pytest.raises(ApprovalNeeded):
                 build(uow).apply(uow)
 
 
@@ -148,7 +148,7 @@ def test_every_confirmed_record_names_what_it_replaces_or_overwrites_nothing():
 def test_the_engine_refuses_a_repair_by_one_person(uow, act):
     run = uow.instances.start("one")
 
-    with pytest.raises(SecondPersonNeeded):
+    with pytest.raises(ApprovalNeeded):
         uow.repairs.carry_out(RepairPlan(run.id, (RepairStep(act),)), reason="x")
 
 

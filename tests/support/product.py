@@ -17,7 +17,7 @@ from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.core.display.people_directory import OrganizationDirectory
 from saanphaen.web.organization.accounts.demo import create_demo_accounts
 from saanphaen.workflows import install
-from saanphaen.workflows.organization.models import SecondPersonRule
+from saanphaen.workflows.organization.models import TwoPersonRuleRow
 from saanphaen.workflows.organization.safeguards.two_person_rule import save_rule
 from saanphaen.workflows.plans import commands
 from saanphaen.workflows.plans.documents.render_job import FormRenderer
@@ -70,7 +70,7 @@ class Product:
     def for_two(self) -> None:
         """Restore the default two-person approval rule."""
         with self.engine.unit_of_work() as uow:
-            uow.session.execute(delete(SecondPersonRule))
+            uow.session.execute(delete(TwoPersonRuleRow))
 
     def close(self) -> None:
         """Close the engine."""

@@ -7,7 +7,7 @@ from sqlalchemy import text
 
 from saanphaen.engine import ProcessEngine
 from saanphaen.workflows.deadlines.analytics import Selection, StepKind, refresh, step_report, visible_processes
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.rules.steps import COLLECTION_CLOSING_STEPS
 from tests.support.speedups.sampling import sample_cases
 from tests.upgrades.conftest import IN_DEPTH, Released
@@ -28,8 +28,8 @@ def test_every_stored_task_is_counted_once(release, name, request):
             stored = {(key, step): (count - ended, ended) for key, step, count, ended in read.session.execute(TASKS)}
             counted = {
                 (key, step.element_id): (step.open, step.completed + step.timed_out + step.cancelled + step.paper)
-                for key in visible_processes(read, Sight("TH"))
-                for step in step_report(read, Selection(key, Sight("TH"))).steps
+                for key in visible_processes(read, Visibility("TH"))
+                for step in step_report(read, Selection(key, Visibility("TH"))).steps
                 if step.process_id == key
                 and (step.kind is StepKind.TASK or (key, step.element_id) in COLLECTION_CLOSING_STEPS)
             }

@@ -8,7 +8,7 @@ from sqlalchemy import insert
 
 from saanphaen.engine import SYSTEM, ProcessEngine
 from saanphaen.web.organization.accounts.service import create_account
-from saanphaen.workflows.organization.models import Person, SecondPersonRule
+from saanphaen.workflows.organization.models import Person, TwoPersonRuleRow
 from saanphaen.workflows.organization.positions.appointments import appoint
 from saanphaen.workflows.organization.roles import ADMIN
 from saanphaen.workflows.organization.safeguards.two_person_rule import actions_needing_approval
@@ -30,7 +30,7 @@ def test_an_upgrade_brings_the_stricter_defaults_but_keeps_what_was_set(released
             assert actions_needing_approval(uow.session) >= FORMER | STRICTER
             # A rule as it was saved before the later acts were known.
             former = {"acts": "cancel", "saved_at": uow.now, "saved_by": SYSTEM.id, "capacity": "", "reason": ""}
-            uow.session.execute(insert(SecondPersonRule).values(**former, known=" ".join(FORMER)))
+            uow.session.execute(insert(TwoPersonRuleRow).values(**former, known=" ".join(FORMER)))
             assert actions_needing_approval(uow.session) & (FORMER | STRICTER) == {"cancel", *STRICTER}
     finally:
         engine.close()

@@ -30,7 +30,7 @@ from saanphaen.web.core.text.formatting import date_time
 from saanphaen.web.core.text.imports.undo import dependency_sentences
 from saanphaen.web.core.withdrawals.kinds import Entry, Repeats
 from saanphaen.web.core.withdrawals.preview import Preview, preview_withdrawal
-from saanphaen.web.core.withdrawals.views import TakeBackForm
+from saanphaen.web.core.withdrawals.views import RecordWithdrawalForm
 from saanphaen.web.imports.importer import Importer
 from saanphaen.workflows.core.database.entry_notes.queries import notes_of
 from saanphaen.workflows.core.errors import DomainError
@@ -56,7 +56,7 @@ _LABELS = {
 }
 
 
-class UndoForm(TakeBackForm):
+class UndoForm(RecordWithdrawalForm):
     """Asks why an import is undone. A request without the field needs no reason."""
 
     has_reason_field = Button(name="reason")

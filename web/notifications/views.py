@@ -27,7 +27,7 @@ from saanphaen.web.core.pagination import cursor_page, int_cursor
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import background, signed_in
-from saanphaen.web.core.permissions.visibility import count_to_do, may_open_task, sight
+from saanphaen.web.core.permissions.visibility import count_to_do, may_open_task, user_visibility
 from saanphaen.web.core.task_panels.registry import TaskSubject
 from saanphaen.web.core.text.formatting import bangkok_date
 from saanphaen.web.core.users.current_user import Capacity
@@ -221,7 +221,7 @@ def _deadline_url(message: NotificationMessage) -> str:
     if message.facts.get("group") not in current_user.actor.groups and _other_capacity(message) is not None:
         return ""
     with reading() as read:
-        units = find_visible_units(read.session, sight(), read.now).read_by(current_user.person_id, read.now)
+        units = find_visible_units(read.session, user_visibility(), read.now).read_by(current_user.person_id, read.now)
         is_visible = units.listed_deadlines(read.session)
         deadline_id = read.session.scalar(
             select(TaskDeadline.id).where(TaskDeadline.id == message.facts["clock"], is_visible)

@@ -23,7 +23,7 @@ from saanphaen.web.core.text import labels
 from saanphaen.web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.plans import commands
-from saanphaen.workflows.plans.errors import ObservationClosed, PlanNotFound
+from saanphaen.workflows.plans.errors import PlanNotFound, RemarkClosed
 from saanphaen.workflows.plans.models import Document, Observation
 from saanphaen.workflows.plans.review.answering_editions import find_answering_editions
 from saanphaen.workflows.plans.rules.plan_types import remark_concerns_plan
@@ -78,11 +78,11 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
         form = RemarkClosingForm(observation_id, PlanView(read, current_user, document), eligible)
 
     def close_remark(uow: UnitOfWork) -> None:
-        commands.close_observation(uow, observation_id, plan_key=key, edition=int(form.edition), proof=form.proof)
+        commands.close_remark(uow, observation_id, plan_key=key, edition=int(form.edition), proof=form.proof)
 
     if form.submit(close_remark):
         flash(_("The remark is closed, answered in edition %(edition)s.", edition=form.edition), "done")
-    elif isinstance(form.refusal, ObservationClosed) and _stored_proof(observation_id) == form.proof:
+    elif isinstance(form.refusal, RemarkClosed) and _stored_proof(observation_id) == form.proof:
         # "due" is the warning style.
         flash(_("Someone has already closed this remark. Their evidence is kept."), "due")
     else:
@@ -99,7 +99,7 @@ def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     with reading() as read:
         _plan_for_remark(read, key, observation_id)
     form = RemarkCarryingForm(instance=f"carry-{observation_id}")
-    if not form.submit(lambda uow: commands.carry_observation(uow, observation_id, plan_key=key, reason=form.reason)):
+    if not form.submit(lambda uow: commands.carry_remark(uow, observation_id, plan_key=key, reason=form.reason)):
         return _refused_page(key, form)
     flash(_("The remark is carried over to the next edition; decision makers read your reason."), "done")
     return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="observations", _anchor="parts"), code=303)

@@ -18,7 +18,7 @@ from flask_babel import gettext as _
 from sqlalchemy import Select, bindparam, select
 
 from saanphaen.web.core.composition import present_user
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.search.sources import LANGUAGES, Identity, Result, SearchRequest, SearchSource, ranked
 from saanphaen.web.core.text.formatting import short_date
 from saanphaen.web.core.text.labels import CYCLE_STATES, label
@@ -57,7 +57,7 @@ def searched_plans(search: SearchRequest) -> dict[int, VisiblePlan]:
 
 
 def _load_plans(search: SearchRequest) -> dict[int, VisiblePlan]:
-    return visible_plans(search.read.session, sight(), present_user().actor.capacity)
+    return visible_plans(search.read.session, user_visibility(), present_user().actor.capacity)
 
 
 def _find_plans(search: SearchRequest) -> Iterator[tuple[Rank, VisiblePlan]]:

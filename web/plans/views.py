@@ -19,7 +19,7 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.partner_masking import hidden_office_label, is_partner
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.task_panels.briefing import Concern, Fact, Severity
 from saanphaen.web.core.text.areas import cluster_name, is_within, region_name
 from saanphaen.web.core.text.escalation import diagram_for_reader
@@ -174,7 +174,7 @@ def read_plan_list(read: Reading, criteria: PlanListCriteria) -> PlanListView:
     """Return the page of the plan list that matches the criteria."""
     session = read.session
     people = directory()
-    visibility = sight()
+    visibility = user_visibility()
     plans = list_plans(session, visibility, criteria.as_filter(), now=read.now, page=criteria.page)
     # These filters show the overdue task, even if the plan can continue without it.
     if criteria.state not in LATENESS:
@@ -216,7 +216,7 @@ def read_plan_list(read: Reading, criteria: PlanListCriteria) -> PlanListView:
 def index() -> str:
     """List the plans that the user may see, under headings that link to their cycles."""
     with reading() as read:
-        summaries = {cycle.code: cycle for cycle in cycles(read.session, visibility=sight())}
+        summaries = {cycle.code: cycle for cycle in cycles(read.session, visibility=user_visibility())}
         running = [code for code, cycle in summaries.items() if cycle.state == CycleState.ISSUED]
         return render_template(
             "plans/index.html",

@@ -84,7 +84,7 @@ def _ensure_switched_on() -> None:
 
 
 @blueprint.after_app_request
-def _gate_pages_of_areas(response: Response) -> Response:
+def _mask_pages_of_areas(response: Response) -> Response:
     return mask_response(response) if request.endpoint in OTHER_PUBLIC_PAGES else response
 
 

@@ -90,9 +90,9 @@ def masked_markup(markup: str) -> Markup:
 
 def mask_response(response: Response) -> Response:
     """Mask a page once, and refuse a file whose records were not masked."""
-    if g.get("gated_response") is response or request.endpoint in PRIVATE_PAGES:
+    if g.get("masked_response") is response or request.endpoint in PRIVATE_PAGES:
         return response
-    g.gated_response = response
+    g.masked_response = response
     if response.mimetype in _MARKUP_TYPES and not response.direct_passthrough:
         response.set_data(_masked_markup(response.get_data(as_text=True)))
     elif response.status_code == HTTPStatus.OK and not _may_send_file():

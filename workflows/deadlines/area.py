@@ -19,23 +19,23 @@ from saanphaen.workflows.deadlines.due_dates.notifications import SETTLE_NOTIFIC
 from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar, refuse_unapproved_calendar_change
 from saanphaen.workflows.deadlines.holidays.undo import UndoHolidayImport
 from saanphaen.workflows.deadlines.outdated_notifications import settle_notifications
-from saanphaen.workflows.deadlines.recalculation import Recounting
+from saanphaen.workflows.deadlines.recalculation import DueDateRecalculationJob
 from saanphaen.workflows.deadlines.recalculation.reissues import update_rescheduled_deadlines
 from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.organization.declarations import AreaDeclarations
 from saanphaen.workflows.organization.directory.position_holders import OrganizationPositions
 from saanphaen.workflows.plans.process.completion import AFTER_COMPLETION
 from saanphaen.workflows.plans.queries.provenance import finished_at
-from saanphaen.workflows.plans.schedule.rescheduling import DATE_REISSUED
+from saanphaen.workflows.plans.schedule.rescheduling import DATE_RESCHEDULED
 from saanphaen.workflows.processes.definitions import legal_basis_of
 
 if TYPE_CHECKING:
     from saanphaen.engine import Duty, EventListener
 
 
-def calendar_recalculation_job() -> Recounting:
+def calendar_recalculation_job() -> DueDateRecalculationJob:
     """Return the scheduled job that moves open due dates after a change of the calendar."""
-    return Recounting(areas_of=areas_of, positions=OrganizationPositions())
+    return DueDateRecalculationJob(areas_of=areas_of, positions=OrganizationPositions())
 
 
 def _listeners() -> list[Ordered[EventListener]]:
@@ -65,7 +65,7 @@ AREA: Final = AreaDeclarations(
         CALENDAR_GUARD.provided_by(refuse_unapproved_calendar_change),
         AFTER_COMPLETION.provided_by(pass_on_return_requests),
         SETTLE_NOTIFICATIONS.provided_by(settle_notifications),
-        DATE_REISSUED.provided_by(update_rescheduled_deadlines),
+        DATE_RESCHEDULED.provided_by(update_rescheduled_deadlines),
     ),
     listeners=_listeners,
     scheduled_jobs=_scheduled_jobs,

@@ -33,7 +33,7 @@ from saanphaen.workflows.organization.safeguards.excluded_people import Exclusio
 from saanphaen.workflows.organization.safeguards.two_person_rule import (
     ALWAYS_TWO_PERSON,
     TWO_PERSON_DEFAULTS,
-    SecondPersonNeeded,
+    ApprovalNeeded,
     actions_needing_approval,
 )
 from saanphaen.workflows.organization.structure.installation_scope import plans_for_served_unit
@@ -283,7 +283,7 @@ class Authority:
 
         Raises:
             NotAuthorized: The actor lacks the permission.
-            SecondPersonNeeded: The action needs a second person's approval.
+            ApprovalNeeded: The action needs a second person's approval.
         """
         if actor is SYSTEM:
             return
@@ -296,7 +296,7 @@ class Authority:
                 instance_id=instance.id if instance is not None else None,
             )
         if act in ALWAYS_TWO_PERSON or (act in TWO_PERSON_DEFAULTS and act in actions_needing_approval(session)):
-            raise SecondPersonNeeded(act=act, instance_id=instance.id if instance is not None else None)
+            raise ApprovalNeeded(act=act, instance_id=instance.id if instance is not None else None)
 
     def check_start(
         self, session: Session, process: Process, variables: Mapping[str, object], actor: Actor, at: dt.datetime

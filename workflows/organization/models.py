@@ -265,7 +265,7 @@ class RegisterCorrection(Base, FromRequest):
     by_list: Mapped[bool] = mapped_column(default=False)
 
 
-class SecondPersonRule(Base):
+class TwoPersonRuleRow(Base):
     """The actions that need two-person approval. The newest row applies, and the others are its history."""
 
     __tablename__ = "org_second_person_rule"

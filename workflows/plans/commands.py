@@ -29,7 +29,7 @@ from saanphaen.workflows.organization.roles import CYCLE_MANAGER, group
 from saanphaen.workflows.organization.structure.installation_scope import planner_of, served_unit_code
 from saanphaen.workflows.plans.editions import files, lifecycle
 from saanphaen.workflows.plans.editions.download_names import remove_edition_label
-from saanphaen.workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanNotFound
+from saanphaen.workflows.plans.errors import EditionCannotAnswer, IntakeOpen, PlanNotFound, RemarkClosed
 from saanphaen.workflows.plans.handover import file_copies
 from saanphaen.workflows.plans.models import Cycle, CycleRescheduling, Document, Edition, Observation
 from saanphaen.workflows.plans.review import batches, decisions
@@ -44,8 +44,8 @@ from saanphaen.workflows.plans.schedule.cycle_permissions import as_cycle_manage
 from saanphaen.workflows.plans.schedule.cycles import NewCycle, get_cycle
 from saanphaen.workflows.plans.schedule.local_calendar import proposed_calendar
 from saanphaen.workflows.plans.schedule.rescheduling import (
-    DATE_REISSUED,
-    ReissuedDate,
+    DATE_RESCHEDULED,
+    RescheduledDate,
     find_following_tasks,
     find_moved_tasks,
     why_not_reschedule,
@@ -57,8 +57,8 @@ from saanphaen.workflows.plans.states import (
     CycleKind,
     CycleState,
     FileRole,
-    ObservationState,
     PlanLevel,
+    RemarkState,
     ReviewStage,
 )
 from saanphaen.workflows.plans.tracking import carried_remarks
@@ -203,7 +203,7 @@ def criteria_recorder_groups(session: Session, new_cycle: NewCycle, now: dt.date
     return [CYCLE_MANAGER, *offices]
 
 
-def reissue_due(
+def reschedule_due_date(
     uow: UnitOfWork,
     cycle_code: str,
     *,
@@ -248,10 +248,10 @@ def reissue_due(
     with as_cycle_manager(uow, cycle):
         for task, due_at in moved_tasks:
             uow.tasks.set_due(task.task_id, due_at, reason=rescheduling.reason, order_ref=rescheduling.order_ref)
-    reissued = ReissuedDate(
+    reissued = RescheduledDate(
         rescheduling, due, find_following_tasks(session, cycle, step, unit), [task for task, _moment in moved_tasks]
     )
-    DATE_REISSUED.get()(session, reissued, uow.now)
+    DATE_RESCHEDULED.get()(session, reissued, uow.now)
     payload = {"step": step, "unit": unit or None, "old_due": rescheduling.old_due, "new_due": rescheduling.new_due}
     payload |= {"reason": rescheduling.reason, "order_ref": rescheduling.order_ref}
     with as_cycle_manager(uow, cycle):
@@ -401,23 +401,23 @@ def detach_file(uow: UnitOfWork, file_id: int) -> None:
         files.remove_file(uow.session, file, now=uow.now)
 
 
-def close_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, edition: int, proof: str) -> None:
+def close_remark(uow: UnitOfWork, observation_id: int, *, plan_key: str, edition: int, proof: str) -> None:
     """Close a remark with the edition that answers it and the proof.
 
     Raises:
         PlanNotFound: There is no such remark or edition.
-        ObservationClosed: Somebody has closed it already.
+        RemarkClosed: Somebody has closed it already.
         EditionCannotAnswer: The edition is not later than the remark, was sent back, or will never be sent.
         ProofRequired: There is no proof.
     """
     with complete_task_after_last_remark(uow, plan_key):
         observation, document = _lock_remark(uow, observation_id, plan_key)
-        if observation.state != ObservationState.OPEN:
-            raise ObservationClosed(f"Expected an open remark, but {observation_id} was closed.")
+        if observation.state != RemarkState.OPEN:
+            raise RemarkClosed(f"Expected an open remark, but {observation_id} was closed.")
         lifecycle.get_edition(uow.session, document, edition)
         if edition not in find_answering_editions(uow.session, document).of(observation):
             raise EditionCannotAnswer
-        decisions.close_observation(
+        decisions.close_remark(
             uow.session,
             observation,
             proof=proof,
@@ -428,13 +428,13 @@ def close_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, ed
         )
 
 
-def carry_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, reason: str) -> None:
+def carry_remark(uow: UnitOfWork, observation_id: int, *, plan_key: str, reason: str) -> None:
     """Defer a remark that is due in a plan to the next edition, with a reason.
 
     Raises:
         PlanNotFound: There is no such remark.
-        ObservationClosed: Somebody has closed it.
-        ObservationNotDue: The remark is not, or no longer, due in this plan.
+        RemarkClosed: Somebody has closed it.
+        RemarkNotDue: The remark is not, or no longer, due in this plan.
         ReasonRequired: There is no reason.
     """
     with complete_task_after_last_remark(uow, plan_key):

@@ -197,7 +197,7 @@ class NotTheEndingBody(DomainError):
     fields = ("outcomes",)
 
 
-class ObservationRequired(DomainError):
+class RemarkRequired(DomainError):
     """Expected an observation with an approval "with observations", but there is none."""
 
     code = "observation_required"
@@ -234,14 +234,14 @@ class ProofRequired(DomainError):
     user_message = N_("Say where and how the remark is answered.")
 
 
-class ObservationClosed(DomainError):
+class RemarkClosed(DomainError):
     """Expected an open remark, but somebody has closed it; the first proof is kept."""
 
     code = "observation_closed"
     user_message = N_("Someone has already closed this remark. Their evidence is kept.")
 
 
-class ObservationNotDue(DomainError):
+class RemarkNotDue(DomainError):
     """Expected a remark that is due in a plan in progress, but it is due in a later edition."""
 
     code = "observation_not_due"

@@ -239,7 +239,7 @@ class OpinionState(StrEnum):
     NEXT = "next"  # it came too late, and waits for the unit's next round
 
 
-class ObservationState(StrEnum):
+class RemarkState(StrEnum):
     """The state of a reviewing body's remark."""
 
     OPEN = "open"

@@ -22,8 +22,8 @@ from saanphaen.workflows.core.calendar import (
 from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.due_dates import DeadlineListener, DeadlineView, find_deadline
 from saanphaen.workflows.deadlines.recalculation import announce
-from saanphaen.workflows.install import prepare, recounting
-from saanphaen.workflows.plans.commands import reissue_due
+from saanphaen.workflows.install import prepare, recalculation_job
+from saanphaen.workflows.plans.commands import reschedule_due_date
 from saanphaen.workflows.plans.schedule.cycles import find_cycle_due, get_cycle
 from tests.acceptance.conftest import begun_story
 from tests.acceptance.story import NESDC, Story
@@ -94,7 +94,7 @@ def office(database_url: str, tmp_path: Path) -> Iterator[Office]:
         "calendar": DueDates(areas_of),
         "working_days": WorkingDaysBetween(areas_of),
         "listeners": (DeadlineListener(areas_of=areas_of, basis_of=lambda _process, element: element),),
-        "duties": (recounting(),),
+        "duties": (recalculation_job(),),
     }
     with begun_story(database_url, tmp_path, **parts) as story:
         prepare(story.engine)
@@ -133,7 +133,7 @@ def test_a_date_that_was_issued_anew_is_what_counts_from_then_on(office: Office)
     there, ahead = office.open("on_the_day"), office.open("ahead")
     later = office.shift(day, 1)
     with office.story.engine.unit_of_work(NESDC) as uow:
-        reissue_due(uow, office.story.cycle, step="draft", due=later, reason="น้ำท่วม", order_ref="ว 9")
+        reschedule_due_date(uow, office.story.cycle, step="draft", due=later, reason="น้ำท่วม", order_ref="ว 9")
 
     office.open_again(number)
 

@@ -132,7 +132,9 @@ def test_a_re_issued_cut_off_moves_the_cluster_that_waits_for_it(story: Story) -
     story.do("decide_review", MEETING, "revise", unit="NU1")
     later = story.clock.now().date() + dt.timedelta(days=60)
     with story.engine.unit_of_work() as uow:
-        commands.reissue_due(uow, story.cycle, step="cluster_inputs", due=later, reason="อุทกภัย", order_ref="มติ ครม.")
+        commands.reschedule_due_date(
+            uow, story.cycle, step="cluster_inputs", due=later, reason="อุทกภัย", order_ref="มติ ครม."
+        )
 
     story.clock.advance(days=45)
     story.engine.run_due()

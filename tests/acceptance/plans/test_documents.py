@@ -11,7 +11,7 @@ from sqlalchemy.exc import DBAPIError
 from saanphaen.workflows.plans.content import commands
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.documents import book_jobs, print_data, print_orders
-from saanphaen.workflows.plans.documents.errors import NotPrinted, PapersNotReady, PapersSettled, PrintProblem
+from saanphaen.workflows.plans.documents.errors import DocumentsNotReady, DocumentsSettled, NotPrinted, PrintProblem
 from saanphaen.workflows.plans.documents.forms import BookFormat, Format
 from saanphaen.workflows.plans.documents.models import BookPrinting, GeneratedDocument, Printing, Template
 from saanphaen.workflows.plans.documents.queries import find_editions_by_code
@@ -57,7 +57,7 @@ def test_a_decision_waits_for_the_papers_and_names_their_hashes(story: Story) ->
         usual = {"digits": "thai", "money": "baht", "font": "Sarabun", "note": "", "actor": "", "capacity": ""}
         for unit, year, source in (("", 2570, ""), ("", 2570, "\n#broken"), ("", 2571, ""), ("TH-51", 2570, "")):
             uow.session.add(Template(unit=unit, from_year=year, source=source, at=uow.now, **usual))
-    with pytest.raises(PapersNotReady):
+    with pytest.raises(DocumentsNotReady):
         resolve(story)
 
     assert sorted(at_once(*[FormRenderer(story.engine, site="").print_due] * 2)) == [0, 1]
@@ -166,7 +166,7 @@ def test_papers_that_cannot_be_made_leave_ways_out(story: Story, monkeypatch) ->
 
         monkeypatch.setattr(print_data, "render_forms", printed)
 
-    with pytest.raises(PapersSettled):
+    with pytest.raises(DocumentsSettled):
         do(print_orders.waive, "ไม่รอ")
     failing(SystemExit())
     for _worker_that_dies in range(3):
@@ -179,7 +179,7 @@ def test_papers_that_cannot_be_made_leave_ways_out(story: Story, monkeypatch) ->
         failing(error)
         do(print_orders.retry_printing)
         assert press.print_due() == 1
-    with pytest.raises(PapersNotReady):
+    with pytest.raises(DocumentsNotReady):
         resolve(story)
 
     do(print_orders.waive, "แผนใหญ่เกินไป")

@@ -26,7 +26,7 @@ from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.richtext.blocks import Block, Run
 from saanphaen.workflows.data.releases.commands import withdraw
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
-from saanphaen.workflows.plans.commands import reissue_due
+from saanphaen.workflows.plans.commands import reschedule_due_date
 from saanphaen.workflows.plans.content.checks.funding_findings import requested_by_partner
 from saanphaen.workflows.plans.content.models import Offer
 from saanphaen.workflows.plans.content.objects.annual_values import Evidence
@@ -519,7 +519,7 @@ def test_a_call_moves_only_the_cut_off_unless_its_calendar_is_adopted(pair):
     dates = {"cluster_inputs": dt.date(2027, 1, 14), "work_plan": dt.date(2026, 12, 15)}
     with cluster.office.engine.unit_of_work(cluster.office.actor("planner")) as uow:
         for step, due in dates.items():
-            reissue_due(uow, cluster.office.cycle, step=step, due=due, reason="ตามมติ", order_ref="1/2569")
+            reschedule_due_date(uow, cluster.office.cycle, step=step, due=due, reason="ตามมติ", order_ref="1/2569")
     assert "This plan keeps" in lampang.receive(cluster.issue("call:NU1:0"))
     assert day_of(lampang.office.task("record_cluster_letter").due_at) == dates["cluster_inputs"]
     assert lampang.office.task("work_plan").due_at == own_date
@@ -531,7 +531,7 @@ def test_a_call_sets_the_dates_and_later_files_show_a_return_and_its_revision_as
     dates = {"cluster_inputs": dt.date(2027, 1, 14), "work_plan": dt.date(2026, 12, 15)}
     with cluster.office.engine.unit_of_work(cluster.office.actor("planner")) as uow:
         for step, due in dates.items():
-            reissue_due(uow, cluster.office.cycle, step=step, due=due, reason="ตามมติ", order_ref="1/2569")
+            reschedule_due_date(uow, cluster.office.cycle, step=step, due=due, reason="ตามมติ", order_ref="1/2569")
     call = cluster.issue("call:NU1:0")
     assert re.search(r"File code (\w+)", lampang.receive(call, adopts_calendar="1"))[1] in printed(call)
     tasks = map(lampang.office.task, ("record_cluster_letter", "work_plan"))
@@ -573,7 +573,9 @@ def test_a_call_sets_the_dates_and_later_files_show_a_return_and_its_revision_as
         uow.session.execute(update(Cycle).values(state="closed"))
     with cluster.office.engine.unit_of_work(cluster.office.actor("planner")) as uow:
         later = dt.date(2027, 1, 21)
-        reissue_due(uow, cluster.office.cycle, step="cluster_inputs", due=later, reason="ตามมติ", order_ref="2/2569")
+        reschedule_due_date(
+            uow, cluster.office.cycle, step="cluster_inputs", due=later, reason="ตามมติ", order_ref="2/2569"
+        )
     lampang.receive(cluster.issue("call:NU1:0"))
     with lampang.office.engine.reading() as read:
         assert (

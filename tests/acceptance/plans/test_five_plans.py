@@ -15,7 +15,7 @@ from saanphaen.workflows.organization.bodies import DecisionBody
 from saanphaen.workflows.plans import commands
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.models import Cycle
-from saanphaen.workflows.plans.review.decisions import DecisionTarget, add_observation
+from saanphaen.workflows.plans.review.decisions import DecisionTarget, add_remark
 from saanphaen.workflows.plans.schedule.cycles import NewCycle
 from saanphaen.workflows.plans.states import CycleKind
 from tests.acceptance.story import A_PDF
@@ -134,7 +134,7 @@ def _remarks_of_last_year(product: Product) -> None:
             about = DecisionTarget(
                 cycle=uow.session.get_one(Cycle, plan.cycle_id), body=DecisionBody.CABINET, document=plan
             )
-            add_observation(uow.session, about, remark, decision=None, now=uow.now).due_fiscal_year = 2569
+            add_remark(uow.session, about, remark, decision=None, now=uow.now).due_fiscal_year = 2569
 
 
 def _in_the_units(year: Year) -> None:

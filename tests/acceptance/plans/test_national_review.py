@@ -144,7 +144,9 @@ def test_a_date_re_issued_after_it_has_passed_moves_open_tasks_and_keeps_the_ori
     later = story.clock.now().date() + dt.timedelta(days=30)
 
     with story.engine.unit_of_work() as uow:
-        commands.reissue_due(uow, story.cycle, step="submission", due=later, reason="อุทกภัย", order_ref="มติ ครม.")
+        commands.reschedule_due_date(
+            uow, story.cycle, step="submission", due=later, reason="อุทกภัย", order_ref="มติ ครม."
+        )
 
     after = story.task("sign_submission", "TH-52").due_at
     assert after is not None

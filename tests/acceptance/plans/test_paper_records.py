@@ -20,7 +20,7 @@ from saanphaen.workflows.organization.approvals.models import ApprovalRequest
 from saanphaen.workflows.organization.authority import OwnWork
 from saanphaen.workflows.organization.positions.appointments import appoint
 from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
-from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+from saanphaen.workflows.organization.safeguards.two_person_rule import ApprovalNeeded
 from saanphaen.workflows.plans.commands import attach_file
 from saanphaen.workflows.plans.models import (
     ClusterInput,
@@ -150,9 +150,9 @@ def test_one_person_cannot_record_a_decision(submitted):
         assert raised.value.code == "letter_required"
     with pytest.raises(NotAuthorized):
         nan.engine.complete(command.task_id, forged, SYSTEM)
-    with pytest.raises(SecondPersonNeeded), nan.engine.unit_of_work(nan.actor("planner")) as uow:
+    with pytest.raises(ApprovalNeeded), nan.engine.unit_of_work(nan.actor("planner")) as uow:
         requests.rehearse(uow, command)
-    with pytest.raises(SecondPersonNeeded), nan.engine.unit_of_work(nan.actor("planner")) as uow:
+    with pytest.raises(ApprovalNeeded), nan.engine.unit_of_work(nan.actor("planner")) as uow:
         requests.run_as_operator(uow, command, operator="root")
 
     assert (national(nan), nan.open()) == ([], ["record_letter"])

@@ -9,8 +9,8 @@ import pytest
 
 from saanphaen.engine import SYSTEM
 from saanphaen.workflows.plans import commands
-from saanphaen.workflows.plans.errors import ObservationNotDue
-from saanphaen.workflows.plans.queries import ObservationView, observations
+from saanphaen.workflows.plans.errors import RemarkNotDue
+from saanphaen.workflows.plans.queries import RemarkView, observations
 from saanphaen.workflows.plans.queries.remarks import DueIn, remarks_for_plans
 from saanphaen.workflows.plans.states import CycleKind
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
@@ -30,7 +30,7 @@ def story(sqlite_url: str, tmp_path: Path) -> Iterator[Story]:
         yield story
 
 
-def remark(story: Story) -> ObservationView:
+def remark(story: Story) -> RemarkView:
     with story.engine.reading() as read:
         return observations(read.session, LAMPANG)[0]
 
@@ -91,13 +91,13 @@ def test_a_remark_is_carried_on_only_from_the_edition_in_which_it_is_due(story: 
     def carry() -> None:
         number = remark(story).id
         with story.engine.unit_of_work(SYSTEM) as uow:
-            commands.carry_observation(uow, number, plan_key=story.key(LAMPANG), reason="รอผลสำรวจ")
+            commands.carry_remark(uow, number, plan_key=story.key(LAMPANG), reason="รอผลสำรวจ")
 
-    with pytest.raises(ObservationNotDue):
+    with pytest.raises(RemarkNotDue):
         carry()
     story.open_cycle(LAMPANG, year=2569)
     carry()
 
     assert standings(story) == {"ระบุข้อมูลฐาน": "carried"}
-    with pytest.raises(ObservationNotDue):
+    with pytest.raises(RemarkNotDue):
         carry()

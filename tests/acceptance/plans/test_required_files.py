@@ -8,7 +8,7 @@ from sqlalchemy import select
 from saanphaen.engine import Actor
 from saanphaen.workflows.plans.editions.required_files import (
     Demand,
-    EnclosuresMissing,
+    RequiredFilesMissing,
     SendingStep,
     change_rule,
     file_rules_for_step,
@@ -39,7 +39,7 @@ def test_a_draft_without_the_plan_book_does_not_go_on(story: Story) -> None:
     story.to_draft(LAMPANG)
     given = {"edition": story.upload(LAMPANG, FileRole.FORMS), "substance_changed": False}
 
-    with pytest.raises(EnclosuresMissing) as refused:
+    with pytest.raises(RequiredFilesMissing) as refused:
         story.do("draft", given, unit=LAMPANG, comment="ส่งให้ภายหลัง")
 
     assert refused.value.missing == {FileRole.PLAN: Demand.REQUIRED}
@@ -51,7 +51,7 @@ def test_a_draft_without_the_plan_book_does_not_go_on(story: Story) -> None:
 def test_a_plan_is_handed_in_without_its_minutes_only_with_a_reason(story: Story) -> None:
     to_the_signature(story, FileRole.PLAN, FileRole.FORMS, FileRole.SURVEY)
 
-    with pytest.raises(EnclosuresMissing):
+    with pytest.raises(RequiredFilesMissing):
         story.do("sign_submission", LETTER, "sign", unit=LAMPANG)
     assert story.document(LAMPANG).state == DocumentState.DRAFTING
     story.do("sign_submission", LETTER, "sign", unit=LAMPANG, comment="รอบนี้ไม่มีการรับฟังความคิดเห็น")
@@ -74,7 +74,7 @@ def test_whoever_signs_may_always_return_an_incomplete_plan(story: Story) -> Non
 def test_administrators_change_what_a_step_asks_for(story: Story) -> None:
     to_the_signature(story, FileRole.PLAN, FileRole.FORMS, FileRole.SURVEY)
     ask_for(story, "sign_submission", FileRole.MINUTES, Demand.REQUIRED)
-    with pytest.raises(EnclosuresMissing):
+    with pytest.raises(RequiredFilesMissing):
         story.do("sign_submission", LETTER, "sign", unit=LAMPANG, comment="ไม่มี")
 
     ask_for(story, "sign_submission", FileRole.MINUTES, Demand.FREE)

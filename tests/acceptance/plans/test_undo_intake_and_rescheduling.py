@@ -63,7 +63,9 @@ def test_of_two_who_take_a_date_back_and_give_it_anew_at_the_same_moment_one_is_
     story.open_cycle("TH-50", "TH-52")
     day = story.clock.now().date() + dt.timedelta(days=50)
     with story.engine.unit_of_work(NESDC) as uow:
-        first = commands.reissue_due(uow, story.cycle, step="draft", due=day, reason="น้ำท่วม", order_ref="ว 1").id
+        first = commands.reschedule_due_date(
+            uow, story.cycle, step="draft", due=day, reason="น้ำท่วม", order_ref="ว 1"
+        ).id
     start, told = threading.Barrier(2), list[str]()
 
     def take_back() -> None:
@@ -78,7 +80,7 @@ def test_of_two_who_take_a_date_back_and_give_it_anew_at_the_same_moment_one_is_
         start.wait()
         later = day + dt.timedelta(days=7)
         with story.engine.unit_of_work(NESDC) as uow:
-            commands.reissue_due(uow, story.cycle, step="draft", due=later, reason="ขยาย", order_ref="ว 2")
+            commands.reschedule_due_date(uow, story.cycle, step="draft", due=later, reason="ขยาย", order_ref="ว 2")
 
     threads = [threading.Thread(target=act) for act in (take_back, give_anew)]
     for thread in threads:
@@ -98,7 +100,7 @@ def test_a_closed_intake_blocks_the_undo_only_for_its_cluster_and_members(story:
     day = story.clock.now().date() + dt.timedelta(days=50)
     with story.engine.unit_of_work() as uow:
         unrelated, *affected = [
-            commands.reissue_due(
+            commands.reschedule_due_date(
                 uow, story.cycle, step="cluster_inputs", due=day, reason="ขยาย", order_ref="ว 1", unit=unit
             ).id
             for unit in ("TH-40", "TH-50", "NU1")

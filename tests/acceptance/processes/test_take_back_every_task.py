@@ -25,7 +25,7 @@ from saanphaen.workflows.organization.approvals.commands import Attachment
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
 from saanphaen.workflows.plans.paper_records.external_decisions import RecordDecisions, ReportedDecision
 from saanphaen.workflows.plans.paper_records.recording import Letter
-from saanphaen.workflows.plans.process.take_back import take_back_task
+from saanphaen.workflows.plans.process.take_back import withdraw_answer
 from saanphaen.workflows.simulation.replay.player import sample_pdf
 from tests.support.pages.task_targets.demo_run import copy_of_demo, demo_run
 from tests.support.pages.task_targets.scripts import OPINION, REMARK, every_task, name_of, shipped_tasks
@@ -117,7 +117,7 @@ class Trials:
         with self.run.engine.unit_of_work(SYSTEM) as uow:
             (task,) = uow.tasks.find(TaskFilter(element_id=element, state=TaskState.COMPLETED), limit=1)
             with pytest.raises(TaskFollowed):
-                take_back_task(uow, task.id, REMARK)
+                withdraw_answer(uow, task.id, REMARK)
         self.results[name_of(task), ""] = "elsewhere"
 
     def attempt_letter(self):
@@ -132,7 +132,7 @@ class Trials:
         with run.engine.unit_of_work(run.actor("governor@TH-51")) as uow:
             requests.confirm(uow, request_id)
         with pytest.raises(NotAuthorized), run.engine.unit_of_work(planner) as uow:
-            take_back_task(uow, task.id, REMARK)
+            withdraw_answer(uow, task.id, REMARK)
         self.results[name_of(task), ""] = "paper"
 
     def attempt(self, task, variables, actor, **options):
@@ -151,7 +151,7 @@ class Trials:
             with uow.reopenings.keeping(task.id):
                 uow.tasks.complete(task.id, variables, **options)
             try:
-                open_task = take_back_task(uow, task.id, "ส่งเร็วไป")
+                open_task = withdraw_answer(uow, task.id, "ส่งเร็วไป")
             except TaskFollowed as refusal:
                 self.results[key] = refusal.facts["kind"]
             else:

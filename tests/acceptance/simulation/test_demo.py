@@ -31,7 +31,7 @@ from saanphaen.workflows.organization.positions.capacities import capacities_of_
 from saanphaen.workflows.participation.opinions.intake.public_submission import get_by_receipt
 from saanphaen.workflows.participation.opinions.intake.receipts import find_opinion
 from saanphaen.workflows.participation.opinions.public_queries import public_round
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
 from saanphaen.workflows.plans.content.annual.requests import basis_of
 from saanphaen.workflows.plans.content.checks.blocking_rules import check_content_file
@@ -253,7 +253,7 @@ def test_anybody_reads_last_years_report_with_both_changes(url: str, tmp_path: P
 
 def test_the_history_has_one_clear_bottleneck_with_returns_and_escalations(engine: ProcessEngine) -> None:
     analytics.refresh(engine)
-    selection = analytics.Selection("provincial-plan", Sight(NATION))
+    selection = analytics.Selection("provincial-plan", Visibility(NATION))
     with engine.reading() as read:
         steps, levels = analytics.step_report(read, selection).steps, analytics.escalation_levels(read, selection)
     slowest, second, *_others = (step for step in steps if step.kind == "task")

@@ -16,7 +16,7 @@ from sqlalchemy import func, select
 from saanphaen.engine import Base, open_database
 from saanphaen.workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, day_of, read_calendar
 from saanphaen.workflows.deadlines.recalculation import announce
-from saanphaen.workflows.install import recounting
+from saanphaen.workflows.install import recalculation_job
 from tests.benchmarks.baselines.recalculations import RecalculationBaseline
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
@@ -68,7 +68,7 @@ def _add_holiday_and_recalculate(engine: ProcessEngine) -> None:
         days_off = read_calendar(uow.session, ("TH",)).non_working_days
         day = days_off.shift(day_of(uow.now), 1)
         announce(uow, CalendarChange(add=[SeedHoliday(day, "วันหยุดพิเศษ", HolidayKind.SPECIAL)]), note="ประกาศวันหยุดพิเศษ")
-    scheduled_job = recounting()
+    scheduled_job = recalculation_job()
     processed_count = 1
     while processed_count:
         with engine.unit_of_work() as uow:

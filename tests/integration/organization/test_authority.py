@@ -20,7 +20,7 @@ from saanphaen.workflows.organization.positions.capacities import (
     holders_of,
 )
 from saanphaen.workflows.organization.roles import ADMIN, CYCLE_MANAGER
-from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, save_rule
+from saanphaen.workflows.organization.safeguards.two_person_rule import ApprovalNeeded, save_rule
 from saanphaen.workflows.simulation.replay.people import people
 from tests.integration.organization.conftest import CLERK, NOW
 from tests.support.clock import ManualClock
@@ -34,8 +34,8 @@ PLANNER, NEIGHBOUR, GOVERNOR, DEPUTY = (
     "demo-th52-governor",
     "demo-th52-deputy",
 )
-TASK_ACTS = ("claim", "release", "assign", "complete", "save_draft", "set_due")
-OTHER_ACTS = (
+TASK_ACTIONS = ("claim", "release", "assign", "complete", "save_draft", "set_due")
+OTHER_ACTIONS = (
     "draft",
     "propose",
     "roll_back",
@@ -94,7 +94,7 @@ def may(session: Session, act: str, task: Task, actor: Actor, *, to: str | None 
 def may_otherwise(session: Session, act: str, actor: Actor) -> bool:
     try:
         Authority(Directory()).check(session, act, actor, NOW, None)
-    except SecondPersonNeeded:
+    except ApprovalNeeded:
         return True
     except NotAuthorized:
         return False
@@ -113,9 +113,9 @@ def everybody(session: Session) -> list[Actor]:
 @pytest.mark.parametrize("group", [LAMPANG, "governor@TH-52", "agency@TH-52-AGRI", "cluster_office@NU1", "nesdc@TH"])
 def test_only_those_who_act_in_the_group_may_do_its_task(staffed: Session, group: str) -> None:
     for actor in everybody(staffed):
-        doers = {act for act in TASK_ACTS if may(staffed, act, a_task(group), actor, to=actor.id)}
+        doers = {act for act in TASK_ACTIONS if may(staffed, act, a_task(group), actor, to=actor.id)}
 
-        expected = set(TASK_ACTS) - {"set_due"} if group in actor.groups else set()
+        expected = set(TASK_ACTIONS) - {"set_due"} if group in actor.groups else set()
         expected |= {"set_due"} if actor.groups & {CYCLE_MANAGER, ADMIN} else set()
         if ADMIN in actor.groups:
             expected |= {"release"}  # to assign it to himself he may not
@@ -126,10 +126,10 @@ def test_an_officer_of_lampang_does_nothing_on_a_task_of_lamphun(staffed: Sessio
     for actor, task in itertools.product(
         [in_office(staffed, LAMPANG), Actor(PLANNER)], [a_task(LAMPHUN), a_task(LAMPHUN, assignee=NEIGHBOUR)]
     ):
-        assert not any(may(staffed, act, task, actor, to=who) for act in TASK_ACTS for who in (PLANNER, NEIGHBOUR))
+        assert not any(may(staffed, act, task, actor, to=who) for act in TASK_ACTIONS for who in (PLANNER, NEIGHBOUR))
 
 
-@pytest.mark.parametrize("act", OTHER_ACTS)
+@pytest.mark.parametrize("act", OTHER_ACTIONS)
 def test_repairing_and_deploying_is_the_administrators_and_opening_a_cycle_the_national_desks_too(
     staffed: Session, act: str
 ) -> None:
@@ -141,13 +141,13 @@ def test_repairing_and_deploying_is_the_administrators_and_opening_a_cycle_the_n
 def test_what_is_for_two_nobody_does_alone_but_the_engine_itself(staffed: Session) -> None:
     admin = in_office(staffed, ADMIN)
     policy = Authority(Directory())
-    with pytest.raises(SecondPersonNeeded):
+    with pytest.raises(ApprovalNeeded):
         policy.check(staffed, "set_variables", admin, NOW, None)  # as the product comes
     assert save_rule(staffed, ["repair", "cancel"], reason="x", actor=SYSTEM, now=NOW)
     assert not save_rule(staffed, ["cancel", "repair", "nothing"], reason="x", actor=SYSTEM, now=NOW)
 
     for act in ("repair", "cancel"):
-        with pytest.raises(SecondPersonNeeded):
+        with pytest.raises(ApprovalNeeded):
             policy.check(staffed, act, admin, NOW, None)
         policy.check(staffed, act, SYSTEM, NOW, None)
     for act in ("set_variables", "approve", "ask"):
@@ -155,16 +155,16 @@ def test_what_is_for_two_nobody_does_alone_but_the_engine_itself(staffed: Sessio
 
 
 def test_the_engine_itself_may_do_everything(staffed: Session) -> None:
-    assert all(may(staffed, act, a_task(LAMPANG, assignee=PLANNER), SYSTEM) for act in TASK_ACTS)
-    assert all(may_otherwise(staffed, act, SYSTEM) for act in OTHER_ACTS)
+    assert all(may(staffed, act, a_task(LAMPANG, assignee=PLANNER), SYSTEM) for act in TASK_ACTIONS)
+    assert all(may_otherwise(staffed, act, SYSTEM) for act in OTHER_ACTIONS)
 
 
 def test_who_has_the_task_acts_on_it_and_the_colleague_is_told_who_was_faster(staffed: Session) -> None:
     governor, deputy = in_office(staffed, "governor@TH-52"), capacities_of(staffed, DEPUTY, NOW)[1].actor
     task = a_task("governor@TH-52", assignee=GOVERNOR)
 
-    assert all(may(staffed, act, task, governor, to=DEPUTY) for act in TASK_ACTS if act != "set_due")
-    assert not any(may(staffed, act, task, deputy, to=DEPUTY) for act in TASK_ACTS)
+    assert all(may(staffed, act, task, governor, to=DEPUTY) for act in TASK_ACTIONS if act != "set_due")
+    assert not any(may(staffed, act, task, deputy, to=DEPUTY) for act in TASK_ACTIONS)
     with pytest.raises(TaskAlreadyClaimed) as told:
         Authority(Directory()).check_task(staffed, "claim", task, deputy, NOW)
     assert told.value.facts["by"] == GOVERNOR
@@ -210,7 +210,7 @@ def test_when_the_order_ends_the_task_is_free_for_the_others(staffed: Session) -
     just_before = NOW + DAY - dt.timedelta(microseconds=1)
     assert may(staffed, "complete", task, acting.actor, at=just_before)
     assert not may(staffed, "claim", task, governor, at=just_before)
-    assert not any(may(staffed, act, task, acting.actor, to=GOVERNOR, at=NOW + DAY) for act in TASK_ACTS)
+    assert not any(may(staffed, act, task, acting.actor, to=GOVERNOR, at=NOW + DAY) for act in TASK_ACTIONS)
     assert may(staffed, "claim", task, governor, at=NOW + DAY)
 
 

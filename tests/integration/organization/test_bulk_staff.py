@@ -15,10 +15,10 @@ from saanphaen.workflows.imports.store import add_import
 from saanphaen.workflows.organization.approvals import changes
 from saanphaen.workflows.organization.approvals.commands import command_of, register
 from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
-from saanphaen.workflows.organization.models import Person, SearchableText, SecondPersonRule
+from saanphaen.workflows.organization.models import Person, SearchableText, TwoPersonRuleRow
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from saanphaen.workflows.organization.roles import UnitKind
-from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+from saanphaen.workflows.organization.safeguards.two_person_rule import ApprovalNeeded
 from saanphaen.workflows.organization.staff_import import applying
 from saanphaen.workflows.organization.staffing import preview
 from saanphaen.workflows.organization.structure.offices import add_office
@@ -35,7 +35,7 @@ JOB = "นักวิเคราะห์นโยบายและแผน"
 def engine(staffed_engine):
     register(ImportStaffList)
     with staffed_engine.unit_of_work() as uow:
-        uow.session.execute(delete(SecondPersonRule))
+        uow.session.execute(delete(TwoPersonRuleRow))
     return staffed_engine
 
 
@@ -91,7 +91,7 @@ def test_an_approval_neither_matches_nor_tries_a_prepared_list_again(engine, clo
     monkeypatch.setattr(applying, "propose", Mock(side_effect=AssertionError))
     monkeypatch.setattr(preview, "try_change", Mock(side_effect=AssertionError))
 
-    with pytest.raises(SecondPersonNeeded):
+    with pytest.raises(ApprovalNeeded):
         approve(engine, request, prepared, actor=FIRST)
     approve(engine, request, prepared)
 

@@ -19,7 +19,7 @@ from saanphaen.workflows.organization.approvals.lifecycle import RequestAnswered
 from saanphaen.workflows.organization.approvals.models import RequestState
 from saanphaen.workflows.organization.positions.capacities import holders_of
 from saanphaen.workflows.organization.roles import ADMIN
-from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, save_rule
+from saanphaen.workflows.organization.safeguards.two_person_rule import ApprovalNeeded, save_rule
 from saanphaen.workflows.processes.repairs import (
     approve_request,
     ask_for_repair,
@@ -68,7 +68,7 @@ def test_one_asks_the_other_is_told_and_approves_and_the_first_hears_of_it(
     plan = skip(engine, run)
     with engine.unit_of_work(first) as uow:
         assert needs_second_approver(uow.session, plan)
-        with pytest.raises(SecondPersonNeeded):
+        with pytest.raises(ApprovalNeeded):
             uow.repairs.carry_out(plan, reason="x")
     with engine.unit_of_work(first) as uow:
         asked = ask_for_repair(uow, plan, reason="x")
@@ -140,7 +140,7 @@ def test_nobody_frees_themselves_of_the_second_person(
     assert free(first)
     assert not free(first), "the same again confirms nothing"
     for anybody in admins:
-        with pytest.raises(SecondPersonNeeded), engine.unit_of_work(anybody) as uow:
+        with pytest.raises(ApprovalNeeded), engine.unit_of_work(anybody) as uow:
             uow.repairs.carry_out(plan, reason="x")
 
     assert free(second), "another person agrees"

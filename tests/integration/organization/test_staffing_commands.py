@@ -30,10 +30,10 @@ from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
 from saanphaen.workflows.organization.approvals.models import ChangeRequest
 from saanphaen.workflows.organization.area import STAFFING_COMMANDS
 from saanphaen.workflows.organization.delegation.absences import record_absence
-from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment, SecondPersonRule, Unit
+from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment, TwoPersonRuleRow, Unit
 from saanphaen.workflows.organization.positions.acting_orders import ActingKind
 from saanphaen.workflows.organization.positions.dates import end_of_day, start_of_day
-from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+from saanphaen.workflows.organization.safeguards.two_person_rule import ApprovalNeeded
 from saanphaen.workflows.organization.staff_import.applying import preview_staff_import
 from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices
 from saanphaen.workflows.organization.staffing.accounts import connect_accounts
@@ -130,7 +130,7 @@ def engine(staffed_engine, database_url):
     connect_accounts(staffed_engine, StoredAccounts(Settings(database_url=database_url, secret_key="k" * 40)))
     rows = [(1, name, "นักวิเคราะห์นโยบายและแผน", "สนง.เกษตร จ.น่าน") for name in LISTED]
     with staffed_engine.unit_of_work() as uow:
-        uow.session.execute(delete(SecondPersonRule))
+        uow.session.execute(delete(TwoPersonRuleRow))
         add_people(uow)
         listed = read_staff(workbook(*rows), province="TH-55", name="a.xlsx")
         add_import(uow, ImportKind.STAFF, "TH-55", "a.xlsx", ParsedFile(dump_staff(listed)))
@@ -180,7 +180,7 @@ def test_commands_change_nothing_until_they_are_approved_days_later(engine, cloc
 
 def test_a_person_cannot_apply_a_command_directly(engine):
     for command, _, _ in CASES:
-        with engine.trying(FIRST) as uow, as_requester(uow), pytest.raises(SecondPersonNeeded):
+        with engine.trying(FIRST) as uow, as_requester(uow), pytest.raises(ApprovalNeeded):
             command.apply(uow)
 
 
@@ -227,7 +227,7 @@ def name_substitute(engine, actor):
 
 
 def test_an_absence_for_somebody_else_is_no_way_to_an_acting_order(engine):
-    with pytest.raises(SecondPersonNeeded):
+    with pytest.raises(ApprovalNeeded):
         name_substitute(engine, FIRST)
 
 

@@ -30,7 +30,7 @@ from saanphaen.workflows.organization.models import (
     Person,
     PositionAppointment,
     RegisterCorrection,
-    SecondPersonRule,
+    TwoPersonRuleRow,
     Unit,
     covers,
 )
@@ -49,7 +49,7 @@ def engine(staffed_engine, database_url):
     register(ImportStaffList)
     connect_accounts(staffed_engine, StoredAccounts(Settings(database_url=database_url, secret_key="k" * 40)))
     with staffed_engine.unit_of_work() as uow:
-        uow.session.execute(delete(SecondPersonRule))
+        uow.session.execute(delete(TwoPersonRuleRow))
     return staffed_engine
 
 

@@ -25,7 +25,7 @@ from saanphaen.workflows.participation.committees.resolutions import Attendance,
 from saanphaen.workflows.participation.committees.seats import save_committee
 from saanphaen.workflows.plans.errors import ReasonRequired
 from saanphaen.workflows.plans.models import Decision
-from saanphaen.workflows.plans.process.take_back import take_back_task
+from saanphaen.workflows.plans.process.take_back import withdraw_answer
 from saanphaen.workflows.simulation.replay.participation.committees import hold_meeting
 from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession, office_with_matters
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
@@ -41,7 +41,7 @@ def office(database_url, tmp_path):
 
 def take_back(office, task_id):
     with office.engine.unit_of_work(office.actor("secretary")) as uow:
-        take_back_task(uow, task_id, "ส่งเร็วไป")
+        withdraw_answer(uow, task_id, "ส่งเร็วไป")
 
 
 def test_resolutions_complete_their_tasks_and_signed_minutes_are_final(office):

@@ -14,7 +14,7 @@ from saanphaen.workflows.core.calendar import end_of
 from saanphaen.workflows.core.form_values import as_day
 from saanphaen.workflows.core.places import geography
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
-from saanphaen.workflows.plans.access.visibility import Sight, seen_plans, sees_plan
+from saanphaen.workflows.plans.access.visibility import Visibility, seen_plans, sees_plan
 from saanphaen.workflows.plans.consultation.consultations import invite
 from saanphaen.workflows.plans.models import Consultation, Cycle, Document
 from saanphaen.workflows.plans.queries import (
@@ -171,32 +171,32 @@ def test_a_unit_with_a_date_of_its_own_is_measured_by_it(
 
 @pytest.mark.both_databases
 @pytest.mark.parametrize(
-    ("sight", "units"),
+    ("visibility", "units"),
     [
-        (Sight("TH"), ["NU1", "TH-50", "TH-52"]),
-        (Sight("NORTH"), ["NU1", "TH-50", "TH-52"]),
-        (Sight("SOUTH"), []),
-        (Sight("NU1"), ["NU1", "TH-50", "TH-52"]),
-        (Sight("TH-52"), ["NU1", "TH-52"]),
-        (Sight("TH-52", upward=False), ["TH-52"]),
-        (Sight("TH-57"), []),
-        (Sight(), []),
+        (Visibility("TH"), ["NU1", "TH-50", "TH-52"]),
+        (Visibility("NORTH"), ["NU1", "TH-50", "TH-52"]),
+        (Visibility("SOUTH"), []),
+        (Visibility("NU1"), ["NU1", "TH-50", "TH-52"]),
+        (Visibility("TH-52"), ["NU1", "TH-52"]),
+        (Visibility("TH-52", upward=False), ["TH-52"]),
+        (Visibility("TH-57"), []),
+        (Visibility(), []),
     ],
 )
 def test_everybody_sees_the_rows_of_their_own_level(
-    session: Session, cycle: Cycle, plans: dict[str, Document], sight: Sight, units: list[str]
+    session: Session, cycle: Cycle, plans: dict[str, Document], visibility: Visibility, units: list[str]
 ) -> None:
-    found = board(session, cycle.code, now=NOW, working_days=calendar_days, visibility=sight)
+    found = board(session, cycle.code, now=NOW, working_days=calendar_days, visibility=visibility)
 
     assert [row.unit for row in found.rows] == units
-    assert [unit for unit in plans if sees_plan(session, sight, cycle.id, unit)] == units
-    assert [listed.units for listed in cycles(session, visibility=sight)] == ([len(units)] if units else [])
+    assert [unit for unit in plans if sees_plan(session, visibility, cycle.id, unit)] == units
+    assert [listed.units for listed in cycles(session, visibility=visibility)] == ([len(units)] if units else [])
 
 
 def test_an_office_sees_the_plan_of_a_cluster_once_it_is_consulted_on_it(
     session: Session, cycle: Cycle, plans: dict[str, Document]
 ) -> None:
-    office, other = (Sight("TH-52", upward=False, seat=f"TH-52-{mark}") for mark in ("CHAMBER", "BASIN"))
+    office, other = (Visibility("TH-52", upward=False, seat=f"TH-52-{mark}") for mark in ("CHAMBER", "BASIN"))
     held = Consultation(
         document_id=plans["NU1"].id, round=1, place="", channel="", letter_number="", summary="", opened_at=NOW
     )

@@ -22,7 +22,7 @@ from saanphaen.workflows.plans.editions.submission_package import build_submissi
 from saanphaen.workflows.plans.errors import EditionFrozen, ReasonRequired
 from saanphaen.workflows.plans.handover.file_copies import get_or_start_draft
 from saanphaen.workflows.plans.models import Cycle, Document, Edition, PlanFile
-from saanphaen.workflows.plans.review.decisions import DecisionTarget, open_observations, record_decision
+from saanphaen.workflows.plans.review.decisions import DecisionTarget, open_remarks, record_decision
 from saanphaen.workflows.plans.states import EditionState, FileRole
 from tests.integration.plans.conftest import NOW, PLANNER
 
@@ -152,7 +152,7 @@ def test_observations_stay_open_for_the_drafter_of_the_next_edition(
         observations="ระบุข้อมูลฐาน\n\n- เพิ่มพื้นที่เป้าหมาย",
     )
 
-    found = open_observations(session, "TH-52")
+    found = open_remarks(session, "TH-52")
 
     assert [(row.text, row.owner, row.due_fiscal_year) for row in found] == [
         ("ระบุข้อมูลฐาน", "province_strategy@TH-52", 2571),

@@ -9,7 +9,7 @@ from saanphaen.workflows.install import units_for_cycle
 from saanphaen.workflows.organization.units import get_unit
 from saanphaen.workflows.participation.opinions.public_queries import plans_of
 from saanphaen.workflows.plans import commands
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.content.projects.project_search import get_search_scope
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.errors import PlanNotFound
@@ -28,7 +28,7 @@ from saanphaen.workflows.plans.tracking.carried_remarks import carry_over_open_r
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.plans.paper_records import ago, decided
 
-SIGHT = Sight("TH-55")
+VISIBILITY = Visibility("TH-55")
 REVISION = "FY2572-REV/TH-55"
 
 
@@ -63,8 +63,8 @@ def test_lookups_stay_within_a_family(office):
         assert last_announced_edition(session, get_document(session, office.key)).document_id == office.announced
         assert nearest_period(session, "TH-55", 2572) == (2571, 2575)
         assert list(plans_of(session, get_unit(session, "TH-55"))) == ["FY2572-REV"]
-        assert not get_search_scope(session, SIGHT, planner).sources
-        assert len(get_search_scope(session, SIGHT, planner, cycle="FY2571-ACT").sources) == 1
+        assert not get_search_scope(session, VISIBILITY, planner).sources
+        assert len(get_search_scope(session, VISIBILITY, planner, cycle="FY2571-ACT").sources) == 1
         period = FiscalYearRange(2571, 2575)
         lists = read_lists(session, "TH-55", period, {})
     office.confirm(
@@ -97,4 +97,4 @@ def test_a_remark_is_due_only_in_the_next_plan_of_its_family(office):
         assert due == {REVISION: [], office.key: [CycleKind.ACTION_PLAN]}
         assert observations(session, "TH-55") == ()
         with pytest.raises(PlanNotFound):
-            commands.close_observation(uow, remark.id, plan_key=REVISION, edition=1, proof="แก้แล้ว")
+            commands.close_remark(uow, remark.id, plan_key=REVISION, edition=1, proof="แก้แล้ว")

@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import update
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.plans.access.visibility import Sight, seen_plans
+from saanphaen.workflows.plans.access.visibility import Visibility, seen_plans
 from saanphaen.workflows.plans.models import Cycle, Document, PlanStep
 from saanphaen.workflows.plans.queries import PlanFilter, choices, list_plans, listing
 from saanphaen.workflows.plans.queries.cycle import calendar_of
@@ -16,7 +16,7 @@ from saanphaen.workflows.plans.schedule.cycles import reschedule_step
 from saanphaen.workflows.plans.states import StepState
 from tests.integration.plans.conftest import NOW, PLANNER
 
-NATION = Sight("TH")
+NATION = Visibility("TH")
 
 
 def wait_for(session: Session, document: Document, name: str, *, due_in: int | None, came_in: int = -5) -> None:
@@ -42,27 +42,27 @@ def wait_for(session: Session, document: Document, name: str, *, due_in: int | N
 
 @pytest.mark.both_databases
 @pytest.mark.parametrize(
-    ("sight", "seen"),
+    ("visibility", "seen"),
     [
         (NATION, ["NU1", "TH-50", "TH-52"]),
-        (Sight("NORTH"), ["NU1", "TH-50", "TH-52"]),
-        (Sight("NU1"), ["NU1", "TH-50", "TH-52"]),
-        (Sight("TH-52"), ["TH-52", "NU1"]),  # one's own first
-        (Sight("TH-52", upward=False), ["TH-52"]),
-        (Sight("SOUTH"), []),
-        (Sight("TH-10"), []),
-        (Sight(), []),
+        (Visibility("NORTH"), ["NU1", "TH-50", "TH-52"]),
+        (Visibility("NU1"), ["NU1", "TH-50", "TH-52"]),
+        (Visibility("TH-52"), ["TH-52", "NU1"]),  # one's own first
+        (Visibility("TH-52", upward=False), ["TH-52"]),
+        (Visibility("SOUTH"), []),
+        (Visibility("TH-10"), []),
+        (Visibility(), []),
     ],
 )
 def test_each_sees_their_own_and_in_their_order(
-    session: Session, plans: dict[str, Document], sight: Sight, seen: list[str]
+    session: Session, plans: dict[str, Document], visibility: Visibility, seen: list[str]
 ) -> None:
-    found = list_plans(session, sight, PlanFilter(), now=NOW)
+    found = list_plans(session, visibility, PlanFilter(), now=NOW)
 
     assert [row.plan.unit for row in found.rows] == seen
     assert found.total == len(seen)
     keys = [document.plan_key for document in plans.values()]
-    assert seen_plans(session, sight, keys) == {plans[unit].plan_key for unit in seen}
+    assert seen_plans(session, visibility, keys) == {plans[unit].plan_key for unit in seen}
 
 
 @pytest.mark.both_databases
@@ -129,7 +129,7 @@ def test_pages_hold_every_plan_once_and_end(session: Session, monkeypatch: pytes
 def test_choices_are_those_of_what_is_seen(session: Session) -> None:
     assert choices(session, NATION).clusters == ("NU1",)
     assert choices(session, NATION).regions == ("NORTH",)
-    assert choices(session, Sight()).cycles == ()
+    assert choices(session, Visibility()).cycles == ()
 
 
 def test_a_date_of_one_s_own_stands_before_that_of_all(session: Session, cycle: Cycle) -> None:

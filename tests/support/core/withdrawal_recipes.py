@@ -32,7 +32,7 @@ from saanphaen.workflows.participation.committees import meetings
 from saanphaen.workflows.participation.committees.models import AgendaItem
 from saanphaen.workflows.participation.committees.quorum_and_votes import Rules
 from saanphaen.workflows.participation.committees.seats import save_committee
-from saanphaen.workflows.plans.commands import reissue_due
+from saanphaen.workflows.plans.commands import reschedule_due_date
 from saanphaen.workflows.plans.content import commands as content
 from saanphaen.workflows.plans.content.assignments.assign_parts import assign
 from saanphaen.workflows.plans.content.models import ContentAssignment
@@ -234,7 +234,7 @@ def cycle(office):
 def rescheduling(office):
     yield Scene(f"/cycles/{office.cycle}/calendar", link=f"/cycles/{office.cycle}/calendar/withdraw?reissue={{}}")
     due = office.task("work_plan").due_at.date() + dt.timedelta(days=7)
-    yield run(office, reissue_due, office.cycle, step="work_plan", due=due, reason="อุทกภัย", order_ref="ว 2").id
+    yield run(office, reschedule_due_date, office.cycle, step="work_plan", due=due, reason="อุทกภัย", order_ref="ว 2").id
 
 
 @recipe("part_assignment", PlanOffice)

@@ -12,7 +12,7 @@ from tests.support.pages.edit_forms import OpenForm
 PLANNERS = "province_strategy@TH-52"
 PEOPLE = "appoint order end member follow correct move leave return term go_on call_off closed factor identity slip"
 IDS = {person: 9000 + place for place, person in enumerate(PEOPLE.split())}  # of the holding and of the account
-EDIT_ACTS = {"correct", "leave", "term", "close"}
+EDIT_ACTIONS = {"correct", "leave", "term", "close"}
 
 
 def add_people(uow):
@@ -37,7 +37,7 @@ def add_people(uow):
 
 def staffing_inputs(browser, address, entries):
     """Return what a staffing page sends for these entries. An edit form adds its versions and stored values."""
-    if entries.get("act") not in EDIT_ACTS:
+    if entries.get("act") not in EDIT_ACTIONS:
         return entries
     page = f"{address}?term={entries['which']}" if entries["act"] == "term" else address
     return OpenForm(browser, page, act=entries["act"]).filled(entries)

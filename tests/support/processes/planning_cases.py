@@ -194,7 +194,9 @@ class PlanningCase:
                 add_to_cycle(uow, self.cycle, units, dates)
             if self.route.reissues:
                 due = day_of(uow.now) + dt.timedelta(days=300)
-                commands.reissue_due(uow, self.cycle, step="announcement", due=due, reason=COMMENT, order_ref="ว 2")
+                commands.reschedule_due_date(
+                    uow, self.cycle, step="announcement", due=due, reason=COMMENT, order_ref="ว 2"
+                )
 
     def _urgency(self, task):
         step = (task.element_id, _unit_of(task.business_key))

@@ -15,7 +15,7 @@ from saanphaen.workflows.plans import commands
 from saanphaen.workflows.plans.editions import files
 from saanphaen.workflows.plans.handover import file_copies
 from saanphaen.workflows.plans.models import Cycle, Document, Observation, PlanStep
-from saanphaen.workflows.plans.states import FileRole, ObservationState, StepState
+from saanphaen.workflows.plans.states import FileRole, RemarkState, StepState
 from saanphaen.workflows.processes.tasks.drafts import save_draft
 from tests.support.security.permissions import CYCLE, PDF, PermissionSite
 
@@ -57,7 +57,7 @@ def plant(permission_site: PermissionSite, unit: str) -> None:
                 owner=f"province_strategy@{unit}",
                 raised_on=1,
                 due_fiscal_year=2572,
-                state=ObservationState.OPEN,
+                state=RemarkState.OPEN,
                 raised_at=now,
                 proof="",
             )
@@ -65,7 +65,7 @@ def plant(permission_site: PermissionSite, unit: str) -> None:
         typed = {"v:note": [f"ร่าง {word}"]}
         save_draft(session, drafting.id, typed, person_id=planner.id, now=now)
     with permission_site.product.engine.unit_of_work(permission_site.product.holder("nesdc@TH").actor) as uow:
-        commands.reissue_due(
+        commands.reschedule_due_date(
             uow,
             CYCLE,
             step="consultation",

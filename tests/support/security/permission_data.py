@@ -72,7 +72,7 @@ from saanphaen.workflows.plans.models import (
 )
 from saanphaen.workflows.plans.paper_records.before_adoption import DoneStage, RecordEarlierWork
 from saanphaen.workflows.plans.process.step_rule_commands import ChangeRequiredFiles, RuleChange
-from saanphaen.workflows.plans.states import DocumentState, EditionState, FileRole, ObservationState
+from saanphaen.workflows.plans.states import DocumentState, EditionState, FileRole, RemarkState
 from saanphaen.workflows.processes.repairs import ask_for_repair
 from tests.support.budget.budget_files import previewed_bill
 from tests.support.budget.ledger import funded_year
@@ -276,7 +276,7 @@ def _plans(world: PermissionSite) -> None:
                 owner=f"province_strategy@{document.unit}",
                 raised_on=None,
                 due_fiscal_year=2571,
-                state=ObservationState.OPEN,
+                state=RemarkState.OPEN,
                 raised_at=now,
                 proof="",
             )

@@ -15,7 +15,7 @@ from saanphaen.workflows.core.job_types import NOTIFY
 from saanphaen.workflows.deadlines.conversation.return_requests import ask_approvers_for_return, give_back
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from saanphaen.workflows.organization.roles import position_for_unit
-from saanphaen.workflows.plans.process.take_back import take_back_task, why_not_take_back
+from saanphaen.workflows.plans.process.take_back import why_not_withdraw_answer, withdraw_answer
 from saanphaen.workflows.processes.conditional_steps import guards_of
 from saanphaen.workflows.processes.definitions import bundle
 from saanphaen.workflows.processes.deploy_rules.added_roles import roles_of
@@ -95,8 +95,8 @@ def play_with_changes_of_mind(random, engine, process_id, steps):
 
     def withdraw(task):
         with engine.unit_of_work(actor_of(task)) as uow:
-            if why_not_take_back(uow, uow.tasks.get(task.id), uow.actor) is None:
-                take_back_task(uow, task.id, "Why")
+            if why_not_withdraw_answer(uow, uow.tasks.get(task.id), uow.actor) is None:
+                withdraw_answer(uow, task.id, "Why")
 
     def ask_back(request, approval):
         with engine.unit_of_work(actor_of(request)) as uow:

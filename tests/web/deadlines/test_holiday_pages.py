@@ -17,7 +17,7 @@ from saanphaen.workflows.core.calendar import BANGKOK, CalendarChange, day_of, m
 from saanphaen.workflows.core.files.store import DirectoryStore
 from saanphaen.workflows.core.files.virus_scan import ClamAv
 from saanphaen.workflows.deadlines.recalculation import announce
-from saanphaen.workflows.plans.commands import reissue_due
+from saanphaen.workflows.plans.commands import reschedule_due_date
 from tests.support.deadlines.calendar_forms import a_day, hours, seen
 from tests.support.deadlines.earlier_calendar import make_calendar_earlier
 from tests.support.engine.bpmn import process
@@ -133,7 +133,7 @@ def test_a_step_of_the_cycle_is_due_when_the_offices_of_its_province_close(draft
     shown = planner.get(f"/tasks/{task.id}/due").text
     with drafting.engine.unit_of_work(drafting.holder("nesdc@TH").actor) as uow:
         another = dt.date(2026, 3, 31)
-        reissue_due(uow, "FY2571-NEW", step="data_returns", due=another, reason="น้ำท่วม", order_ref="ว 9")
+        reschedule_due_date(uow, "FY2571-NEW", step="data_returns", due=another, reason="น้ำท่วม", order_ref="ว 9")
 
     assert "วันจันทร์ที่ 23 มีนาคม 2569 เวลา 15:30 น." in shown
     assert drafting.engine.task(task.id).due_at == moment_of(another, dt.time(15, 30))

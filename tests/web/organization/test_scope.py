@@ -52,9 +52,9 @@ def record_circular(product, without=""):
     return [row["step"] for row in rows]
 
 
-def reissue_as(product, position):
+def reschedule_as(product, position):
     with product.engine.unit_of_work(product.holder(position).actor) as uow:
-        return commands.reissue_due(
+        return commands.reschedule_due_date(
             uow, CYCLE, step="work_plan", due=product.day(30), reason="ขยาย", order_ref="ว 2"
         ).actor
 
@@ -82,10 +82,10 @@ def test_the_planner_opens_a_cycle_and_reissues_its_dates(product):
     assert list(product.task(CYCLE, "adopt_criteria").candidate_groups) == [PLANNER]
     record_circular(product)
 
-    assert reissue_as(product, PLANNER) == product.holder(PLANNER).actor.id
+    assert reschedule_as(product, PLANNER) == product.holder(PLANNER).actor.id
     assert product.task(f"{CYCLE}/TH-52", "work_plan").due_at.date() == product.day(30)
     with pytest.raises(NotAuthorized):
-        reissue_as(product, "governor@TH-52")
+        reschedule_as(product, "governor@TH-52")
     planner = browser_of(product, PLANNER)
     for path in (f"/cycles/{CYCLE}/calendar/reissue", f"/cycles/{CYCLE}", f"/plans/{CYCLE}/TH-52", "/p/TH-52"):
         assert planner.get(path).status_code == 200
@@ -143,7 +143,7 @@ def test_a_change_of_scope_leaves_open_tasks_reachable_and_is_audited(product):
     assert "เชียงใหม่" in browser_of(product, ADMIN).get("/deadlines").text
     product.engine.claim(task.id, product.holder("province_strategy@TH-50").actor)
     with pytest.raises(NotAuthorized):
-        reissue_as(product, PLANNER)
+        reschedule_as(product, PLANNER)
     audit = html.fromstring(browser_of(product, "auditor@TH").get("/audit/authority").text)
     latest = audit.xpath("string(//*[@data-found]/li)")
     assert "(TH-52)" in latest

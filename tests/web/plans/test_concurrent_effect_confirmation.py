@@ -94,7 +94,7 @@ def test_a_date_is_not_taken_back_under_somebody_who_is_just_keeping_it(story: R
     draft = {"edition": story.upload(LAMPANG), "substance_changed": False}
     with story.engine.unit_of_work(story.product.holder(NESDC).actor) as uow:
         later = {"due": story.product.day(200), "reason": "น้ำท่วม", "order_ref": "ว 1"}
-        number = commands.reissue_due(uow, story.cycle, step="draft", **later).id
+        number = commands.reschedule_due_date(uow, story.cycle, step="draft", **later).id
     story.clock.advance(minutes=1)
     desk, address = story.browser(NESDC), f"/take-back/rescheduling/{number}"
     typed = {"reason": "ประกาศผิดวัน"}

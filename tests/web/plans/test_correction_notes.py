@@ -7,7 +7,7 @@ import pytest
 from sqlalchemy import select, update
 
 from saanphaen.workflows.organization.bodies import DecisionBody
-from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+from saanphaen.workflows.organization.safeguards.two_person_rule import ApprovalNeeded
 from saanphaen.workflows.plans.documents.official_letters.printing import build_letter_order, list_plan_letters
 from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
 from saanphaen.workflows.plans.documents.rendering.letter_layout import build_letter
@@ -64,7 +64,7 @@ def test_a_note_on_a_paper_record_needs_the_second_person(office):
     (signature,) = office.rows(Decision, Decision.body == "governor")
     (paper,) = office.rows(PaperRecord, PaperRecord.id == signature.paper_id)
     secretary, planner, citizen = office.browser("secretary"), office.browser("planner"), office.app.test_client()
-    with office.engine.unit_of_work(office.actor("secretary")) as uow, pytest.raises(SecondPersonNeeded):
+    with office.engine.unit_of_work(office.actor("secretary")) as uow, pytest.raises(ApprovalNeeded):
         add_correction(uow, "completed_task", task.id, NOTE)
 
     link = f"/corrections/paper_record/{paper.request_id}"

@@ -213,7 +213,7 @@ def test_who_asks_for_data_after_its_date_is_told_who_gives_another(product: Pro
     closing = f"/tasks/{product.task(key, 'close_collection').id}"
     assert "data-passed-date" in planner.get(closing).text
     with product.engine.unit_of_work(product.holder("nesdc@TH").actor) as uow:
-        commands.reissue_due(
+        commands.reschedule_due_date(
             uow, cycle, step="data_returns", due=product.day(7), reason="เริ่มช้า", order_ref="ว 9", unit=LAMPHUN
         )
     assert day_of(product.task(key, "return_data").due_at) == product.day(7)

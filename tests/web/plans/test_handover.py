@@ -19,7 +19,7 @@ from saanphaen.workflows.plans.content.objects import kinds
 from saanphaen.workflows.plans.documents.models import BookPrinting
 from saanphaen.workflows.plans.documents.render_job import FormRenderer
 from saanphaen.workflows.plans.editions.generated_minutes import GeneratedMinutes
-from saanphaen.workflows.plans.editions.required_files import Demand, EnclosuresMissing, SendingStep, change_rule
+from saanphaen.workflows.plans.editions.required_files import Demand, RequiredFilesMissing, SendingStep, change_rule
 from saanphaen.workflows.plans.models import Consultation, PlanFile, Sending
 from saanphaen.workflows.plans.states import FileRole
 from tests.support.budget.action_plans import MEETING, ActionOffice
@@ -109,7 +109,7 @@ def test_the_secretary_explains_missing_files_and_the_office_sends_the_signed_pl
     sitting = MeetingInSession(office)
     form = OpenForm(office.browser("secretary"), f"/meetings/{sitting.id}/items/{sitting.item('ร่าง').id}", REASON)
 
-    with pytest.raises(EnclosuresMissing):
+    with pytest.raises(RequiredFilesMissing):
         sitting.resolve("ร่าง", missing_files_reason="")
     assert form.send({"v:outcome": "approve"}).status_code == 422
     assert form.send({"v:outcome": "approve", REASON: "Sent separately"}).status_code == 303
@@ -196,7 +196,7 @@ def test_the_secretary_explains_the_missing_files_of_an_action_plan(sqlite_url, 
             signature = SendingStep("action-plan", "sign_submission")
             change_rule(uow.session, signature, FileRole.SURVEY, Demand.REASON, actor=SYSTEM, now=uow.now)
         office.play_to("committee_resolution")
-        with pytest.raises(EnclosuresMissing):
+        with pytest.raises(RequiredFilesMissing):
             office.do("secretary", "committee_resolution", "approve", **MEETING, missing_files_reason="")
         sitting = MeetingInSession(office)
         url = f"/meetings/{sitting.id}/items/{office.rows(AgendaItem)[0].id}"

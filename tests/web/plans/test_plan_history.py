@@ -87,7 +87,7 @@ def test_a_returned_plan_shows_every_reason_its_circular_and_what_can_answer_a_r
         refused = bodies.browser(PLANNER).post(f"{plan}/observations/{remarks[0].id}/close", sent)
         assert (refused.status_code, ">หน้า 42</textarea>" in refused.text) == (422, True)
         with pytest.raises(EditionCannotAnswer), bodies.engine.unit_of_work() as uow:
-            commands.close_observation(uow, remarks[0].id, plan_key=bodies.key("TH-52"), edition=edition, proof="ก")
+            commands.close_remark(uow, remarks[0].id, plan_key=bodies.key("TH-52"), edition=edition, proof="ก")
 
 
 def test_a_province_hears_that_its_cluster_has_closed_and_has_no_days_left_on_the_board(bodies: ReviewStory) -> None:

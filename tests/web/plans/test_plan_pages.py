@@ -14,7 +14,7 @@ from sqlalchemy import select, update
 from saanphaen.engine import SYSTEM
 from saanphaen.workflows.plans.models import ClusterInput, Document, Observation, PlanStep
 from saanphaen.workflows.plans.queries import listing
-from saanphaen.workflows.plans.states import DocumentState, ObservationState, ReviewStage, StepState
+from saanphaen.workflows.plans.states import DocumentState, RemarkState, ReviewStage, StepState
 from tests.support.organization.demo_people import PLANNER, as_
 from tests.support.pages.form_users import send_drawn_form
 from tests.support.pages.page_text import words
@@ -48,7 +48,7 @@ def remark(product: Product, unit: str = "TH-52", *, due_in: int = 2572) -> int:
             owner=f"province_strategy@{unit}",
             raised_on=None,
             due_fiscal_year=due_in,
-            state=ObservationState.OPEN,
+            state=RemarkState.OPEN,
             raised_at=uow.now,
             proof="",
         )
@@ -291,7 +291,7 @@ def test_a_moved_date_shows_the_first_one_and_the_reason(drafting: Product) -> N
     from saanphaen.workflows.plans import commands
 
     with drafting.engine.unit_of_work(drafting.holder("nesdc@TH").actor) as uow:
-        commands.reissue_due(
+        commands.reschedule_due_date(
             uow, CYCLE, step="draft", due=dt.date(2026, 4, 30), reason="อุทกภัย", order_ref="มติ ครม. 10 มี.ค. 69"
         )
 
@@ -339,7 +339,7 @@ def test_without_proof_nothing_is_closed_and_what_was_typed_stays(drafting: Prod
     with drafting.engine.reading() as read:
         kept = read.session.get(Observation, observation)
         assert kept is not None
-        assert kept.state == ObservationState.OPEN
+        assert kept.state == RemarkState.OPEN
 
 
 def test_a_due_remark_is_carried_over_with_a_reason(drafting: Product) -> None:

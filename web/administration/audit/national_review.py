@@ -23,7 +23,7 @@ from saanphaen.workflows.core.form_values import mapping
 from saanphaen.workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
 from saanphaen.workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP, SIGNING_STEP_IDS
 from saanphaen.workflows.plans.models import Document, PlanStep
-from saanphaen.workflows.plans.queries import LeftOutView, PlanPage
+from saanphaen.workflows.plans.queries import PlanPage, SkippedDecisionView
 from saanphaen.workflows.plans.queries.registers import DecisionView, latest_valid_decision
 from saanphaen.workflows.plans.queries.review.circulars import Circular, circulars_to
 from saanphaen.workflows.plans.states import NATIONAL_BODIES, StepState
@@ -35,7 +35,7 @@ _SUBMITTING_OUTCOMES: Final = (DecisionOutcome.SIGN, DecisionOutcome.SKIPPED)
 class UnsignedSubmission:
     """A submission whose signature was skipped. `missing` names the required files that it lacked."""
 
-    skip: LeftOutView
+    skip: SkippedDecisionView
     edition: int | None
     missing: Sequence[str]
 
@@ -71,7 +71,7 @@ def unsigned_submissions(read: Reading, page: PlanPage) -> list[UnsignedSubmissi
     skips = [skip for skip in page.left_out if skip.element_id in SIGNING_STEP_IDS]
     received_messages = _messages(read, page, "message_received") if skips else []
 
-    def missing_files(skip: LeftOutView) -> list[str]:
+    def missing_files(skip: SkippedDecisionView) -> list[str]:
         for message in received_messages:
             if message.at < skip.at:
                 continue

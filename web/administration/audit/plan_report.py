@@ -38,7 +38,7 @@ from saanphaen.workflows.organization.bodies import DecisionOutcome
 from saanphaen.workflows.plans.access.read_log import editions_containing_files
 from saanphaen.workflows.plans.editions.required_files import SIGN_INVITATION_STEP
 from saanphaen.workflows.plans.models import FileRead, PlanFile
-from saanphaen.workflows.plans.queries import ObservationView, PlanPage
+from saanphaen.workflows.plans.queries import PlanPage, RemarkView
 from saanphaen.workflows.plans.queries.registers import DecisionView
 from saanphaen.workflows.plans.registration.audit import matches_trail
 from saanphaen.workflows.plans.schedule.cycles import plan_key
@@ -52,7 +52,7 @@ class DecisionSection:
     """One decision in the report, with its remarks and the events up to the next decision."""
 
     decision: DecisionView
-    remarks: Sequence[tuple[str, ObservationView | None]]  # each with its entry in the register, where it has one
+    remarks: Sequence[tuple[str, RemarkView | None]]  # each with its entry in the register, where it has one
     following_events: Sequence[PlanEvent]
 
 
@@ -70,7 +70,7 @@ def decision_sections(read: Reading, page: PlanPage) -> list[DecisionSection]:
     return sections[::-1]
 
 
-def _remarks(page: PlanPage, decision: DecisionView) -> list[tuple[str, ObservationView | None]]:
+def _remarks(page: PlanPage, decision: DecisionView) -> list[tuple[str, RemarkView | None]]:
     registered = {remark.text: remark for remark in page.observations if remark.decision_id == decision.id}
     return [(text, registered.get(text)) for text in dict.fromkeys((*decision.remarks, *registered))]
 

@@ -42,7 +42,7 @@ from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcom
 from saanphaen.workflows.plans.content.storage.images import find_content_or_image_damage
 from saanphaen.workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
 from saanphaen.workflows.plans.models import Document, PlanStep, SkippedPlanStep
-from saanphaen.workflows.plans.queries import LeftOutView, PlanPage
+from saanphaen.workflows.plans.queries import PlanPage, SkippedDecisionView
 from saanphaen.workflows.plans.queries.registers import DecisionView
 from saanphaen.workflows.plans.rules.registry_numbers import LETTER_NUMBERED, with_numbers
 from saanphaen.workflows.plans.signing.document_evidence import EDITION_DECIDED, EDITION_SENT, SUPERSEDED_BY
@@ -339,7 +339,7 @@ def _describe_logged_decision(read: Reading, entry: HistoryEntry) -> str:
 
 def _compare_skips(
     read: Reading,
-    printed: Sequence[LeftOutView],
+    printed: Sequence[SkippedDecisionView],
     repairs: Sequence[tuple[HistoryEntry, AuditSearchResult]],
     plan_changes: Sequence[HistoryEntry],
 ) -> tuple[list[str], list[str]]:
@@ -347,7 +347,7 @@ def _compare_skips(
 
     Return the differences, and the logged skips that are too old to be in the report's list.
     """
-    proved: list[LeftOutView] = []
+    proved: list[SkippedDecisionView] = []
     differing: list[str] = []
     earlier: list[str] = []
     for entry, result in repairs:
@@ -369,7 +369,7 @@ def _compare_skips(
     return differing, earlier
 
 
-def _is_same_skip(skip: LeftOutView, entry: HistoryEntry, step: Mapping[str, object]) -> bool:
+def _is_same_skip(skip: SkippedDecisionView, entry: HistoryEntry, step: Mapping[str, object]) -> bool:
     same = (skip.at, skip.people, skip.legal_basis) == (entry.at, repair_authors(entry), text(step, "basis"))
     # In a repair's step, "at" lists the IDs of the affected elements.
     return same and skip.element_id in _as_list(step.get("at"))

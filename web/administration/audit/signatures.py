@@ -31,7 +31,7 @@ from saanphaen.workflows.organization.safeguards.account_status import RECENT_AC
 from saanphaen.workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP
 from saanphaen.workflows.plans.queries import PlanPage
 from saanphaen.workflows.plans.queries.registers import DecisionView, FileView, SendingView
-from saanphaen.workflows.plans.queries.skipped_decisions import LeftOutView
+from saanphaen.workflows.plans.queries.skipped_decisions import SkippedDecisionView
 from saanphaen.workflows.plans.rules.steps import CORRECT_PLAN_STEP
 from saanphaen.workflows.plans.signing.account_access import AccountAccessEvent
 from saanphaen.workflows.plans.signing.authority_evidence import (
@@ -209,7 +209,7 @@ def load_signing_rights(
     }
 
 
-def rights_to_skip(read: Reading, skips: Iterable[LeftOutView]) -> dict[tuple[str, dt.datetime], SigningRight]:
+def rights_to_skip(read: Reading, skips: Iterable[SkippedDecisionView]) -> dict[tuple[str, dt.datetime], SigningRight]:
     """Return the evidence of authority for everybody who skipped a step, by person and time.
 
     Being an administrator causes no warning here.

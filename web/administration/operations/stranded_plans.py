@@ -16,7 +16,7 @@ from flask_babel import gettext as _
 from saanphaen.web.core.composition import Reading, composition, directory
 from saanphaen.web.core.display.acting_orders import no_signer_message, requester_left_message
 from saanphaen.web.core.text.translated_names import translated
-from saanphaen.web.core.withdrawals.kinds import take_back_url
+from saanphaen.web.core.withdrawals.kinds import withdrawal_url
 from saanphaen.web.organization.accounts.unattended_tasks import UnattendedTask, find_unattended_tasks
 from saanphaen.web.processes.repairs.page import instance_title
 from saanphaen.web.processes.repairs.values import InstanceValues
@@ -139,7 +139,7 @@ def _unsignable_task_row(read: Reading, task: Task) -> StrandedPlanRow:
             task.created_at,
             requester_left_message(task.name),
             _("Cancel the case"),
-            take_back_url("case", int(instance.root_id)),
+            withdrawal_url("case", int(instance.root_id)),
             remedy_is_post=False,
         )
     position = task.candidate_groups[0]

@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from saanphaen.web.budget.layout import YearFrame
 from saanphaen.web.budget.project_sections import HistoryEntry, ProjectLink, ProjectSection
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.withdrawals.kinds import take_back_url
+from saanphaen.web.core.withdrawals.kinds import withdrawal_url
 from saanphaen.workflows.budget.contracts.commands import (
     why_not_change_contract,
     why_not_record_contract,
@@ -62,7 +62,7 @@ def _live_actions(frame: YearFrame, project: YearProject, contract: Contract) ->
 
 def _withdrawal(frame: YearFrame, contract: Contract, version_id: int, label: str) -> ProjectLink:
     refusal = why_not_withdraw_version(frame.access, frame.year.unit, contract, version_id)
-    return ProjectLink(label, take_back_url("contract", version_id), refusal, is_dangerous=True)
+    return ProjectLink(label, withdrawal_url("contract", version_id), refusal, is_dangerous=True)
 
 
 def _history(frame: YearFrame, contract: Contract) -> Iterator[HistoryEntry]:

@@ -14,8 +14,8 @@ from saanphaen.web.budget.layout import YearFrame
 from saanphaen.web.budget.ledger.labels import ACTIONS, AMOUNTS, KINDS, STAGES
 from saanphaen.web.budget.project_sections import HistoryEntry, ProjectLink
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.permissions.visibility import sight
-from saanphaen.web.core.withdrawals.kinds import take_back_url
+from saanphaen.web.core.permissions.visibility import user_visibility
+from saanphaen.web.core.withdrawals.kinds import withdrawal_url
 from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition
 from saanphaen.workflows.budget.ledger.balances.expiry import expired_amounts, expiry_day
 from saanphaen.workflows.budget.ledger.balances.letters import allotment_changes
@@ -84,7 +84,7 @@ def _screening_links(read: Reading, frame: YearFrame, row: ProjectSummary) -> li
     document_id = frame.year.document_id
     if document_id is None or row.position.supported == row.position.requested:
         return []
-    if not sees_document(read.session, sight(), read.session.get_one(Document, document_id)):
+    if not sees_document(read.session, user_visibility(), read.session.get_one(Document, document_id)):
         return []
     return [ProjectLink(_("Screening results"), url_for("screening.page", document_id=document_id))]
 
@@ -155,5 +155,5 @@ def _movement_entries(read: Reading, frame: YearFrame, project: YearProject) -> 
 
 def _release_withdrawal(read: Reading, frame: YearFrame, project: YearProject) -> ProjectLink:
     refusal = frame.leftover_rules(read).why_not_withdraw(project)
-    url = take_back_url("leftover", project.id)
+    url = withdrawal_url("leftover", project.id)
     return ProjectLink(_("Withdraw the release of leftover money"), url, refusal, is_dangerous=True)

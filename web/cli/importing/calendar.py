@@ -260,9 +260,9 @@ def _apply_change(
 def _recalculate(engine: ProcessEngine, revision: int, total: int) -> int:
     """Run the recalculation job to its end, and return the number of due dates that moved."""
     from saanphaen.workflows.deadlines.recalculation.queries import find_recalculation
-    from saanphaen.workflows.install import recounting
+    from saanphaen.workflows.install import recalculation_job
 
-    scheduled_job = recounting()
+    scheduled_job = recalculation_job()
     with progress("Counting due dates") as report_progress:
         while True:
             with engine.unit_of_work() as uow:

@@ -99,7 +99,7 @@ def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> tuple[int,
     from saanphaen.web.organization.accounts.invites.link_emails import has_mail
     from saanphaen.workflows.deadlines.holidays.undo import UndoHolidayImport
     from saanphaen.workflows.imports.models import StoredImport
-    from saanphaen.workflows.install import recounting
+    from saanphaen.workflows.install import recalculation_job
     from saanphaen.workflows.organization.approvals.changes import submit
     from saanphaen.workflows.organization.approvals.undo import undo_command
     from saanphaen.workflows.organization.staffing.accounts import connect_accounts
@@ -120,7 +120,7 @@ def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> tuple[int,
         has_more = isinstance(change, UndoHolidayImport)
         while has_more:
             with engine.unit_of_work() as uow:
-                has_more = bool(recounting().run(uow))
+                has_more = bool(recalculation_job().run(uow))
     return count, dependents
 
 

@@ -98,12 +98,12 @@ def _open_history(
     """Update the analytics, then yield a read transaction and a selection that may see all plans."""
     from saanphaen.web.cli.context import open_installation
     from saanphaen.workflows.deadlines.analytics import Selection, refresh
-    from saanphaen.workflows.plans.access.visibility import NATION, Sight
+    from saanphaen.workflows.plans.access.visibility import NATION, Visibility
 
     with open_installation() as engine:
         refresh(engine)
         with engine.reading() as read:
-            yield read, Selection(process, Sight(NATION), version, cycle, region.upper(), unit.upper())
+            yield read, Selection(process, Visibility(NATION), version, cycle, region.upper(), unit.upper())
 
 
 def _json_row(step: StepStats) -> dict[str, object]:

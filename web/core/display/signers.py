@@ -23,7 +23,7 @@ from saanphaen.workflows.organization.models import ActingOrder
 from saanphaen.workflows.organization.positions.capacities import split_capacity
 from saanphaen.workflows.organization.positions.signature_blocks import signature_block_lines
 from saanphaen.workflows.plans.queries.registers import DecisionView
-from saanphaen.workflows.plans.queries.skipped_decisions import LeftOutView
+from saanphaen.workflows.plans.queries.skipped_decisions import SkippedDecisionView
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +36,7 @@ class SignatureBlock:
     order: str = ""
 
 
-def skipped_by(skipped_step: LeftOutView) -> str:
+def skipped_by(skipped_step: SkippedDecisionView) -> str:
     """Return the "Skipped by …" label for a step of a plan."""
     with current_or_new_reading() as read:
         return skipped_by_label(read, skipped_step.people, skipped_step.at)

@@ -140,7 +140,7 @@ class Shown:
     page: Page
     sought: str
     mark: str
-    can_be_taken_back: bool
+    can_be_withdrawn: bool
     changed: bool  # whether the effects differ from those that the user confirmed
 
     @property
@@ -261,7 +261,7 @@ def told_effects(read: Reading, effects: Effects) -> Shown:
         page=page,
         sought=search_text,
         mark=effects.mark,
-        can_be_taken_back=effects.can_be_taken_back,
+        can_be_withdrawn=effects.can_be_withdrawn,
         changed=bool(previous_mark) and previous_mark != effects.mark,
     )
 

@@ -1,7 +1,7 @@
 """Decides which plans and tasks the user can see, for pages, lists and searches.
 
-This depends on the user's capacity, the position in which they currently act. A `Sight` describes the plans that are
-visible from a unit. A task's business key identifies its plan.
+This depends on the user's capacity, the position in which they currently act. A `Visibility` describes the plans that
+are visible from a unit. A task's business key identifies its plan.
 """
 
 from __future__ import annotations
@@ -20,30 +20,30 @@ from saanphaen.workflows.notifications.new_tasks.unsignable import is_barred_fro
 from saanphaen.workflows.organization.requests.readers import HIDDEN_TASKS, request_of_task, takes_part
 from saanphaen.workflows.organization.roles import IN_PROVINCES, find_role
 from saanphaen.workflows.organization.safeguards.barred_signers import includes_signer
-from saanphaen.workflows.plans.access.visibility import Sight, withheld_keys
+from saanphaen.workflows.plans.access.visibility import Visibility, withheld_keys
 
 GUESTS = frozenset(IN_PROVINCES)
 """Units that give a province data and opinions. They see its plan, and other plans only when consulted."""
 
 
-def sight() -> Sight:
+def user_visibility() -> Visibility:
     """Return the signed-in user's visibility, which determines the plans that they can see."""
     return visibility_of_user(current_user)
 
 
-def visibility_of_user(user: SignedIn) -> Sight:
+def visibility_of_user(user: SignedIn) -> Visibility:
     """Return a user's visibility in their current capacity. Without a capacity, nothing is visible."""
     return visibility_of_capacity(user.capacity)
 
 
-def visibility_of_capacity(capacity: Capacity | None) -> Sight:
+def visibility_of_capacity(capacity: Capacity | None) -> Visibility:
     """Return the visibility that a capacity grants."""
     role = find_role(capacity.role) if capacity is not None else None
     if capacity is None or role is None:
-        return Sight()
+        return Visibility()
     if role.level in GUESTS:
-        return Sight(province_of(capacity.unit) or "", upward=False, seat=capacity.unit)
-    return Sight(capacity.unit)
+        return Visibility(province_of(capacity.unit) or "", upward=False, seat=capacity.unit)
+    return Visibility(capacity.unit)
 
 
 def hidden_business_keys(user: SignedIn) -> Withheld | None:

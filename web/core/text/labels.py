@@ -379,10 +379,10 @@ def history_entry_label(
     from saanphaen.workflows.plans.review.agendas import AGENDAS_MERGED_AUDIT_KIND, MERGE_REASON
 
     details = details or {}
-    repair_acts = {step["act"] for step in details.get("steps", ())} if kind == "instance_repaired" else set()
-    if repair_acts == {RepairAct.RETRY} or (kind == "incident_resolved" and details.get("retried")):
+    repair_actions = {step["act"] for step in details.get("steps", ())} if kind == "instance_repaired" else set()
+    if repair_actions == {RepairAct.RETRY} or (kind == "incident_resolved" and details.get("retried")):
         return str(_("Tried again"))
-    if repair_acts == {RepairAct.END}:
+    if repair_actions == {RepairAct.END}:
         return str(_("Ended by an administrator"))
     if kind == "instance_repaired" and actor == SYSTEM.id:
         return (
@@ -390,7 +390,7 @@ def history_entry_label(
             if details.get("reason") == MERGE_REASON
             else str(_("A decision was withdrawn"))
         )
-    if repair_acts - {RepairAct.RETRY} == {RepairAct.SET}:
+    if repair_actions - {RepairAct.RETRY} == {RepairAct.SET}:
         return str(_("Data changed by an administrator"))
     return label(kinds, kind)
 

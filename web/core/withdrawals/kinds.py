@@ -103,7 +103,7 @@ class Withdrawable:
 def install_withdrawable_kinds(app: Flask, kinds: Iterable[Withdrawable]) -> None:
     """Register the kinds of all areas, and let templates link to the page and show notes and refusals."""
     app.extensions[_EXTENSION] = {kind.name: kind for kind in kinds}
-    app.jinja_env.globals.update(take_back_url=take_back_url, shown_notes=shown_notes)
+    app.jinja_env.globals.update(withdrawal_url=withdrawal_url, shown_notes=shown_notes)
 
 
 def withdrawable_kinds(app: Flask) -> Mapping[str, Withdrawable]:
@@ -120,6 +120,6 @@ def load_entry(read: Reading, kind: str, entry_id: int) -> Entry:
     return kinds[kind].load(read, entry_id)
 
 
-def take_back_url(kind: str, entry_id: int) -> str:
+def withdrawal_url(kind: str, entry_id: int) -> str:
     """Return the URL of the page that takes an entry back."""
     return url_for("withdrawals.ask", entry_kind=kind, entry_id=entry_id)

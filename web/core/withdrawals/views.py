@@ -16,7 +16,7 @@ from saanphaen.web.core.permissions.access_expectations import describe_route, s
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.record_forms import Choice, Form, LongText
 from saanphaen.web.core.repeated_forms.records import mark_as_withdrawal
-from saanphaen.web.core.withdrawals.kinds import Entry, load_entry, take_back_url
+from saanphaen.web.core.withdrawals.kinds import Entry, load_entry, withdrawal_url
 from saanphaen.web.core.withdrawals.preview import preview_withdrawal
 from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
 from saanphaen.workflows.core.database.entry_notes.queries import notes_of
@@ -27,7 +27,7 @@ blueprint = Blueprint("withdrawals", __name__, url_prefix="/take-back")
 set_access_heading(blueprint, "tasks")
 
 
-class TakeBackForm(Form):
+class RecordWithdrawalForm(Form):
     """Asks why an entry is taken back, and whether the figures stand that later entries repeat."""
 
     reason = LongText(_l("Reason (others read it)"), limit=MAX_REASON_LENGTH, height=2)
@@ -61,7 +61,7 @@ class TakeBackForm(Form):
 @describe_route(_l("Withdraw an entry"), expect.UNIT_PLANNERS)
 def ask(entry_kind: str, entry_id: int) -> tuple[str, int]:
     """Show what taking an entry back will change, or why it is too late."""
-    return take_back_page(entry_kind, entry_id)
+    return withdrawal_page(entry_kind, entry_id)
 
 
 @blueprint.post("/<entry_kind>/<int:entry_id>")
@@ -70,10 +70,10 @@ def ask(entry_kind: str, entry_id: int) -> tuple[str, int]:
 def submit(entry_kind: str, entry_id: int) -> Response | tuple[str, int]:
     """Withdraw an entry with the posted reason, or show the page with the error."""
     entry = _load(entry_kind, entry_id)
-    form = TakeBackForm(entry)
+    form = RecordWithdrawalForm(entry)
     mark_as_withdrawal()
     if not (form.validate() and form.has_named_dependents(entry)):
-        return _render(entry, form, take_back_url(entry_kind, entry_id))
+        return _render(entry, form, withdrawal_url(entry_kind, entry_id))
 
     def withdraw(uow: UnitOfWork) -> None:
         entry.with_answers(form.wrong_repeats).withdraw(uow, form.reason)
@@ -90,19 +90,19 @@ def submit(entry_kind: str, entry_id: int) -> Response | tuple[str, int]:
     except StateConflict:
         if entry.explain is None:
             raise
-        page, _status = _render(entry, form, take_back_url(entry_kind, entry_id))
+        page, _status = _render(entry, form, withdrawal_url(entry_kind, entry_id))
         return page, 409
     if not saved:
-        return _render(entry, form, take_back_url(entry_kind, entry_id))
+        return _render(entry, form, withdrawal_url(entry_kind, entry_id))
     if entry.done:
         confirm_outcome(entry.is_in_effect, entry.done)
     return redirect(entry.done_url or entry.url, 303)
 
 
-def take_back_page(kind: str, entry_id: int) -> tuple[str, int]:
+def withdrawal_page(kind: str, entry_id: int) -> tuple[str, int]:
     """Return the page with an empty form."""
     entry = _load(kind, entry_id)
-    return _render(entry, TakeBackForm(entry), take_back_url(kind, entry_id))
+    return _render(entry, RecordWithdrawalForm(entry), withdrawal_url(kind, entry_id))
 
 
 def _load(kind: str, entry_id: int) -> Entry:
@@ -112,6 +112,6 @@ def _load(kind: str, entry_id: int) -> Entry:
         return load_entry(read, kind, entry_id)
 
 
-def _render(entry: Entry, form: TakeBackForm, action: str) -> tuple[str, int]:
+def _render(entry: Entry, form: RecordWithdrawalForm, action: str) -> tuple[str, int]:
     preview = preview_withdrawal(entry.with_answers(form.wrong_repeats))
     return form.render("withdrawals/take_back.html", entry=entry, preview=preview, action=action)

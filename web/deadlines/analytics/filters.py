@@ -17,7 +17,7 @@ from saanphaen.web.core.http.url_cache import cached_url_for
 from saanphaen.web.core.inputs import Code, Parameter, Query
 from saanphaen.web.core.pagination import int_cursor
 from saanphaen.web.core.permissions.route_guards import may_open
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.text.areas import area_name, region_name
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.workflows.core.names.name_order import name_order
@@ -69,7 +69,7 @@ class Filters:
 
 def read_filters(read: Reading) -> Filters:
     """Read the request. A process or version that the user cannot choose gives 404."""
-    visibility = sight()
+    visibility = user_visibility()
     query = AnalyticsQuery()
     home_process = "cluster-plan" if visibility.home in clusters() else "provincial-plan"
     latest = {definition.key: definition for definition in definitions(read)}

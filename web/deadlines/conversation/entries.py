@@ -14,7 +14,7 @@ from saanphaen.web.core.composition import Reading, directory
 from saanphaen.web.core.permissions.partner_masking import partner_mask_for
 from saanphaen.web.core.text import labels
 from saanphaen.web.core.text.formatting import long_date
-from saanphaen.web.core.withdrawals.kinds import take_back_url
+from saanphaen.web.core.withdrawals.kinds import withdrawal_url
 from saanphaen.web.core.withdrawals.notes import ShownNote, shown_notes
 from saanphaen.workflows.deadlines.conversation.models import ENTRY_KIND, CaseFile, CaseNote, NoteKind
 from saanphaen.workflows.deadlines.conversation.permissions import may_read_content, may_withdraw
@@ -39,7 +39,7 @@ class NoteEntry:
     def withdraw_url(self) -> str:
         """The page that withdraws the note, if the user can do so."""
         is_offered = not self.withdrawals and may_withdraw(current_user.person_id, self.note)
-        return take_back_url(ENTRY_KIND, self.note.id) if is_offered else ""
+        return withdrawal_url(ENTRY_KIND, self.note.id) if is_offered else ""
 
 
 def describe_notes(read: Reading, task: Task, notes: Sequence[CaseNote]) -> list[NoteEntry]:

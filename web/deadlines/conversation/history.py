@@ -63,10 +63,10 @@ def describe_deadline_history(read: Reading, deadline: DeadlineView) -> list[His
 
 def _is_reminder_without_recipients(entry: DeadlineHistoryEntry) -> bool:
     """Return whether a level before the due date sent nothing, as when the task's own announcement replaced it."""
-    return entry.kind is DeadlineEventKind.RUNG and (entry.level or 0) < 0 and not entry.notified_people
+    return entry.kind is DeadlineEventKind.LEVEL and (entry.level or 0) < 0 and not entry.notified_people
 
 
-def with_take_back_reasons(
+def with_withdrawal_reasons(
     read: Reading, task: Task, entries: tuple[DeadlineHistoryEntry, ...]
 ) -> tuple[DeadlineHistoryEntry, ...]:
     """Add the reason to each reopening of a task. Only the audit log stores it, and another agency may not read it."""
@@ -87,9 +87,9 @@ def with_take_back_reasons(
 def _describe_entry(entry: DeadlineHistoryEntry, names: HistoricalNames, title: str) -> HistoryLine:
     author = " · ".join(part for part in (names.at(entry.actor, entry.at), title) if part)
     # RUNG is a triggered escalation level, and DEED is an action that a level ran.
-    if entry.kind is DeadlineEventKind.RUNG:
+    if entry.kind is DeadlineEventKind.LEVEL:
         return _line(entry.at, _describe_escalation(entry, names), author, tuple(_describe_notification_delay(entry)))
-    if entry.kind is DeadlineEventKind.DEED:
+    if entry.kind is DeadlineEventKind.ACTION:
         action, _colon, value = entry.reason.partition(":")
         message = _(
             "%(when)s: the escalation policy %(deed)s.",

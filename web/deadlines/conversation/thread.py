@@ -15,12 +15,12 @@ from saanphaen.engine import EngineError, InstanceNotActive, NotAuthorized, Task
 from saanphaen.web.core.composition import Reading, composition, directory
 from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
 from saanphaen.web.core.permissions.partner_masking import hidden_office_label, is_anothers_opinion, is_partner_by_key
-from saanphaen.web.core.permissions.visibility import may_open_task, sight
+from saanphaen.web.core.permissions.visibility import may_open_task, user_visibility
 from saanphaen.web.core.task_panels.registry import Panels, TaskSubject
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.web.deadlines.conversation.entries import NoteEntry, describe_notes
 from saanphaen.web.deadlines.conversation.forms import CommentForm
-from saanphaen.web.deadlines.conversation.history import describe_deadline_history, with_take_back_reasons
+from saanphaen.web.deadlines.conversation.history import describe_deadline_history, with_withdrawal_reasons
 from saanphaen.web.processes.tasks.assignees import describe_task_holders
 from saanphaen.web.processes.tasks.page_sections.history_and_diagram import HistoryLine, RecentHistory, task_history
 from saanphaen.web.processes.tasks.withdrawal_offer import describe_obstacle
@@ -120,7 +120,7 @@ class TaskThread:
                 if (event.kind, event.at, event.actor) not in told
                 and not (with_case and event.kind in _IN_CASE_HISTORY)
             )
-            events = with_take_back_reasons(self._read, self.task, events)
+            events = with_withdrawal_reasons(self._read, self.task, events)
             entries += describe_deadline_history(self._read, replace(self.deadline, history=events))
         entries.sort(key=lambda entry: entry.at)
         return ThreadEntries(entries[:-RECENT_ENTRIES], entries[-RECENT_ENTRIES:])
@@ -306,7 +306,7 @@ class TaskThread:
     def opens_deadline(self) -> bool:
         """Whether the user may open the deadline's page."""
         session = self._read.session
-        units = find_visible_units(session, sight(), self.now)
+        units = find_visible_units(session, user_visibility(), self.now)
         if self.deadline is None or self._is_hidden:
             return False
         return task_of_deadline(session, units, self.deadline.id) is not None

@@ -43,7 +43,7 @@ from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.deadlines.due_dates import read_escalation_policies
-from saanphaen.workflows.deadlines.due_dates.errors import LadderRefused
+from saanphaen.workflows.deadlines.due_dates.errors import EscalationPolicyRefused
 from saanphaen.workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
     MAX_LEVEL_DAYS,
@@ -150,7 +150,7 @@ class PolicyFields(Form):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        if isinstance(error, LadderRefused):
+        if isinstance(error, EscalationPolicyRefused):
             self.add_error(_FIELD_BY_ERROR_REASON.get(str(error.facts["why"]), "rungs"), _refusal_message(error))
         else:
             super().show_refusal(error)
@@ -166,7 +166,7 @@ class NewPolicyForm(PolicyFields):
     @override
     def prepare(self, uow: UnitOfWork) -> None:
         if self.name == NEW or self.name in _lock_and_read_policies(uow).policies_by_name:
-            raise LadderRefused(f"Expected an unused name, but got {self.name!r}.", why="name", known=True)
+            raise EscalationPolicyRefused(f"Expected an unused name, but got {self.name!r}.", why="name", known=True)
 
 
 class EditPolicyForm(PolicyFields, EditForm[EscalationPolicy]):
@@ -229,7 +229,7 @@ class AssignmentForm(EditForm[EscalationPolicies]):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        if isinstance(error, LadderRefused):
+        if isinstance(error, EscalationPolicyRefused):
             self.add_error(_FIELD_BY_ERROR_REASON[str(error.facts["why"])], _refusal_message(error))
         else:
             super().show_refusal(error)
@@ -313,7 +313,7 @@ _FIELD_BY_ERROR_REASON: Final = {
 }
 
 
-def _refusal_message(error: LadderRefused) -> str:
+def _refusal_message(error: EscalationPolicyRefused) -> str:
     """Return the message for a rejected policy or assignment."""
     reason = str(error.facts["why"])
     number = error.facts.get("rung", "")

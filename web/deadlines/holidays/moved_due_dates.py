@@ -25,7 +25,7 @@ from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar, newest_revision
 from saanphaen.workflows.deadlines.holidays.undo import UndoHolidayImport
 from saanphaen.workflows.deadlines.recalculation import MovedDeadline, preview
-from saanphaen.workflows.install import recounting
+from saanphaen.workflows.install import recalculation_job
 from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
 from saanphaen.workflows.organization.positions.titles import unit_name
 from saanphaen.workflows.organization.units import unit_names
@@ -96,7 +96,7 @@ def apply_calendar_change(change: CalendarChange, previewed_revision: int, *, no
 
 def recalculate_briefly() -> None:
     """Run the recalculation briefly, so that a small one is finished before the next page loads."""
-    scheduled_job = recounting()
+    scheduled_job = recalculation_job()
     until = monotonic() + INLINE_RECALCULATION_SECONDS
     while monotonic() < until and transact(scheduled_job.run, actor=SYSTEM):
         pass

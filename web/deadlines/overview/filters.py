@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.inputs import Code, Many, OneOf, Query
 from saanphaen.web.core.pagination import page_number
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.text.areas import is_within
 from saanphaen.workflows.core.calendar import DaysOff, read_calendar
 from saanphaen.workflows.core.places.geography import areas_or_nation
@@ -101,7 +101,7 @@ class DeadlineFilters:
 
 def current_visible_units(read: Reading) -> VisibleUnits:
     """Return the units whose deadlines the user sees in the position in which they are working."""
-    return find_visible_units(read.session, sight(), read.now).read_by(current_user.person_id, read.now)
+    return find_visible_units(read.session, user_visibility(), read.now).read_by(current_user.person_id, read.now)
 
 
 def may_act(read: Reading, action: str = "remind") -> Callable[[str], bool]:

@@ -166,7 +166,7 @@ def describe_offer(facts: Mapping[str, object], _unit: str) -> str:
         return str(_RELAY_TEXTS[text(facts, "how")]) % {"name": text(facts, "name")}
     if text(facts, "how") == OfferFate.RESIZED:
         return _describe_changed_share(facts)
-    if sentence := _describe_proposal_act(facts):
+    if sentence := _describe_proposal_action(facts):
         return sentence
     placeholders = {
         "province": area_name(text(facts, "province")),
@@ -225,7 +225,7 @@ def summarize_proposals(messages: Sequence[Mapping[str, object]]) -> str:
     return str(_("%(offices)s offices sent %(count)s proposals.", offices=len(offices), count=count))
 
 
-def _describe_proposal_act(facts: Mapping[str, object]) -> str:
+def _describe_proposal_action(facts: Mapping[str, object]) -> str:
     """Return the sentence for an act, or an empty string if it has a text that names the cluster."""
     office = text(facts, "sender_office")
     values = {
@@ -236,7 +236,7 @@ def _describe_proposal_act(facts: Mapping[str, object]) -> str:
     if text(facts, "scope") == Scope.REVISION_ONLY:
         return str(_("The revision of “%(name)s” was declined. The accepted version stays in the plan.", **values))
     if text(facts, "scope") == Scope.PAPER:
-        return _describe_paper_act(facts, values)
+        return _describe_paper_record(facts, values)
     sentences: dict[str, LazyString | str] = {
         "return": _l("“%(name)s” has been returned for revision.", **values),
         "refer": _l("“%(name)s” has been referred to another funder: %(into)s", **values),
@@ -256,7 +256,7 @@ def _describe_proposal_act(facts: Mapping[str, object]) -> str:
     return str(sentences.get(text(facts, "act"), ""))
 
 
-def _describe_paper_act(facts: Mapping[str, object], values: Mapping[str, str]) -> str:
+def _describe_paper_record(facts: Mapping[str, object], values: Mapping[str, str]) -> str:
     """Return the sentence for an act that the planners entered for an office."""
     if text(facts, "act") == "withdraw":
         return str(_("The planners have recorded that %(sender)s has withdrawn “%(name)s”.", **values))

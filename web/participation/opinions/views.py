@@ -16,7 +16,7 @@ from saanphaen.web.core.pagination import PAGE_SIZE, offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
 from saanphaen.web.participation.opinions.current_round import load_round_page
 from saanphaen.web.participation.opinions.queue import open_task_of_round, steps_left, with_due_date
@@ -30,7 +30,7 @@ from saanphaen.workflows.plans.models import Consultation, CycleUnit, Document, 
 
 def _rounds_of_user() -> Select[Consultation, Document, bool]:
     actor = current_user.actor
-    visibility = sight()
+    visibility = user_visibility()
     is_assigned = Consultation.id.in_(select(OpinionGroup.consultation_id).where(OpinionGroup.owner.in_(actor.groups)))
     is_own_plan = (
         visibility.of_units()

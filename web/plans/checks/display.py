@@ -46,7 +46,7 @@ from saanphaen.workflows.plans.content.offers.merged import find_stray_offer_par
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.editions.required_files import Demand, FileRequirement, signing_step_for
 from saanphaen.workflows.plans.models import Document
-from saanphaen.workflows.plans.queries.remarks import ObservationView, observations
+from saanphaen.workflows.plans.queries.remarks import RemarkView, observations
 from saanphaen.workflows.plans.rules.plan_types import cycle_kind_of
 
 _ADD_PART_ANCHORS: Final = {
@@ -220,12 +220,12 @@ def answer_groups(views: Sequence[FindingView]) -> list[FindingGroup[FindingView
 
 
 @blueprint.app_template_global()
-def remarks_at(content: Content, uid: str | None = None) -> list[ObservationView]:
+def remarks_at(content: Content, uid: str | None = None) -> list[RemarkView]:
     """Return a plan's open remarks, or those pinned to one object, if the user is in the plan's unit.
 
     Promises for later years are omitted.
     """
-    cached: dict[Content, dict[str | None, list[ObservationView]]] = g.setdefault("remarks_of_contents", {})
+    cached: dict[Content, dict[str | None, list[RemarkView]]] = g.setdefault("remarks_of_contents", {})
     if content not in cached:
         cached[content] = defaultdict(list)
         with current_or_new_reading() as read:

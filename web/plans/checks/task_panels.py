@@ -21,7 +21,7 @@ from flask_babel import gettext as _
 
 from saanphaen.engine import Task
 from saanphaen.web.core.composition import Reading, composition, current_or_new_reading
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.task_forms.checks import QUESTIONS, field_warning
 from saanphaen.web.core.task_forms.decisions import DECISION, PINNED
 from saanphaen.web.core.task_panels.registry import Panels
@@ -278,7 +278,7 @@ def _decided_contents(read: Reading, task: Task) -> list[_DecidedContent]:
     # Prefetch the consultations and visibility of all plans, which the permission checks need.
     if len(files) > 1:
         ROUNDS.of_each(read.session, [file.document_id for file in files.values()])
-        seen_plans(read.session, sight(), files)
+        seen_plans(read.session, user_visibility(), files)
     contents = []
     for key, file in files.items():
         with suppress(PlanNotFound):

@@ -19,7 +19,7 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.partner_masking import mask_for_partner_by_key
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.plans.cycles.remarks import read_open_remarks
 from saanphaen.web.plans.cycles.views import blueprint, cycle_header_context, read_board
 from saanphaen.workflows.core.calendar import day_of
@@ -50,7 +50,9 @@ def decisions(code: str) -> str:
     with reading() as read:
         units = {row.unit for row in read_board(read, code).rows}
         cycle = get_cycle(read.session, code)
-        entries = decided_in_cycle(read.session, cycle, sight(), body=body, before=before, limit=DECISIONS_PER_PAGE + 1)
+        entries = decided_in_cycle(
+            read.session, cycle, user_visibility(), body=body, before=before, limit=DECISIONS_PER_PAGE + 1
+        )
         entries, pagination = cursor_page("before", entries, DECISIONS_PER_PAGE, lambda entry: entry.decision.id)
         entries = [mask_for_partner_by_key(read, plan_key(code, entry.unit), entry) for entry in entries]
         return render_template(

@@ -107,7 +107,7 @@ def _apply_change(code: str, form: ReschedulingForm) -> None:
     """
 
     def reschedule(uow: UnitOfWork) -> None:
-        commands.reissue_due(
+        commands.reschedule_due_date(
             uow, code, step=form.step, due=form.due, reason=form.reason, order_ref=form.order_ref, unit=form.unit_code
         )
 

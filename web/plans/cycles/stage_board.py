@@ -16,7 +16,7 @@ from saanphaen.web.core.inputs import Many, OneOf, Query
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.text.funders import FUNDER_LABELS
 from saanphaen.web.plans.cycles.board import MAX_COLLAPSED_GROUPS, ClusterGroup
 from saanphaen.web.plans.cycles.board_status import describe_group, describe_unit
@@ -91,5 +91,5 @@ def _cluster_row(group: ClusterGroup, opened: Collection[str]) -> ClusterRow:
 
 
 def _requested_money(read: Reading, code: str) -> RequestedMoney:
-    scope = get_search_scope(read.session, sight(), current_user.actor.capacity, cycle=code)
+    scope = get_search_scope(read.session, user_visibility(), current_user.actor.capacity, cycle=code)
     return RequestedMoney(money_by_unit(read.session, scope.sources))

@@ -22,7 +22,7 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.text.formatting import date_time, short_date
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
-from saanphaen.web.core.withdrawals.views import take_back_page
+from saanphaen.web.core.withdrawals.views import withdrawal_page
 from saanphaen.web.plans.cycles.rescheduling import load_reschedulable_cycle
 from saanphaen.web.plans.cycles.views import blueprint, calendar
 from saanphaen.workflows.core.errors import DomainError
@@ -49,7 +49,7 @@ class SelectedRescheduling(QueryOrAction):
 def withdraw(code: str) -> str | tuple[str, int]:
     """Show what undoing a rescheduling will change, or the calendar if none is selected."""
     rescheduling_id = _find_latest_id(code, SelectedRescheduling().linked)
-    return take_back_page(RESCHEDULING.name, rescheduling_id) if rescheduling_id else calendar(code)
+    return withdrawal_page(RESCHEDULING.name, rescheduling_id) if rescheduling_id else calendar(code)
 
 
 def _find_latest_id(code: str, selected: str) -> int | None:

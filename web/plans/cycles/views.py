@@ -1,7 +1,7 @@
 """The pages of planning cycles: the grid of all steps, the calendar, and the header that all tabs share.
 
 A cycle is one round in which provinces and clusters (units) write their plans, and is running while it is `ISSUED`. Its
-board shows each unit's progress. `sight()` returns which units the user may see.
+board shows each unit's progress. `user_visibility()` returns which units the user may see.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from saanphaen.web.core.display.skipped_step_labels import skipped_step_labels_b
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.text.areas import cluster_name, region_name
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.plans.cycles.board import BoardFilter, BoardQuery, BoardView, build_board_view
@@ -77,7 +77,7 @@ def offers_new_cycle(*, only_if_idle: bool = False) -> bool:
     with current_or_new_reading() as read:
         if not may_open_cycle(read.session, current_user.actor.groups):
             return False
-        recent = cycles(read.session, visibility=sight(), limit=MAX_LISTED_CYCLES) if only_if_idle else ()
+        recent = cycles(read.session, visibility=user_visibility(), limit=MAX_LISTED_CYCLES) if only_if_idle else ()
         return all(cycle.state in {CycleState.CLOSED, CycleState.CANCELLED} for cycle in recent)
 
 
@@ -185,7 +185,9 @@ def read_board(read: Reading, code: str) -> Board:
     Raises:
         PlanNotFound: The cycle does not exist, or no row is visible. The two cases are indistinguishable.
     """
-    cycle_board = board(read.session, code, now=read.now, working_days=directory().working_days, visibility=sight())
+    cycle_board = board(
+        read.session, code, now=read.now, working_days=directory().working_days, visibility=user_visibility()
+    )
     if not cycle_board.rows:
         raise PlanNotFound
     return cycle_board
@@ -218,8 +220,12 @@ def cycle_header_context(read: Reading, code: str) -> dict[str, object]:
         "projects_url": url_for("ranking.cycle_projects", cycle_id=cycle.id)
         if is_action_key(code)
         else url_for("project_search.index", cycle=code),
-        "has_decisions": bool(decided_in_cycle(read.session, cycle, sight(), body=None, before=None, limit=1)),
-        "waiting": _awaited_steps(page.open_steps if sight().is_national else _cycle_wide_steps(page.open_steps)),
+        "has_decisions": bool(
+            decided_in_cycle(read.session, cycle, user_visibility(), body=None, before=None, limit=1)
+        ),
+        "waiting": _awaited_steps(
+            page.open_steps if user_visibility().is_national else _cycle_wide_steps(page.open_steps)
+        ),
         "own_groups": current_user.actor.groups,
         "whom": cache(partial(describe_candidate_positions, read)),
         "intake_closed": may_manage_all_cycles() and commands.is_intake_closed(read, cycle),

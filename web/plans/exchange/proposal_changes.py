@@ -10,9 +10,9 @@ from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.years import year_label
 from saanphaen.web.plans.editions.object_descriptions import describe_provinces
 from saanphaen.web.plans.projects.cluster_offers.labels import (
-    ACT_LABELS,
     ANSWER_LABELS,
     DISAGREEMENT_LABELS,
+    PROPOSAL_ACTION_LABELS,
     REQUEST_LABELS,
 )
 from saanphaen.workflows.core.money import format_baht
@@ -41,7 +41,7 @@ def change_facts(package: ExchangePackage, found: FileChanges) -> list[tuple[str
             facts.append((_("Skipped answer to an offer that this plan does not have"), _answer_text(answer)))
         elif answer.outcome is AnswerOutcome.OPEN and answer.reason:
             facts.append((_("Not recorded, because the file has version 1"), _joined([answer.name, answer.reason])))
-    if not (facts or package.edition or found.has_forgotten_acts):
+    if not (facts or package.edition or found.has_forgotten_actions):
         facts.append((_("Projects"), _("This file changes no proposal.")))
     if not package.states_amounts and (package.offers or package.answers):
         advice = _(
@@ -129,7 +129,7 @@ def _remarks(change: ProposalChange, side: Side) -> Iterator[str]:
     before = change.before
     for act in (Act.KEEP, Act.ACKNOWLEDGE):
         if (event := change.after.last(side, act)) and event in change.events:
-            yield f"{ACT_LABELS[act]}: {event.reason}"
+            yield f"{PROPOSAL_ACTION_LABELS[act]}: {event.reason}"
     yield from _request_change(change, side)
     earlier = before.disagreements if before else []
     for kind, label in DISAGREEMENT_LABELS.items():

@@ -9,10 +9,10 @@ from flask_babel import gettext as _
 
 from saanphaen.web.core.text.exchange_files import contents_label
 from saanphaen.web.core.text.formatting import long_date
-from saanphaen.web.plans.projects.cluster_offers.labels import ACT_LABELS, answer_label
+from saanphaen.web.plans.projects.cluster_offers.labels import PROPOSAL_ACTION_LABELS, answer_label
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.plans.content.models import ProposalEvent
-from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTS, Act, Side
+from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTIONS, Act, Side
 from saanphaen.workflows.plans.models import PackageKind
 from saanphaen.workflows.plans.paper_records.exchange.changes import FileChanges, ProposalChange
 from saanphaen.workflows.plans.paper_records.exchange.package import ExchangePackage
@@ -56,12 +56,12 @@ def _acts(found: FileChanges, change: ProposalChange, events: list[ProposalEvent
     lines = [change.after.name]
     for event in events:
         baht = _("%(baht)s baht", baht=format_baht(found.satang(change.after.revision_of(event).row)))
-        lines.append(f"{ACT_LABELS[Act(event.act)]} · {baht} · {long_date(event.at)}")
+        lines.append(f"{PROPOSAL_ACTION_LABELS[Act(event.act)]} · {baht} · {long_date(event.at)}")
     return "\n".join([*lines, consequence])
 
 
 def _consequence(found: FileChanges, change: ProposalChange) -> str:
-    if found.side is Side.RECEIVER and any(event.act in ANSWER_ACTS for event in change.forgotten):
+    if found.side is Side.RECEIVER and any(event.act in ANSWER_ACTIONS for event in change.forgotten):
         return str(_("That answer no longer counts. Now: %(answer)s.", answer=answer_label(change.after)))
     if all(event not in change.after.events for event in change.forgotten):
         return str(_("That explanation no longer counts."))

@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from saanphaen.engine import Task, TaskState
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.display.instance_history import iter_history_entries
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.workflows.core.form_values import rows, text
 from saanphaen.workflows.plans.access.visibility import seen_plans
@@ -27,7 +27,7 @@ def circular_slots(read: Reading, task: Task) -> Contribution | None:
     if (task.process_id, task.element_id) != (NATIONAL_REVIEW_PROCESS, _CIRCULAR_STEP):
         return None
     keys = _notified_plans(read, task) if task.state is TaskState.COMPLETED else _plans_to_notify(task)
-    plans = latest_cabinet_resolutions(read.session, seen_plans(read.session, sight(), keys))
+    plans = latest_cabinet_resolutions(read.session, seen_plans(read.session, user_visibility(), keys))
     if not plans:
         return None
     title = str(_("The plans of this circular"))

@@ -11,7 +11,7 @@ from flask_login import current_user
 
 from saanphaen.engine import Task
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.workflows.core.form_values import mapping, rows, text
 from saanphaen.workflows.organization.bodies import DecisionBody
@@ -34,7 +34,9 @@ def remarks_slots(read: Reading, task: Task) -> Contribution | None:
     drafts = document is not None and includes_planner_group(current_user.actor.groups, document.level, document.unit)
     if not decides and not drafts:
         return None
-    keys = seen_plans(read.session, sight(), [document.plan_key] if document is not None else _plans_under_review(task))
+    keys = seen_plans(
+        read.session, user_visibility(), [document.plan_key] if document is not None else _plans_under_review(task)
+    )
     plans = [plan for plan in remarks_for_plans(read.session, keys) if plan.remarks] if keys else []
     stage = stage_of(task.process_id, task.element_id)
     announces = stage == "announcement"

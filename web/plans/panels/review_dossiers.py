@@ -1,6 +1,7 @@
 """Shows dossiers in a body's task, above the form for a single plan or in each row of an agenda.
 
-A body is a committee or signer, and a dossier is its briefing on one plan. `sight()` says which plans the user may see.
+A body is a committee or signer, and a dossier is its briefing on one plan. `user_visibility()` says which plans the
+user may see.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import Task, TaskState
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
@@ -42,7 +43,7 @@ def dossier_slots(read: Reading, task: Task) -> Contribution | None:
         )
     document = find_document(read.session, task.business_key or "")
     in_force = plan_in_force(read.session, document) if document is not None else None
-    if in_force is not None and seen_plans(read.session, sight(), [in_force.plan_key]):
+    if in_force is not None and seen_plans(read.session, user_visibility(), [in_force.plan_key]):
         return Contribution(_TEMPLATE, {"in_force": in_force})
     cycle = find_cycle(read.session, task.business_key or "") if task.process_id != NATIONAL_REVIEW_PROCESS else None
     earlier_decisions = criteria_decisions(read.session, cycle.id) if cycle is not None else ()
@@ -95,7 +96,7 @@ def _dossiers(read: Reading, task: Task) -> list[Dossier]:
 def _read_dossiers(
     session: Session, read: Reading, editions: tuple[tuple[str, int], ...], body: str, capacity: str | None
 ) -> list[Dossier]:
-    visible_keys = seen_plans(session, sight(), dict(editions))
+    visible_keys = seen_plans(session, user_visibility(), dict(editions))
     visible_editions = {key: number for key, number in editions if key in visible_keys}
     return (
         build_dossiers(session, visible_editions, body, custom_step_results_of(read, visible_keys), capacity)

@@ -23,7 +23,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import Task
 from saanphaen.web.core.composition import Reading, composition
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.task_forms import Option
 from saanphaen.web.core.task_forms.checks import QUESTIONS, field_warning
 from saanphaen.web.core.task_forms.duplicate_rows import ON_RECORD, duplicate_text_rule
@@ -237,7 +237,7 @@ def name_subjects(read: Reading, keys: Sequence[str], /, *, linked: bool) -> Map
     }
     if not linked:
         return {key: TaskSubject(name.title, name.unit) for key, name in names.items()}
-    visible_keys = seen_plans(read.session, sight(), [key for key, name in names.items() if name.plan_key])
+    visible_keys = seen_plans(read.session, user_visibility(), [key for key, name in names.items() if name.plan_key])
     return {key: _subject_with_links(name, visible_keys) for key, name in names.items()}
 
 

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from saanphaen.engine import Task
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.workflows.core.calendar import read_calendar
 from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.deadlines.impact.results import SafeDate
@@ -43,6 +43,6 @@ def forecast_template_values(read: Reading, document: Document, *, is_kept: bool
     return {
         "forecast": None if is_kept else forecast_plan(read.session, document.id, now=read.now, days_off=days_off),
         "safe_dates": dates,
-        "past_pace": plan_past_pace(read, document.plan_key, sight()) if dates and with_pace else {},
+        "past_pace": plan_past_pace(read, document.plan_key, user_visibility()) if dates and with_pace else {},
         "main_safe_date": main_safe_date,
     }

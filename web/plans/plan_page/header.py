@@ -8,7 +8,7 @@ from flask import request
 from flask_login import current_user
 
 from saanphaen.web.core.composition import Reading, current_or_new_reading
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.text.years import official_years
 from saanphaen.web.plans.plan_page.overview import book_url
 from saanphaen.web.plans.plan_page.page import PlanView
@@ -39,7 +39,7 @@ def sees_whole_plan(read: Reading, document: Document) -> bool:
     """Return whether the user may open the plan's overview. An office may see only the part that it writes."""
     is_own = classify_reader(current_user.actor.capacity, document) is Reader.OWN
     is_checked_by_view = "plans" in request.blueprints
-    return is_own or is_checked_by_view or sees_document(read.session, sight(), document)
+    return is_own or is_checked_by_view or sees_document(read.session, user_visibility(), document)
 
 
 def plan_header(document: Document, view: PlanView | None = None, number: int | None = None) -> PlanHeader | None:

@@ -18,7 +18,7 @@ from saanphaen.web.core.text.formatting import long_date, short_date
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.workflows.organization.bodies import DecisionOutcome
 from saanphaen.workflows.plans.editions.required_files import SIGNING_STEP_IDS
-from saanphaen.workflows.plans.queries import DueView, LeftOutView, PlanPage, PlanSubmission, StepView
+from saanphaen.workflows.plans.queries import DueView, PlanPage, PlanSubmission, SkippedDecisionView, StepView
 from saanphaen.workflows.plans.queries.registers import SendingView
 from saanphaen.workflows.plans.queries.rejection_answers import ANSWER_STEP_IDS
 from saanphaen.workflows.plans.queries.review.circulars import Circular
@@ -48,7 +48,7 @@ class PlanEvent:
     missing_file_names: str = ""  # The names of the required files that a submission lacked.
     late_days: int = 0
     arrived_overdue: bool = False  # If true, `late_days` counts from the task's arrival.
-    skipped_step: LeftOutView | None = None  # Set if the step was skipped, so that nobody decided.
+    skipped_step: SkippedDecisionView | None = None  # Set if the step was skipped, so that nobody decided.
     is_major: bool = False  # True for a major event: a decision, submission or publication.
     paper_id: int | None = None  # Set for a paper record, which `actor` entered at the time `at`.
     task_id: str | None = None  # The task whose correction notes belong to the event.

@@ -86,7 +86,7 @@ from saanphaen.workflows.plans.errors import PlanNotFound
 from saanphaen.workflows.plans.handover.file_copies import edition_in_force
 from saanphaen.workflows.plans.handover.shown_edition import ShownVersion, choose_version
 from saanphaen.workflows.plans.models import Document
-from saanphaen.workflows.plans.queries import DueView, ObservationView, PlanPage, PlanSubmission, list_plan_submissions
+from saanphaen.workflows.plans.queries import DueView, PlanPage, PlanSubmission, RemarkView, list_plan_submissions
 from saanphaen.workflows.plans.queries.cycle import calendar_of
 from saanphaen.workflows.plans.queries.path import StageState
 from saanphaen.workflows.plans.queries.phases import Phase, phases_of
@@ -102,7 +102,7 @@ from saanphaen.workflows.plans.states import (
     DocumentState,
     EditionState,
     FileRole,
-    ObservationState,
+    RemarkState,
     StepState,
 )
 from saanphaen.workflows.plans.tracking.main_line import side_task_ids
@@ -304,14 +304,14 @@ class PlanView:
         return any(step.element_id == "return_data" and step.state == StepState.OPEN for step in self.page.steps)
 
     @property
-    def open_observations(self) -> list[ObservationView]:
+    def open_remarks(self) -> list[RemarkView]:
         """The remarks that the next edition must answer."""
-        return [remark for remark in self.page.observations if remark.state == ObservationState.OPEN]
+        return [remark for remark in self.page.observations if remark.state == RemarkState.OPEN]
 
     @property
-    def closed_observations(self) -> list[ObservationView]:
+    def closed_remarks(self) -> list[RemarkView]:
         """The remarks that were answered."""
-        return [remark for remark in self.page.observations if remark.state == ObservationState.CLOSED]
+        return [remark for remark in self.page.observations if remark.state == RemarkState.CLOSED]
 
     @property
     def is_past_drafting(self) -> bool:

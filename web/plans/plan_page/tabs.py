@@ -13,7 +13,7 @@ from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.core.navigation import Link
 from saanphaen.workflows.plans.queries import PlanPage
-from saanphaen.workflows.plans.states import ObservationState, PlanLevel, is_action_key
+from saanphaen.workflows.plans.states import PlanLevel, RemarkState, is_action_key
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,7 +80,7 @@ def overview_views(page: PlanPage, current: str) -> list[Link]:
 
 def count_open_remarks(page: PlanPage) -> int:
     """Return the number of remarks that have no answer."""
-    return sum(remark.state == ObservationState.OPEN for remark in page.observations)
+    return sum(remark.state == RemarkState.OPEN for remark in page.observations)
 
 
 def describe_replies(page: PlanPage) -> str:

@@ -24,7 +24,7 @@ from saanphaen.web.core.pagination import PAGE_SIZE, offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.runtime.cpu_slots import heavy_computation
 from saanphaen.web.core.text.areas import area_name
 from saanphaen.web.core.text.funders import FUNDER_LABELS
@@ -158,7 +158,7 @@ def on_map() -> str:
 
 
 def _search_from_request(read: Reading) -> ProjectSearchResults:
-    visibility = sight()
+    visibility = user_visibility()
     query = ProjectQuery().filters()
     searched = get_search_scope(read.session, visibility, current_user.actor.capacity, cycle=query.get("cycle", ""))
     area = query["area"] if _AREA_CODE_PATTERN.fullmatch(query.get("area", "")) else ""

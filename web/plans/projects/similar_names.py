@@ -11,7 +11,7 @@ from saanphaen.web.core.inputs import Code, Query
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.plans.projects.blueprint import blueprint, sealed
 from saanphaen.web.plans.projects.search import sealed_project_url
 from saanphaen.web.plans.projects.working_copy import load_project_workspace
@@ -54,7 +54,7 @@ def similar_elsewhere() -> str:
     name = query.name or query.search_text
     excluded_unit = query.excluded
     with reading() as read:
-        sources = get_search_scope(read.session, sight(), current_user.actor.capacity).sources
+        sources = get_search_scope(read.session, user_visibility(), current_user.actor.capacity).sources
         other_sources = {sha256: source for sha256, source in sources.items() if source.document.unit != excluded_unit}
         rows = [
             (

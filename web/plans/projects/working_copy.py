@@ -14,7 +14,7 @@ from flask_login import current_user
 from sqlalchemy import ColumnElement, select
 
 from saanphaen.web.core.composition import Reading, current_or_new_reading
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.plans.projects.blueprint import blueprint
 from saanphaen.web.plans.working_copy import Workspace, load_workspace, plan_url_arguments, resolve_plan_access
 from saanphaen.workflows.plans.content.models import ContentAssignment, Offer
@@ -126,14 +126,14 @@ def office_lists(plan: Document) -> OfficeLists | None:
 def projects_at_hand() -> list[tuple[str, str, bool]]:
     """Return the title and URL of each list of the user's office, and whether it lists proposals or projects."""
     # Only the staff of an agency have a `seat`, which is their office.
-    if not sight().seat:
+    if not user_visibility().seat:
         return []
     assigned_plan_ids = select(ContentAssignment.document_id).where(
         ContentAssignment.position.in_(current_user.actor.groups)
     )
     has_parts = Document.id.in_(assigned_plan_ids)
-    has_proposed = (Document.unit == sight().home) & select(Offer.id).where(
-        Offer.document_id == Document.id, Offer.province == sight().seat
+    has_proposed = (Document.unit == user_visibility().home) & select(Offer.id).where(
+        Offer.document_id == Document.id, Offer.province == user_visibility().seat
     ).exists()
     query = select(Document.title, Document.plan_key, has_parts, has_proposed).where(has_parts | has_proposed)
     with current_or_new_reading() as read:

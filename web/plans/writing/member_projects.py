@@ -15,7 +15,7 @@ from saanphaen.web.core.pagination import PAGE_SIZE, offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.text.exchange_files import incoming_label
 from saanphaen.web.core.text.typed_text import clean_text
 from saanphaen.web.plans.working_copy import load_workspace, plan_to_write
@@ -51,7 +51,7 @@ def members(cycle: str, unit: str) -> str:
     query = MemberQuery().text
     with reading() as read:
         space = load_workspace(read, cycle, unit)
-        sources = get_search_scope(read.session, sight(), current_user.actor.capacity, cycle=cycle).sources
+        sources = get_search_scope(read.session, user_visibility(), current_user.actor.capacity, cycle=cycle).sources
         province_sources = {
             sha256: source
             for sha256, source in sources.items()

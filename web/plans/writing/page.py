@@ -29,7 +29,7 @@ from saanphaen.workflows.plans.content.ownership.assigned_parts import AssignedP
 from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
 from saanphaen.workflows.plans.editions.required_files import SENDING_STEPS
 from saanphaen.workflows.plans.queries.names import subjects
-from saanphaen.workflows.plans.queries.remarks import ObservationView
+from saanphaen.workflows.plans.queries.remarks import RemarkView
 from saanphaen.workflows.plans.states import FINAL_STATES
 
 
@@ -155,7 +155,7 @@ class WorkspaceView:
         """The number of causes that block the submission of the plan."""
         return len({open_finding.finding.cause for open_finding in self._open_findings if open_finding.blocks})
 
-    def remarks(self, item: Item[Body] | None) -> list[ObservationView]:
+    def remarks(self, item: Item[Body] | None) -> list[RemarkView]:
         """Return the open remarks on the objects of one page, or all open remarks if `item` is None."""
         if item is None:
             return remarks_at(self.space.whole)

@@ -21,7 +21,7 @@ from flask_babel import gettext as _
 from saanphaen.engine import Bundle, Problem, Severity, StuckProblem
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.permissions.installation_scope import served_area_choices
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.processes.deadline_impact.verdicts import (
     AttentionLevel,
     ImpactSummary,
@@ -155,7 +155,7 @@ class ImpactView:
 def impact_view(read: Reading, bundles: Sequence[Bundle], problems: Sequence[Problem] = ()) -> ImpactView:
     """Calculate what deploying these processes would do to the deadlines."""
     # The calculation uses only the plans that the current user may see.
-    impact = bundles_impact(read, bundles, sight())
+    impact = bundles_impact(read, bundles, user_visibility())
     if impact.reason is not None:
         return ImpactView(not_calculable(impact.reason, impact.reason_element))
     if any(isinstance(problem, StuckProblem) and problem.severity is Severity.ERROR for problem in problems):

@@ -16,7 +16,7 @@ from flask_babel import lazy_gettext as _l
 
 from saanphaen.engine import Draft, DraftChanged, DraftNotEditable, DraftOvertaken, DraftState, UnitOfWork
 from saanphaen.web.core.composition import composition, reading, transact
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.processes.drafts.approvers import approves_alone
 from saanphaen.web.processes.test_runs.scenarios import replay_scenarios
 from saanphaen.workflows.simulation.test_runs.draft_approval import approve_draft
@@ -69,7 +69,7 @@ def _needs_review(draft: Draft) -> bool:
         if read.proposals.grounds(draft.id):
             return True
         bundles = read.drafts.bundles(draft.id)
-        if meets_all_milestones(read, bundles, sight()):
+        if meets_all_milestones(read, bundles, user_visibility()):
             return False
         return impact_view(read, bundles).summary.level is AttentionLevel.MISSED
 

@@ -92,7 +92,7 @@ from saanphaen.workflows.plans.handover.shown_content import (
     serialise_shown_editions,
 )
 from saanphaen.workflows.plans.process.completion import why_not_complete
-from saanphaen.workflows.plans.process.take_back import why_not_take_back
+from saanphaen.workflows.plans.process.take_back import why_not_withdraw_answer
 from saanphaen.workflows.plans.records import STEPS
 from saanphaen.workflows.processes.tasks.assignment import why_not_release
 from saanphaen.workflows.processes.tasks.draft_sharing import PersonsDrafts
@@ -536,7 +536,7 @@ def _minutes_to_correct(read: Reading, user: SignedIn, task: Task) -> Task | Non
         return None
     criteria = TaskFilter(instance_id=task.instance_id, element_id=element_id, state=TaskState.COMPLETED)
     latest = read.tasks.find(criteria, order="ended", limit=1)
-    return next((minutes for minutes in latest if why_not_take_back(read, minutes, user.actor) is None), None)
+    return next((minutes for minutes in latest if why_not_withdraw_answer(read, minutes, user.actor) is None), None)
 
 
 def reassignment_candidates(read: Reading, task: Task, user: SignedIn) -> people_picker.People:

@@ -38,7 +38,7 @@ from saanphaen.web.core.permissions.visibility import is_own_task
 from saanphaen.web.core.text import labels
 from saanphaen.web.core.text.formatting import date_time
 from saanphaen.web.core.text.translated_names import translated
-from saanphaen.web.core.withdrawals.kinds import Refusal, take_back_url
+from saanphaen.web.core.withdrawals.kinds import Refusal, withdrawal_url
 from saanphaen.web.processes.tasks.assignees import describe_task_holders
 from saanphaen.web.processes.tasks.page_sections.recorded_decisions import decisions_recorded_by
 from saanphaen.workflows.core.errors import DomainError
@@ -51,7 +51,7 @@ from saanphaen.workflows.plans.data_requests.queries import request_of_task
 from saanphaen.workflows.plans.editions.lifecycle import find_document
 from saanphaen.workflows.plans.process.correction_notes.errors import OriginalNotFound
 from saanphaen.workflows.plans.process.correction_notes.originals import correctable_original
-from saanphaen.workflows.plans.process.take_back import try_take_back, why_not_take_back
+from saanphaen.workflows.plans.process.take_back import try_withdrawal, why_not_withdraw_answer
 from saanphaen.workflows.plans.rules.correction_notes import OriginalKind
 from saanphaen.workflows.plans.rules.paper_source import is_from_paper
 from saanphaen.workflows.processes.final_steps import Dependent, FinalReason
@@ -92,11 +92,11 @@ def find_withdrawal_offer(task: Task) -> WithdrawalOffer | None:
     if task.state is not TaskState.COMPLETED or not is_own_task(present_user(), task):
         return None
     with reading(hand_on=True) as read:
-        error: EngineError | DomainError | None = why_not_take_back(read, task, current_user.actor)
+        error: EngineError | DomainError | None = why_not_withdraw_answer(read, task, current_user.actor)
         is_being_approved = is_with_approvers(read, task)
     if error is None:
         with trying() as trial:
-            error = try_take_back(trial, task.id)
+            error = try_withdrawal(trial, task.id)
     return WithdrawalOffer(_describe_refusal(task, error) if error else None, is_being_approved)
 
 
@@ -152,7 +152,7 @@ def _describe_open_approval(read: Reading, request: Task) -> Refusal:
     unanswered = unanswered_return_requests(read.session, request.instance_id)
     if asked := next((note for note in reversed(unanswered) if note.author == current_user.person_id), None):
         reason = _("You have asked the approvers to give this request back: “%(text)s”", text=asked.text)
-        return Refusal(reason, [(_("Withdraw the request to have it back"), take_back_url(ENTRY_KIND, asked.id))])
+        return Refusal(reason, [(_("Withdraw the request to have it back"), withdrawal_url(ENTRY_KIND, asked.id))])
     url = url_for("corrections.add", original_kind=OriginalKind.TASK, original_key=request.id)
     reason = _("This request has moved on, and only an approver can give it back now.")
     return Refusal(reason, [(_("Ask to have it back"), url)])
@@ -201,7 +201,7 @@ def _submission_url(read: Reading, task: Task) -> str:
     if task.element_id != PROPOSE or not read.tasks.find(still_asked, limit=1):
         return ""
     plan = find_document(read.session, task.business_key or "")
-    return take_back_url("submission", plan.id) if plan else ""
+    return withdrawal_url("submission", plan.id) if plan else ""
 
 
 def _describe_missing_permission(read: Reading, task: Task) -> str:

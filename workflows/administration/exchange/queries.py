@@ -28,7 +28,7 @@ from saanphaen.workflows.plans.access.edition_access import (
     find_readable_editions,
     may_read_file,
 )
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.content.projects.project_search import SearchSource, get_search_scope
 from saanphaen.workflows.plans.content.storage.sealing import editions_with_content
 from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
@@ -126,10 +126,10 @@ def _is_office(caller: Caller) -> bool:
     return province_of(caller.unit) not in {None, caller.unit}
 
 
-def _plan_visibility(caller: Caller) -> Sight:
+def _plan_visibility(caller: Caller) -> Visibility:
     # `upward=False` hides the plan of the province's cluster. `seat` is the office whose invitations give access.
     # No invitation names an account, so a consultation never opens another unit's plan to it.
-    return Sight(caller.unit, upward=False, seat=caller.actor.id)
+    return Visibility(caller.unit, upward=False, seat=caller.actor.id)
 
 
 def _equivalent_position(caller: Caller) -> str:

@@ -12,7 +12,7 @@ from typing_extensions import override
 from saanphaen.engine import Prepared, UnitOfWork
 from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
 from saanphaen.workflows.administration.service_accounts.queries import EXPIRY_NOTICE, expires_soon, last_valid_day
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import Notice, notify
 from saanphaen.workflows.organization.approvals.notices import approvers
@@ -22,7 +22,7 @@ _BATCH_SIZE: Final = 50
 _AWAITS_WARNING: Final = (ServiceAccount.warned_at.is_(None), ServiceAccount.revoked_at.is_(None))
 
 
-class ServiceAccountWarnings(TimedDuty):
+class ServiceAccountWarnings(ScheduledJob):
     """A scheduled job that is due `EXPIRY_NOTICE` before the next service account expires."""
 
     next_due = Prepared(select(func.min(ServiceAccount.expires_at).label("due")).where(*_AWAITS_WARNING))

@@ -23,7 +23,7 @@ from saanphaen.workflows.budget.ledger.models import BudgetYear, ReentryRequest
 from saanphaen.workflows.budget.ledger.states import StatementKind
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.organization.assignees import BUDGET_REENTRY, FOLLOW_UP_YEAR
 from saanphaen.workflows.processes.bindings.binding import Binding
 from saanphaen.workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required
@@ -90,7 +90,7 @@ REENTRY: Final[Binding[ReentryRequest]] = Binding(
 )
 
 
-class StartFollowUp(TimedDuty):
+class StartFollowUp(ScheduledJob):
     """Starts the process of a year that a service task opened, because a handler cannot start one."""
 
     next_due = Prepared(_NEXT_UNSTARTED_YEAR)

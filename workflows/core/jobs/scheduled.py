@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import Prepared
 
 
-class TimedDuty:
+class ScheduledJob:
     """The scheduling part of an `engine.Duty`, which is a scheduled job. Each subclass adds `run`."""
 
     next_due: ClassVar[Prepared]

@@ -21,7 +21,7 @@ from saanphaen.workflows.deadlines.analytics.selection import AnalyticsScope, Se
 from saanphaen.workflows.deadlines.analytics.sources import INSTANCES, TASKS
 from saanphaen.workflows.deadlines.analytics.working_days import WorkingDays
 from saanphaen.workflows.organization.requests.readers import case_is_readable
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
@@ -118,7 +118,7 @@ def _step_page(read: UnitOfWork, scope: AnalyticsScope, query: Select[Any], offs
     rows, count = _load_page(read, query.order_by(*_SLOWEST_FIRST), offset, limit)
     days = WorkingDays(read.session)
     cases = []
-    offices = _visible_agencies(read, scope.sight, {row.task_id for row, _case in rows} - {None})
+    offices = _visible_agencies(read, scope.visibility, {row.task_id for row, _case in rows} - {None})
     for row, case in rows:
         total = row.total_days
         waiting = row.waiting_days
@@ -146,7 +146,7 @@ def _step_page(read: UnitOfWork, scope: AnalyticsScope, query: Select[Any], offs
     return CasePage(tuple(cases), count)
 
 
-def _visible_agencies(read: UnitOfWork, visibility: Sight, task_ids: set[int]) -> dict[int, str]:
+def _visible_agencies(read: UnitOfWork, visibility: Visibility, task_ids: set[int]) -> dict[int, str]:
     """Return the agency of each task that has one. An agency may not see how long another agency took."""
     tasks = read.session.execute(select(TASKS.c.id, TASKS.c.candidate_groups).where(TASKS.c.id.in_(task_ids)))
     units = {key: task_unit(read_variables(groups or "[]")) for key, groups in tasks}

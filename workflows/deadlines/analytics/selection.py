@@ -1,7 +1,7 @@
 """Turns a reader's filters and visibility into the SQL conditions that every analytics query uses.
 
-A `Sight` describes what a reader may see. Its `home` is their province, cluster or region, and `upward` is false for an
-agency, which sees only plans.
+A `Visibility` describes what a reader may see. Its `home` is their province, cluster or region, and `upward` is false
+for an agency, which sees only plans.
 
 A version filter selects the steps that ended or are open on that version. A region filter uses the region that a plan
 had in its cycle.
@@ -23,7 +23,7 @@ from saanphaen.workflows.deadlines.analytics.models import CaseFact, EscalationF
 from saanphaen.workflows.deadlines.analytics.owners import area_of
 from saanphaen.workflows.deadlines.analytics.results import FilterChoices, Subset
 from saanphaen.workflows.deadlines.overview.visibility import find_visible_units
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.models import Cycle, CycleUnit
 
 if TYPE_CHECKING:
@@ -35,14 +35,14 @@ class Selection:
     """A process, what the reader may see, and optional filters. `cycle`, `region` and `unit` are codes."""
 
     process_id: str
-    sight: Sight
+    visibility: Visibility
     version: int | None = None
     cycle: str = ""
     region: str = ""
     unit: str = ""
 
 
-def visible_cases(read: UnitOfWork, visibility: Sight) -> ColumnElement[bool]:
+def visible_cases(read: UnitOfWork, visibility: Visibility) -> ColumnElement[bool]:
     """Return the condition on `CaseFact`: the plans that a reader may see, and other work within their own area."""
     if visibility.is_national:
         return true()
@@ -52,11 +52,11 @@ def visible_cases(read: UnitOfWork, visibility: Sight) -> ColumnElement[bool]:
     plans = select(literal(1)).where(*same_plan, visibility.of_units()).correlate(CaseFact).exists()
     if not visibility.upward:  # An agency does not see the other business of its province.
         return plans
-    places = find_visible_units(read.session, Sight(visibility.home, upward=False), read.now).places
+    places = find_visible_units(read.session, Visibility(visibility.home, upward=False), read.now).places
     return or_(plans, CaseFact.cycle_id.is_(None) & CaseFact.unit.in_([place.code for place in places]))
 
 
-def visible_processes(read: UnitOfWork, visibility: Sight) -> list[str]:
+def visible_processes(read: UnitOfWork, visibility: Visibility) -> list[str]:
     """Return the IDs of the processes with history that a reader may see."""
     return sorted(read.session.scalars(select(CaseFact.process_id).where(visible_cases(read, visibility)).distinct()))
 
@@ -71,13 +71,13 @@ class AnalyticsScope:
 
     def __init__(self, read: UnitOfWork, selection: Selection) -> None:
         self.diagrams = Diagrams(read)
-        self.sight = selection.sight
+        self.visibility = selection.visibility
         self._read = read
         self._selection = selection
         if not selection.process_id.isprintable() or not self.diagrams.versions(selection.process_id):
             message = f"There is no process {selection.process_id!r}. Use the ID of a deployed process."
             raise ProcessNotFound(message, process_id=selection.process_id)
-        self._allowed = and_(visible_cases(read, selection.sight), _outside_cancelled_plans(), *self._filters())
+        self._allowed = and_(visible_cases(read, selection.visibility), _outside_cancelled_plans(), *self._filters())
         self._is_selected_process = CaseFact.process_id == selection.process_id
         self.tree = self._tree()
         """The selected instances and those that they called, each with the `top_id` of its outermost caller."""
@@ -167,7 +167,7 @@ def _unknown_filter(name: str, value: object, remedy: str) -> UnknownFilter:
 
 def filter_choices(read: UnitOfWork, selection: Selection) -> FilterChoices:
     """Return the values that a reader can filter by, whichever filters are set now."""
-    scope = AnalyticsScope(read, Selection(selection.process_id, selection.sight))
+    scope = AnalyticsScope(read, Selection(selection.process_id, selection.visibility))
     rows = read.session.execute(select(scope.tree.c.cycle_id, scope.tree.c.region, scope.tree.c.unit).distinct()).all()
     cycles = select(Cycle.code, Cycle.name).where(Cycle.id.in_({row.cycle_id for row in rows} - {None}))
     return FilterChoices(

@@ -33,7 +33,7 @@ _WITH_DETAILS: Final = (
     *MIGRATIONS,
     *ACTIONS,
 )
-LEVEL_FIRED: Final = (DeadlineEvent.kind == DeadlineEventKind.RUNG) & or_(
+LEVEL_FIRED: Final = (DeadlineEvent.kind == DeadlineEventKind.LEVEL) & or_(
     DeadlineEvent.planned_at > TaskDeadline.started_at, DeadlineEvent.told != "{}"
 )
 """The condition for an escalation level (stored as a "rung") that really fired.

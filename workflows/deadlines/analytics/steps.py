@@ -26,7 +26,7 @@ from saanphaen.workflows.deadlines.analytics.results import (
 )
 from saanphaen.workflows.deadlines.analytics.selection import AnalyticsScope, Selection, visible_cases
 from saanphaen.workflows.deadlines.analytics.working_days import WorkingDays
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.rules.steps import COLLECTION_CLOSING_STEPS
 
 if TYPE_CHECKING:
@@ -45,7 +45,7 @@ def step_report(read: UnitOfWork, selection: Selection) -> StepReport:
 
 
 def observed_durations(
-    read: UnitOfWork, process_ids: Collection[str], visibility: Sight, *, min_completed: int = 1
+    read: UnitOfWork, process_ids: Collection[str], visibility: Visibility, *, min_completed: int = 1
 ) -> dict[tuple[str, str], Spread]:
     """Return the total time by process and element, in all versions, of each step that was completed often enough."""
     cases = select(CaseFact.instance_id).where(CaseFact.process_id.in_(process_ids), visible_cases(read, visibility))

@@ -33,7 +33,7 @@ from saanphaen.workflows.organization.positions.capacities import Directory, spl
 from saanphaen.workflows.plans.process.completion import Submission, complete_task, why_not_complete
 from saanphaen.workflows.plans.process.correction_notes.errors import OriginalNotFound
 from saanphaen.workflows.plans.process.correction_notes.originals import correctable_original
-from saanphaen.workflows.plans.process.take_back import take_back_task, try_take_back, why_not_take_back
+from saanphaen.workflows.plans.process.take_back import try_withdrawal, why_not_withdraw_answer, withdraw_answer
 from saanphaen.workflows.plans.rules.correction_notes import OriginalKind
 from saanphaen.workflows.processes.tasks.approvals import (
     RETURN,
@@ -99,7 +99,7 @@ def find_holding_tasks(trial: UnitOfWork, task_id: str) -> tuple[list[Task], Eng
     with trial.as_system():
         for later in assigned:
             trial.tasks.release(later.id)
-    return assigned or others, try_take_back(trial, task_id)
+    return assigned or others, try_withdrawal(trial, task_id)
 
 
 def find_unreturnable_task(read: UnitOfWork, task: Task, request: CaseNote) -> str:
@@ -130,7 +130,7 @@ def why_not_give_back(
     sent = read.tasks.get(sent_id) if sent_id and asker.groups else None
     if sent is None or task.id not in read.reopenings.kept(sent).following_task_ids:
         return NotAuthorized(act="reopen", task_id=task.id)
-    return why_not_take_back(read, sent, asker, ignore_claims=True)
+    return why_not_withdraw_answer(read, sent, asker, ignore_claims=True)
 
 
 def give_back(uow: UnitOfWork, task_id: str, request_id: int) -> None:
@@ -237,7 +237,7 @@ def _reopen_for_asker(uow: UnitOfWork, task: Task, sent_id: str, asker: Actor) -
         with uow.acting_as(uow.actor if task.candidate_groups else SYSTEM):
             uow.tasks.release(task.id)
     with uow.acting_as(asker):
-        take_back_task(uow, sent_id, GIVEN_BACK_REASON)
+        withdraw_answer(uow, sent_id, GIVEN_BACK_REASON)
 
 
 def _asker(read: UnitOfWork, request: CaseNote) -> Actor:

@@ -12,7 +12,7 @@ class UnitRefused(DomainError):
     user_message = N_("A period is counted in working days, calendar days, months or years. Choose one of these.")
 
 
-class LadderRefused(DomainError):
+class EscalationPolicyRefused(DomainError):
     """Expected a valid escalation policy, but it is invalid; the facts say why."""
 
     code = "ladder_refused"

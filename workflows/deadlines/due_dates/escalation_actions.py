@@ -19,7 +19,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM, ConcurrentUpdate, InstanceNotActive, Prepared, StateConflict, TaskNotFound
 from saanphaen.workflows.core.calendar.late_choice import LateAction, LateChoice
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import ROLE, EscalationActionKind
 from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import late_choice_in, read_escalation_policies
 from saanphaen.workflows.deadlines.due_dates.escalation_recipients import Ownership, positions_of_audience
@@ -64,7 +64,7 @@ def queue_escalation_actions(session: Session, rows: Sequence[dict[str, object]]
         session.connection().execute(statement, [{**row, "outcome": ""} for row in rows])
 
 
-class EscalationActionJob(TimedDuty):
+class EscalationActionJob(ScheduledJob):
     """The scheduled job that performs queued escalation actions, one per transaction."""
 
     next_due = _EARLIEST
@@ -99,7 +99,7 @@ class EscalationActionJob(TimedDuty):
             facts = {"rung": action.rung, "reason": f"{action.deed}:{action.value}", "due": action.due}
             connection.execute(
                 insert(DeadlineEvent),
-                [deadline_event_row(deadline.id, DeadlineEventKind.DEED, uow.now, **actor_fields, **facts)],
+                [deadline_event_row(deadline.id, DeadlineEventKind.ACTION, uow.now, **actor_fields, **facts)],
             )
         return 1
 

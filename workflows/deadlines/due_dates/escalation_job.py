@@ -24,7 +24,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM, EngineError, Prepared
 from saanphaen.workflows.core.calendar import AreasOf, DaysOff, day_of, late_from, read_calendar, was_overdue_on_arrival
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.deadlines.due_dates.escalation_actions import queue_escalation_actions
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
     EscalationPolicy,
@@ -119,7 +119,7 @@ def resume_escalations(session: Session, deadline_ids: Sequence[int], now: dt.da
     session.connection().execute(_RESUME, {"clocks": deadline_ids, "now": now})
 
 
-class EscalationJob(TimedDuty):
+class EscalationJob(ScheduledJob):
     """The scheduled job that fires the due escalation levels of all deadlines."""
 
     next_due = _EARLIEST
@@ -312,7 +312,7 @@ class _Batch:
             self._superseded += [(recipient.person, previous_key) for recipient, _channels in people]
         event = deadline_event_row(
             deadline.id,
-            DeadlineEventKind.RUNG,
+            DeadlineEventKind.LEVEL,
             self._now,
             actor=SYSTEM.id,
             capacity=SYSTEM.capacity,

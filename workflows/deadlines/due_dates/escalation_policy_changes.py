@@ -18,7 +18,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor
 from saanphaen.workflows.core.places.geography import areas_or_nation
-from saanphaen.workflows.deadlines.due_dates.errors import LadderRefused
+from saanphaen.workflows.deadlines.due_dates.errors import EscalationPolicyRefused
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
     MAX_LEVEL_DAYS,
     MAX_LEVELS,
@@ -92,12 +92,14 @@ def save_escalation_policy(
     """Save a new policy or a new version of one, and return its number. Open deadlines follow it at once.
 
     Raises:
-        LadderRefused: The name, title or reason is missing or invalid, or a level is empty or invalid.
+        EscalationPolicyRefused: The name, title or reason is missing or invalid, or a level is empty or invalid.
     """
     if not _NAME.fullmatch(name):
-        raise LadderRefused(f"Expected a name of lowercase letters, digits and hyphens, but got {name!r}.", why="name")
+        raise EscalationPolicyRefused(
+            f"Expected a name of lowercase letters, digits and hyphens, but got {name!r}.", why="name"
+        )
     if not title.strip():
-        raise LadderRefused("Expected a title, but there is none.", why="title")
+        raise EscalationPolicyRefused("Expected a title, but there is none.", why="title")
     check_levels(levels)
     if removes_reminders(
         read_escalation_policies(session).policies_by_name.get(name), EscalationPolicy(name, title, tuple(levels))
@@ -126,16 +128,19 @@ def assign_escalation_policy(
     An empty name removes the assignment.
 
     Raises:
-        LadderRefused: The policy does not exist, the assignment has no valid target, or the reason is missing.
+        EscalationPolicyRefused: The policy does not exist, the assignment has no valid target, or the reason is
+        missing.
     """
     if policy_name and policy_name not in read_escalation_policies(session).policies_by_name:
-        raise LadderRefused(f"Expected an existing escalation policy, but {policy_name!r} was not found.", why="ladder")
+        raise EscalationPolicyRefused(
+            f"Expected an existing escalation policy, but {policy_name!r} was not found.", why="ladder"
+        )
     if target == PolicyTarget() or (target.element_id and not target.process_id):
-        raise LadderRefused("Expected a process, a step of one, a role or a unit, but got none.", why="use")
+        raise EscalationPolicyRefused("Expected a process, a step of one, a role or a unit, but got none.", why="use")
     if target.role and target.role not in role_names(session).roles:
-        raise LadderRefused(f"Expected a role of the table of roles, but got {target.role!r}.", why="role")
+        raise EscalationPolicyRefused(f"Expected a role of the table of roles, but got {target.role!r}.", why="role")
     if target.unit and target.unit not in areas_or_nation(target.unit) and session.get(Unit, target.unit) is None:
-        raise LadderRefused(f"Expected an existing unit, but got {target.unit!r}.", why="unit")
+        raise EscalationPolicyRefused(f"Expected an existing unit, but got {target.unit!r}.", why="unit")
     if any(removes_reminders(*pair) for pair in policies_replaced_by(session, target, policy_name)):
         enforce_two_person_rule(session, actor, "reminders")
     before, revision = _begin_revision(session, actor, reason, now)
@@ -212,7 +217,7 @@ def _reminders(policy: EscalationPolicy) -> set[tuple[int, str, Until]]:
 def _begin_revision(session: Session, actor: Actor, reason: str, now: dt.datetime) -> tuple[EscalationPolicies, int]:
     """Lock the policies and record a revision. Return the policies before the change, and the revision ID."""
     if not reason.strip():
-        raise LadderRefused("Expected a reason for the change, but there is none.", why="reason")
+        raise EscalationPolicyRefused("Expected a reason for the change, but there is none.", why="reason")
     if session.connection().dialect.name == "postgresql":  # on SQLite a writer has the database to itself
         session.execute(_ADVISORY_LOCK)
     forget_cached_policies(session)
@@ -240,13 +245,15 @@ def _replan_affected_deadlines(session: Session, before: EscalationPolicies, now
 
 
 def check_levels(levels: Sequence[EscalationLevel]) -> None:
-    """Raise `LadderRefused` unless all escalation levels are valid."""
+    """Raise `EscalationPolicyRefused` unless all escalation levels are valid."""
     if len(levels) > MAX_LEVELS:
-        raise LadderRefused(f"Expected at most {MAX_LEVELS} escalation levels, but got {len(levels)}.", why="many")
+        raise EscalationPolicyRefused(
+            f"Expected at most {MAX_LEVELS} escalation levels, but got {len(levels)}.", why="many"
+        )
     for number, level in enumerate(levels, 1):
         problem = next(_level_problems(level), None)
         if problem is not None:
-            raise LadderRefused(
+            raise EscalationPolicyRefused(
                 f"Expected a valid escalation level, but level {number} has {problem}.", why=problem, rung=number
             )
 

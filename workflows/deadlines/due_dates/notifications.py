@@ -84,7 +84,7 @@ def sent_reminders(session: Session, deadline_ids: Collection[int]) -> Mapping[i
     for event in session.execute(events) if deadline_ids else ():
         key = (
             escalation_notification_key(event.clock_id, event.rung, event.due)
-            if event.kind == DeadlineEventKind.RUNG
+            if event.kind == DeadlineEventKind.LEVEL
             else reminder_notification_key(event.clock_id, day_of(event.at))
         )
         reminders_sent[event.clock_id].append(SentReminder(key, event.at, json.loads(event.told).keys()))
@@ -103,7 +103,7 @@ def people_told_of_delays(
     """Return the people whom an escalation level has told that a due date was missed, by deadline and due date."""
     people: dict[tuple[int, dt.datetime], frozenset[str]] = defaultdict(frozenset)
     levels = select(_EVENT.clock_id, _EVENT.due, _EVENT.told).where(
-        _EVENT.clock_id.in_(deadline_ids), _EVENT.kind == str(DeadlineEventKind.RUNG), _EVENT.rung > 0
+        _EVENT.clock_id.in_(deadline_ids), _EVENT.kind == str(DeadlineEventKind.LEVEL), _EVENT.rung > 0
     )
     for deadline_id, due, told in session.execute(levels) if deadline_ids else ():
         people[deadline_id, due] |= frozenset(json.loads(told))

@@ -25,11 +25,11 @@ class DeadlineEventKind(StrEnum):
     RESUMED = "resumed"
     BEGUN_AGAIN = "begun_again"  # A repair restarted the step, and the due date stays.
     REOPENED = "reopened"  # The end of the task was undone, and the due date stays.
-    RUNG = "rung"  # An escalation level was triggered.
+    LEVEL = "rung"  # An escalation level was triggered.
     REMINDED = "reminded"  # Somebody sent a reminder from the deadline board.
     EXPLAINED = "explained"  # The unit explained why it is late.
     REMARKED = "remarked"  # A superior of the unit added a remark.
-    DEED = "deed"  # An escalation level ran an action other than a notification.
+    ACTION = "deed"  # An escalation level ran an action other than a notification.
     MET = "met"
     MISSED = "missed"
     CANCELLED = "cancelled"

@@ -126,7 +126,7 @@ def _dependent_deadlines(uow: UnitOfWork, change: CalendarChange, *, since: dt.d
     )
     events = select(DeadlineEvent.id).where(DeadlineEvent.clock_id == TaskDeadline.id, DeadlineEvent.at >= since)
     # A RUNG event records that an escalation level was triggered.
-    escalated = events.where(DeadlineEvent.kind == DeadlineEventKind.RUNG).exists().label("escalated")
+    escalated = events.where(DeadlineEvent.kind == DeadlineEventKind.LEVEL).exists().label("escalated")
     query = (
         select(TaskDeadline.__table__, escalated)
         .where(TaskDeadline.period.is_not(None), was_open)

@@ -1,7 +1,7 @@
 """Selects the observed task durations with which a schedule is forecast.
 
 The forecast's `Basis` says whether a task lasts until its due date, or as long as the median or 90th percentile of its
-past completions ("cases"). A `Spread` holds these statistics, and a `Sight` says which plans the user may see.
+past completions ("cases"). A `Spread` holds these statistics, and a `Visibility` says which plans the user may see.
 
 Only the unit with the worst result by due dates is also calculated with observed durations. A task keeps its due date
 if the draft changes that date.
@@ -18,7 +18,7 @@ from saanphaen.workflows.deadlines.analytics import Spread, observed_durations
 from saanphaen.workflows.deadlines.impact.critical_path import ObservedDurations
 from saanphaen.workflows.deadlines.impact.nodes import ScheduleNode
 from saanphaen.workflows.deadlines.impact.results import Basis
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 
 MIN_CASES: Final = 3
 """A task that was completed fewer times keeps its due date."""
@@ -27,7 +27,7 @@ MIN_CASES: Final = 3
 class DurationHistory:
     """The observed task durations that a user may see. Each process is read once."""
 
-    def __init__(self, read: UnitOfWork, visibility: Sight | None, min_cases: int = MIN_CASES) -> None:
+    def __init__(self, read: UnitOfWork, visibility: Visibility | None, min_cases: int = MIN_CASES) -> None:
         self._read = read
         self._visibility = visibility
         self._min_cases = min_cases

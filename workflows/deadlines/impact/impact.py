@@ -48,7 +48,7 @@ from saanphaen.workflows.deadlines.impact.statutory import CLUSTER, CLUSTER_INPU
 from saanphaen.workflows.deadlines.impact.units import severity, units_running
 from saanphaen.workflows.organization.assignees import ACTION_CYCLE, ACTION_PLAN
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.models import Cycle
 from saanphaen.workflows.plans.rules.plan_types import in_family
 from saanphaen.workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS
@@ -57,7 +57,7 @@ from saanphaen.workflows.plans.states import CycleKind, CycleState
 from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 
 
-def draft_impact(read: UnitOfWork, draft_id: int, visibility: Sight | None = None) -> DraftImpact:
+def draft_impact(read: UnitOfWork, draft_id: int, visibility: Visibility | None = None) -> DraftImpact:
     """Return what a draft does to the dates of every process that uses it, or why that cannot be calculated.
 
     Observed durations come from the plans within `visibility`. Without it, only due dates are used.
@@ -69,7 +69,7 @@ def draft_impact(read: UnitOfWork, draft_id: int, visibility: Sight | None = Non
     return bundles_impact(read, read.drafts.bundles(draft_id), visibility)
 
 
-def bundles_impact(read: UnitOfWork, bundles: Iterable[Bundle], visibility: Sight | None = None) -> DraftImpact:
+def bundles_impact(read: UnitOfWork, bundles: Iterable[Bundle], visibility: Visibility | None = None) -> DraftImpact:
     """Return `draft_impact` for processes that are already parsed, such as an earlier version."""
     drafted = {bundle.process.id: bundle.process for bundle in bundles}
     if not drafted:
@@ -82,7 +82,7 @@ def bundles_impact(read: UnitOfWork, bundles: Iterable[Bundle], visibility: Sigh
         return DraftImpact(reason=error.reason, reason_element=error.element)
 
 
-def meets_all_milestones(read: UnitOfWork, bundles: Iterable[Bundle], visibility: Sight | None = None) -> bool:
+def meets_all_milestones(read: UnitOfWork, bundles: Iterable[Bundle], visibility: Visibility | None = None) -> bool:
     """Return whether the drafted processes are known to miss no milestone on any basis.
 
     This is quicker than `bundles_impact`, because it needs no slack, critical path or schedule of the version in force.
@@ -114,7 +114,7 @@ class _UnitGroup:
 class _Calculation:
     """Calculates the schedules of the processes that a draft affects, with and without the draft."""
 
-    def __init__(self, read: UnitOfWork, drafted: Mapping[str, Process], visibility: Sight | None) -> None:
+    def __init__(self, read: UnitOfWork, drafted: Mapping[str, Process], visibility: Visibility | None) -> None:
         self._read = read
         self._drafted = drafted
         self._current_library = ProcessLibrary(read)

@@ -32,7 +32,7 @@ from saanphaen.workflows.deadlines.impact.network import Network, Position
 from saanphaen.workflows.deadlines.impact.nodes import ScheduleNode
 from saanphaen.workflows.deadlines.impact.results import Basis, NotCalculable, PastPace, SafeDate
 from saanphaen.workflows.organization.assignees import CYCLE_PROCESSES
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.editions.lifecycle import find_document, find_documents
 from saanphaen.workflows.plans.models import Cycle
 from saanphaen.workflows.plans.schedule.due_dates import MEETING_DATE_VARIABLE, UNAFFECTED_BY_RETURN
@@ -72,7 +72,7 @@ def plan_safe_dates(read: UnitOfWork, plan_key: str) -> list[SafeDate]:
     return _plan_dates(read, plan_key, DurationHistory(read, None))
 
 
-def plan_past_pace(read: UnitOfWork, plan_key: str, visibility: Sight) -> dict[tuple[str, str], PastPace]:
+def plan_past_pace(read: UnitOfWork, plan_key: str, visibility: Visibility) -> dict[tuple[str, str], PastPace]:
     """Return a plan's safe dates with observed durations, by process and element, or nothing without history.
 
     A province completes most steps once a year, so one completion is enough for a median.

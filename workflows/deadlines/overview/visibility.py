@@ -1,7 +1,7 @@
 """Determines the units whose deadlines a user may see, ordered by region and cluster.
 
-A unit is any area or office, and a place is a unit with its own row on the deadline board. A `Sight` describes what a
-user may see: `home` is their own unit, and `upward` lets a province see its cluster.
+A unit is any area or office, and a place is a unit with its own row on the deadline board. A `Visibility` describes
+what a user may see: `home` is their own unit, and `upward` lets a province see its cluster.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from saanphaen.workflows.organization.requests.readers import task_is_readable
 from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind
 from saanphaen.workflows.organization.structure.installation_scope import served_units
 from saanphaen.workflows.organization.structure.region_tree import GroupedUnit, grouping_at
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 
 _OUTSIDE: Final = ""  # The region or cluster code of a unit that belongs to none.
 
@@ -99,7 +99,7 @@ def board_unit_of(unit: str) -> str:
     return province_of(unit) or unit
 
 
-def find_visible_units(session: Session, visibility: Sight, at: dt.datetime) -> VisibleUnits:
+def find_visible_units(session: Session, visibility: Visibility, at: dt.datetime) -> VisibleUnits:
     """Return the places that a user sees: all for national users, or else their unit and those within it.
 
     A province also sees its cluster, to which it contributes. Open work is grouped by where its unit belongs today,
@@ -136,7 +136,7 @@ def _place(unit: GroupedUnit | Unit, region: str, cluster: str) -> DeadlineBoard
     return DeadlineBoardUnit(unit.code, unit.name_th, unit.name_en, UnitKind(unit.kind), region, cluster)
 
 
-def _is_visible(place: DeadlineBoardUnit, visibility: Sight, country: Collection[DeadlineBoardUnit]) -> bool:
+def _is_visible(place: DeadlineBoardUnit, visibility: Visibility, country: Collection[DeadlineBoardUnit]) -> bool:
     if not visibility.home:
         return False
     if visibility.home in (place.code, place.region, place.cluster):

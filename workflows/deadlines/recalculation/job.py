@@ -1,8 +1,8 @@
 """The scheduled job that moves open due dates after a calendar change.
 
-It is registered with the engine as `Recounting(areas_of=…, positions=OrganizationPositions())`. Each batch locks the
-row of its recalculation, and saves the moved due dates, their history and its progress in one transaction. Each
-deadline therefore moves once, even if a worker is killed.
+It is registered with the engine as `DueDateRecalculationJob(areas_of=…, positions=OrganizationPositions())`. Each batch
+locks the row of its recalculation, and saves the moved due dates, their history and its progress in one transaction.
+Each deadline therefore moves once, even if a worker is killed.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import Prepared
 from saanphaen.workflows.core.calendar import AreasOf, read_calendar
 from saanphaen.workflows.core.calendar.models import CalendarRevision, Holiday
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.deadlines.due_dates import PositionLookup
 from saanphaen.workflows.deadlines.due_dates.counting_rules import store_calculations
 from saanphaen.workflows.deadlines.due_dates.escalation_job import resume_escalations
@@ -70,7 +70,7 @@ _RECORD_MOVE: Final = {
 }
 
 
-class Recounting(TimedDuty):
+class DueDateRecalculationJob(ScheduledJob):
     """The scheduled job that carries out the pending recalculations of due dates.
 
     A recalculation records its progress in `upto`, the ID of the last deadline checked, and `seen`, their number.

@@ -8,10 +8,10 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.deadlines.due_dates import OrganizationPositions, store_calculations
 from saanphaen.workflows.deadlines.recalculation.notifications import notify_rescheduled_owners
-from saanphaen.workflows.plans.schedule.rescheduling import ReissuedDate
+from saanphaen.workflows.plans.schedule.rescheduling import RescheduledDate
 
 
-def update_rescheduled_deadlines(session: Session, reissued: ReissuedDate, now: dt.datetime) -> None:
+def update_rescheduled_deadlines(session: Session, reissued: RescheduledDate, now: dt.datetime) -> None:
     """Record how the due dates are now counted, and notify the owners of the tasks that moved."""
     order = reissued.order
     # `following` holds all tasks that are due at some distance from the step's date. Those whose due date stays are

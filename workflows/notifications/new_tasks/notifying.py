@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy import Row, and_, bindparam, delete, func, insert, or_, select, text, union_all
 
 from saanphaen.engine import Prepared
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.notifications.acting_orders import notify_of_order
 from saanphaen.workflows.notifications.kinds import NewTaskCause
 from saanphaen.workflows.notifications.messages import notify
@@ -54,7 +54,7 @@ _DEFERRED_EVENTS: Final = (
 _TRY_LOCK: Final = text("SELECT pg_try_advisory_xact_lock(5170004)")
 
 
-class NewTaskNotifier(TimedDuty):
+class NewTaskNotifier(ScheduledJob):
     """A scheduled job that notifies people of new tasks, and new position holders of waiting tasks."""
 
     next_due = _EARLIEST

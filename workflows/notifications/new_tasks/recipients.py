@@ -293,8 +293,8 @@ def _losses(events: Sequence[Row[Any]]) -> Iterator[Row[Any]]:
     """
     for index, event in enumerate(events):
         causes = [(earlier.kind, earlier.at) for earlier in events[max(index - 2, 0) : index]]
-        is_take_back = causes == [(TaskEventKind.REOPENED, event.at), (TaskEventKind.GIVEN_BACK, event.at)]
-        if event.kind == TaskEventKind.LOST and not (is_take_back and event.actor == SYSTEM.id):
+        is_withdrawal = causes == [(TaskEventKind.REOPENED, event.at), (TaskEventKind.GIVEN_BACK, event.at)]
+        if event.kind == TaskEventKind.LOST and not (is_withdrawal and event.actor == SYSTEM.id):
             yield event
 
 

@@ -128,10 +128,10 @@ def _affected_people(
         )
         withdrawal = withdrawals.get(task.id)
         actor = withdrawal.actor if withdrawal else event.actor
-        is_taken_back = withdrawal is not None or (event.actor, event.at) in reopenings
+        is_withdrawn = withdrawal is not None or (event.actor, event.at) in reopenings
         # Recording earlier work opens and closes a call in one transaction, so no office was asked.
         is_call = task.created_at != task.ended_at and answers_call(task.process_id, task.candidate_groups)
-        concerns_all = is_taken_back or is_call or has_rounds(engine.element_of(session, task))
+        concerns_all = is_withdrawn or is_call or has_rounds(engine.element_of(session, task))
         excluded = excluded_people(session, task)
         affected = (
             [detail["from"]]

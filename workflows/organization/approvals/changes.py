@@ -22,7 +22,7 @@ from saanphaen.engine import InvalidArgument, NotAuthorized, Prepared
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.running_command import applying_command
 from saanphaen.workflows.core.errors import N_, DomainError
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.organization.approvals.commands import COMMANDS_BY_KIND, ChangeCommand, command_of, payload_of
 from saanphaen.workflows.organization.approvals.differences import (
     ApprovalDifference,
@@ -49,7 +49,7 @@ from saanphaen.workflows.organization.safeguards.last_administrator import (
 from saanphaen.workflows.organization.safeguards.two_person_rule import (
     ADMINISTRATOR_ACTIONS,
     ApprovalMode,
-    SecondPersonNeeded,
+    ApprovalNeeded,
     approval_mode_of,
     is_exempt_from_approval,
 )
@@ -159,7 +159,7 @@ def locked_out_approver(session: Session, request: ChangeRequest, now: dt.dateti
     return logins[min(candidates)] if candidates and candidates <= logins.keys() else ""
 
 
-class RequestRoutingJob(TimedDuty):
+class RequestRoutingJob(ScheduledJob):
     """A scheduled job that notifies the people to whom a waiting request has passed. Nobody is notified twice.
 
     It looks at every waiting request after each change of rules or rights. It keeps looking at those that a unit may
@@ -245,10 +245,10 @@ def rehearse(trial_run: UnitOfWork, command: ChangeCommand[Any], request: Change
     The command runs as the author of `request`, or as the actor if there is no request.
 
     Raises:
-        SecondPersonNeeded: The unit of work does not come from `ProcessEngine.trying`, which always rolls back.
+        ApprovalNeeded: The unit of work does not come from `ProcessEngine.trying`, which always rolls back.
     """
     if not trial_run.is_trial:
-        raise SecondPersonNeeded(act=command.kind)
+        raise ApprovalNeeded(act=command.kind)
     if not command.needs_rehearsal:
         return
     with as_requester(trial_run, request):

@@ -29,7 +29,7 @@ from saanphaen.workflows.organization.authority import administers
 from saanphaen.workflows.organization.models import Person
 from saanphaen.workflows.organization.positions.capacities import Directory
 from saanphaen.workflows.organization.safeguards.last_administrator import administrators, lock_administration
-from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, is_exempt_from_approval
+from saanphaen.workflows.organization.safeguards.two_person_rule import ApprovalNeeded, is_exempt_from_approval
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -153,7 +153,7 @@ class RequestQueue(ABC, Generic[R]):
         session.refresh(request)
         is_own = request.asked_by == actor.id
         if not (is_own if state is RequestState.WITHDRAWN else self.may_answer(uow, request)):
-            error_type = SecondPersonNeeded if is_own else NotAuthorized
+            error_type = ApprovalNeeded if is_own else NotAuthorized
             raise error_type(act=str(state), request_id=number)
         if not request.is_waiting:
             raise RequestAnswered(request_id=number, state=request.state, by=request.answered_by)

@@ -29,7 +29,7 @@ from saanphaen.workflows.organization.authority import HEADS
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
 from saanphaen.workflows.organization.roles import group
 from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
-from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+from saanphaen.workflows.organization.safeguards.two_person_rule import ApprovalNeeded
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -108,10 +108,10 @@ def run_as_operator(uow: UnitOfWork, command: Command, *, operator: str) -> Appr
     """Run a command for the server's operator, without a second person, and record the operator's account.
 
     Raises:
-        SecondPersonNeeded: The actor is a person.
+        ApprovalNeeded: The actor is a person.
     """
     if uow.actor is not SYSTEM:
-        raise SecondPersonNeeded(act=command.kind)
+        raise ApprovalNeeded(act=command.kind)
     lock_administration(uow.session)
     return _store_and_apply(uow, command, command.check(uow), operator=operator)
 
@@ -120,10 +120,10 @@ def rehearse(trial_run: UnitOfWork, command: Command) -> None:
     """Run a command in a trial run, so that the requester sees any error that confirming it would raise.
 
     Raises:
-        SecondPersonNeeded: The unit of work does not come from `ProcessEngine.trying`, which always rolls back.
+        ApprovalNeeded: The unit of work does not come from `ProcessEngine.trying`, which always rolls back.
     """
     if not trial_run.is_trial:
-        raise SecondPersonNeeded(act=command.kind)
+        raise ApprovalNeeded(act=command.kind)
     _store_and_apply(trial_run, command, command.check(trial_run))
 
 

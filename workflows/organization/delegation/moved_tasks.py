@@ -20,7 +20,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen import engine
 from saanphaen.engine import Actor, InstanceNotActive, Prepared, TaskNotActive
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.organization.delegation.absences import (
     absence_at,
     orders_for_absences,
@@ -53,7 +53,7 @@ _MOMENTS: Final = union_all(
 ).subquery()
 
 
-class AbsenceJob(TimedDuty):
+class AbsenceJob(ScheduledJob):
     """A scheduled job that moves tasks when an absence begins or ends."""
 
     next_due = Prepared(select(func.min(_MOMENTS.c.moment)))

@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from saanphaen.engine import InstanceNotActive, Prepared, TaskNotActive
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.organization.delegation.moved_tasks import (
     find_move,
@@ -42,7 +42,7 @@ _ENDS: Final = union_all(
 _NEXT_END_QUERY: Final = Prepared(select(func.min(_ENDS.c.ends).label("ends"), RENAME_COUNT))
 
 
-class TaskReassignmentJob(TimedDuty):
+class TaskReassignmentJob(ScheduledJob):
     """A scheduled job that reassigns the tasks of appointments and acting orders that have ended."""
 
     next_due = _NEXT_END_QUERY

@@ -1,6 +1,6 @@
 """The two-person rule, which defines the actions that need a second person's approval.
 
-Each saved version of the rule is a `SecondPersonRule` row. Its `acts` are the actions that need approval, and `known`
+Each saved version of the rule is a `TwoPersonRuleRow` row. Its `acts` are the actions that need approval, and `known`
 lists all actions that existed when it was saved.
 """
 
@@ -18,7 +18,7 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import SYSTEM, Actor, NotAuthorized
 from saanphaen.workflows.core.database.running_command import running_actions
 from saanphaen.workflows.core.errors import N_
-from saanphaen.workflows.organization.models import SecondPersonRule
+from saanphaen.workflows.organization.models import TwoPersonRuleRow
 from saanphaen.workflows.organization.roles import ADMIN
 from saanphaen.workflows.organization.safeguards.account_status import units_manage_staff
 from saanphaen.workflows.organization.safeguards.last_administrator import (
@@ -78,7 +78,7 @@ class ApprovalMode(IntEnum):
     TWO = 2
 
 
-class SecondPersonNeeded(NotAuthorized):
+class ApprovalNeeded(NotAuthorized):
     """Expected another person to approve this first, as the rule of this installation says."""
 
     code = "second_person_needed"
@@ -133,12 +133,12 @@ def enforce_two_person_rule(session: Session, actor: Actor, *actions: str) -> No
     """Refuse a write that needs a second person, unless a command that covers one of its actions is being applied.
 
     Raises:
-        SecondPersonNeeded: The actor must submit a command instead.
+        ApprovalNeeded: The actor must submit a command instead.
     """
     if running_actions().isdisjoint(actions):
         for action in actions:
             if approval_mode_of(session, action, actor) is ApprovalMode.TWO:
-                raise SecondPersonNeeded(act=action)
+                raise ApprovalNeeded(act=action)
 
 
 def actions_needing_approval(session: Session, *, always_defaults: bool = False) -> frozenset[str]:
@@ -148,7 +148,7 @@ def actions_needing_approval(session: Session, *, always_defaults: bool = False)
     that action. If the register has no administrator who can sign in, the host application decides, so only saved rules
     count and the defaults do not, unless `always_defaults` is set.
     """
-    saved_rules = session.scalars(select(SecondPersonRule).order_by(SecondPersonRule.id.desc())).all()
+    saved_rules = session.scalars(select(TwoPersonRuleRow).order_by(TwoPersonRuleRow.id.desc())).all()
     actions: frozenset[str] = frozenset()
     for rule in saved_rules:
         actions |= _actions_of_rule(rule, session)
@@ -173,9 +173,9 @@ def relaxed_actions(session: Session) -> frozenset[str]:
     )
 
 
-def saved_rule_versions(session: Session, *, limit: int) -> Sequence[SecondPersonRule]:
+def saved_rule_versions(session: Session, *, limit: int) -> Sequence[TwoPersonRuleRow]:
     """Return the saved versions of the rule, newest first."""
-    return session.scalars(select(SecondPersonRule).order_by(SecondPersonRule.id.desc()).limit(limit)).all()
+    return session.scalars(select(TwoPersonRuleRow).order_by(TwoPersonRuleRow.id.desc()).limit(limit)).all()
 
 
 def save_rule(session: Session, actions: Collection[str], *, reason: str, actor: Actor, now: dt.datetime) -> bool:
@@ -188,7 +188,7 @@ def save_rule(session: Session, actions: Collection[str], *, reason: str, actor:
         requested == actions_needing_approval(session) or (newest is not None and newest.saved_by == actor.id)
     ):
         return False
-    row = SecondPersonRule(
+    row = TwoPersonRuleRow(
         acts=" ".join(action for action in TWO_PERSON_DEFAULTS if action in requested),
         known=" ".join(TWO_PERSON_DEFAULTS),
         saved_at=now,
@@ -201,7 +201,7 @@ def save_rule(session: Session, actions: Collection[str], *, reason: str, actor:
     return True
 
 
-def _actions_of_rule(rule: SecondPersonRule, session: Session) -> frozenset[str]:
+def _actions_of_rule(rule: TwoPersonRuleRow, session: Session) -> frozenset[str]:
     """Return a saved rule's actions, plus the default actions that were introduced after it was saved."""
     newer_actions = _REQUIRED_BY_DEFAULT - frozenset(rule.known.split())
     actions = frozenset(rule.acts.split())

@@ -35,7 +35,7 @@ _SEAT: Final = bindparam("seat", type_=Text())
 
 
 @dataclass(frozen=True, slots=True)
-class Sight:
+class Visibility:
     """The visibility of plans from one unit.
 
     The nation sees all plans, a region or cluster sees the plans within it, and a province sees its own plan.
@@ -72,23 +72,23 @@ class Sight:
         return {"home": self.home, "seat": self.seat}
 
 
-def sees_document(session: Session, sight: Sight, document: Document) -> bool:
+def sees_document(session: Session, visibility: Visibility, document: Document) -> bool:
     """Return whether a plan is visible. Its own unit and the nation always see it, without a query."""
     if document.is_intake:
         return False  # It is no plan, and only the pages of the call open it.
-    is_own = sight.is_national or sight.home == document.unit
+    is_own = visibility.is_national or visibility.home == document.unit
     if is_own or not is_reading(session):
-        return is_own or sees_plan(session, sight, document.cycle_id, document.unit)
-    return bool(sight.home and _find_visible_keys(session, [document.plan_key], sight))
+        return is_own or sees_plan(session, visibility, document.cycle_id, document.unit)
+    return bool(visibility.home and _find_visible_keys(session, [document.plan_key], visibility))
 
 
-def sees_plan(session: Session, sight: Sight, cycle_id: int, unit: str) -> bool:
+def sees_plan(session: Session, visibility: Visibility, cycle_id: int, unit: str) -> bool:
     """Return whether a unit's plan in a cycle is visible."""
-    if not sight.home:
+    if not visibility.home:
         return False
     session.flush()
-    query = _visible_unit_query(national=sight.is_national, upward=sight.upward)
-    return session.connection().scalar(query, {"cycle": cycle_id, "unit": unit, **sight.places}) is not None
+    query = _visible_unit_query(national=visibility.is_national, upward=visibility.upward)
+    return session.connection().scalar(query, {"cycle": cycle_id, "unit": unit, **visibility.places}) is not None
 
 
 @cache
@@ -98,18 +98,18 @@ def _visible_unit_query(*, national: bool, upward: bool) -> Executable:
     return select(CycleUnit.unit).where(*matches_unit, is_visible)
 
 
-def seen_plans(session: Session, sight: Sight, plan_keys: Collection[str]) -> set[str]:
+def seen_plans(session: Session, visibility: Visibility, plan_keys: Collection[str]) -> set[str]:
     """Return the subset of the plan keys that is visible."""
-    if not plan_keys or not sight.home:
+    if not plan_keys or not visibility.home:
         return set()
     if len(plan_keys) == 1 and is_reading(session):  # A page about one plan has already loaded that plan.
         document = find_document(session, next(iter(plan_keys)))
-        return {document.plan_key} if document and sees_document(session, sight, document) else set()
-    return set(_find_visible_keys(session, plan_keys, sight))
+        return {document.plan_key} if document and sees_document(session, visibility, document) else set()
+    return set(_find_visible_keys(session, plan_keys, visibility))
 
 
 @once_per_key
-def _find_visible_keys(session: Session, plan_keys: Collection[str], visibility: Sight) -> dict[str, bool]:
+def _find_visible_keys(session: Session, plan_keys: Collection[str], visibility: Visibility) -> dict[str, bool]:
     session.flush()
     query = _visible_keys_query(national=visibility.is_national, upward=visibility.upward)
     return {key: True for (key,) in session.connection().execute(query, {"keys": list(plan_keys), **visibility.places})}
@@ -126,13 +126,13 @@ def _visible_keys_query(*, national: bool, upward: bool) -> Select[str]:
     )
 
 
-def withheld_keys(sight: Sight) -> Withheld | None:
+def withheld_keys(visibility: Visibility) -> Withheld | None:
     """Return the business keys that are hidden from a user, or None if nothing is hidden.
 
     These are the keys of plans that the user cannot see, and all cycle codes, because a cycle's own steps concern every
     plan. The keys of other processes are not included.
     """
-    return None if sight.is_national else Withheld(_hidden_keys_query(upward=sight.upward), sight.places)
+    return None if visibility.is_national else Withheld(_hidden_keys_query(upward=visibility.upward), visibility.places)
 
 
 @cache

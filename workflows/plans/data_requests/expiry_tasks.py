@@ -15,7 +15,7 @@ from typing_extensions import override
 
 from saanphaen.engine import Prepared
 from saanphaen.workflows.core.calendar import BANGKOK, day_of
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.data.expiry import is_expired
 from saanphaen.workflows.data.measures import owner_position
 from saanphaen.workflows.data.models import Measure
@@ -66,7 +66,7 @@ UPDATE_REQUEST: Final[Binding[DataRequest]] = Binding(
 """Starts and stops the process. The module `process` adds the effects of its action."""
 
 
-class ExpiryTasks(TimedDuty):
+class ExpiryTasks(ScheduledJob):
     """The scheduled job that opens, updates and closes these tasks."""
 
     next_due = Prepared(_NEXT_DUE_QUERY)

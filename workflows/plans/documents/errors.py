@@ -72,14 +72,14 @@ class NotPrinted(DomainError):
         self.word = word  # The unknown word of `PrintProblem.WORD`.
 
 
-class PapersNotReady(DomainError):
+class DocumentsNotReady(DomainError):
     """Expected the edition's documents before a decision on it, but they are not ready; wait, or return it."""
 
     code = "papers_not_ready"
     user_message = N_("The forms of this edition are not ready yet. Decide when they are, or return it.")
 
 
-class PapersSettled(DomainError):
+class DocumentsSettled(DomainError):
     """Expected documents that failed to generate, but they are ready or in progress; check their status."""
 
     code = "papers_settled"

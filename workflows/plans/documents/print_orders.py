@@ -17,7 +17,7 @@ from saanphaen.workflows.core.database.registers import Register, mapped_registe
 from saanphaen.workflows.plans.content.projects.budget_totals import load_file_totals
 from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
 from saanphaen.workflows.plans.content.storage.working_copy import POLICY
-from saanphaen.workflows.plans.documents.errors import PapersNotReady, PapersSettled
+from saanphaen.workflows.plans.documents.errors import DocumentsNotReady, DocumentsSettled
 from saanphaen.workflows.plans.documents.models import GeneratedDocument, Printing, PrintState
 from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
 from saanphaen.workflows.plans.editions.printed_documents import SubstitutedRoles
@@ -66,14 +66,14 @@ class PrintOrders:
         Content that was sealed before document generation existed has no print job, and passes.
 
         Raises:
-            PapersNotReady: The documents are neither ready nor waived.
+            DocumentsNotReady: The documents are neither ready nor waived.
             SealBroken: The content is damaged, so the documents can never be rendered.
         """
         state = session.scalar(select(Printing.state).where(Printing.file_id == file.id))
         if state is not None and state not in SETTLED:
             read_content_bytes(session, file)  # This raises for damaged content, so that nobody waits in vain.
             plan_key = session.get_one(Document, file.document_id).plan_key
-            raise PapersNotReady(state=state, plan=plan_key, file_id=file.id)
+            raise DocumentsNotReady(state=state, plan=plan_key, file_id=file.id)
 
     def listed(self, session: Session, file: PlanFile) -> Sequence[Mapping[str, object]]:
         """Return the role, name and hash of each generated document of a content file."""
@@ -133,14 +133,14 @@ def waive(uow: UnitOfWork, file: PlanFile, reason: str) -> None:
 
     Raises:
         NotAuthorized: The actor does not write the plan.
-        PapersSettled: The print job has not failed.
+        DocumentsSettled: The print job has not failed.
         ReasonRequired: There is no reason.
     """
     writers = planner_group_of(uow.session.get_one(Document, file.document_id))
     POLICY.check_position(uow.session, "waive_papers", uow.actor, uow.now, position=writers)
     printing = uow.session.get(Printing, file.id, with_for_update=True)
     if printing is None or printing.state != PrintState.FAILED:
-        raise PapersSettled
+        raise DocumentsSettled
     if not reason.strip():
         raise ReasonRequired(
             "Expected a reason why an edition proceeds without its forms, but got none.", field="reason"

@@ -115,7 +115,7 @@ class RuleChanged(DomainError):
     user_message = CHANGED_MEANWHILE
 
 
-class EnclosuresMissing(DomainError):
+class RequiredFilesMissing(DomainError):
     """Expected all files that the step asks for, but some are missing; add them, or say why where that is enough."""
 
     code = "enclosures_missing"

@@ -18,7 +18,7 @@ from saanphaen.workflows.plans.editions.required_files import (
     COMMITTEE_STEP,
     SIGN_SUBMISSION_STEP,
     Demand,
-    EnclosuresMissing,
+    RequiredFilesMissing,
     SendingStep,
     missing_files_at_step,
     signing_step_for,
@@ -51,7 +51,7 @@ def explained_files(
     A client that does not send the variable is accepted. It must give the reason at the signing step instead.
 
     Raises:
-        EnclosuresMissing: The edition goes to its signer without some files, and the reason was left empty.
+        RequiredFilesMissing: The edition goes to its signer without some files, and the reason was left empty.
     """
     if OMISSION_REASON not in event.variables:
         return []
@@ -61,7 +61,7 @@ def explained_files(
     # A substantial correction goes back to consultation, so it does not reach the signer yet.
     is_consulted_again = event.element_id == CORRECT_PLAN_STEP and event.variables.get("substance_changed") is True
     if missing and (event.process_id, event.element_id) in BEFORE_SIGNATURE and not is_consulted_again:
-        raise EnclosuresMissing(dict.fromkeys(missing, Demand.REASON), document.level)
+        raise RequiredFilesMissing(dict.fromkeys(missing, Demand.REASON), document.level)
     return []
 
 

@@ -33,7 +33,7 @@ from saanphaen.workflows.plans.editions.required_files import (
     SENDING_STEPS,
     SIGN_SUBMISSION_STEP,
     Demand,
-    EnclosuresMissing,
+    RequiredFilesMissing,
     SendingStep,
     missing_files_at_step,
 )
@@ -55,7 +55,7 @@ def submit_edition(
     Raises:
         FileRefused: The edition has no files.
         NamedTwice: Several files have the same role and name.
-        EnclosuresMissing: The edition lacks files that the step requires.
+        RequiredFilesMissing: The edition lacks files that the step requires.
         ReasonRequired: The edition was returned or is not the newest, and no reason was given for submitting it.
     """
     lock_edition(session, edition)  # the files must not change between validation and sealing
@@ -102,7 +102,7 @@ def submission_errors(
     if missing and not reason and not is_before_signing:
         reason = previous_omission_reason(session, document, edition)
     if missing and (not reason or Demand.REQUIRED in missing.values()):
-        yield EnclosuresMissing(missing, document.level)
+        yield RequiredFilesMissing(missing, document.level)
     if (
         is_before_signing
         and not reason
@@ -169,7 +169,7 @@ def submit_signed_edition(
     """Submit a signed edition for national review, and record its missing files with the reasons given.
 
     Raises:
-        EnclosuresMissing: A required file is missing, or neither the office nor the signer explained an omission.
+        RequiredFilesMissing: A required file is missing, or neither the office nor the signer explained an omission.
     """
     reason = "\n".join(filter(None, (previous_omission_reason(session, document, edition), _reason(event))))
     step = SendingStep(event.process_id, event.element_id)

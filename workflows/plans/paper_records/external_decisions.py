@@ -29,7 +29,7 @@ from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcom
 from saanphaen.workflows.organization.roles import group
 from saanphaen.workflows.plans.editions.integrity import ensure_intact
 from saanphaen.workflows.plans.editions.lifecycle import get_document, get_edition, planner_group_of
-from saanphaen.workflows.plans.errors import LetterRequired, ObservationRequired, ReasonRequired
+from saanphaen.workflows.plans.errors import LetterRequired, ReasonRequired, RemarkRequired
 from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Cycle, CycleUnit, Decision, Document, PaperRecordKind
 from saanphaen.workflows.plans.paper_records import recording
 from saanphaen.workflows.plans.paper_records.errors import (
@@ -231,7 +231,7 @@ def _check_decision(
     recording.ensure_external(uow, position, field=f"{body}_outcome")
     try:
         decisions.ensure_complete(decision.outcome, {"comment": decision.reason, "observations": decision.observations})
-    except (ReasonRequired, ObservationRequired) as error:
+    except (ReasonRequired, RemarkRequired) as error:
         error.facts["field"] = f"{body}_{'reason' if isinstance(error, ReasonRequired) else 'observations'}"
         raise
 

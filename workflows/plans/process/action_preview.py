@@ -103,7 +103,7 @@ class Effects:
     # The effects, with the most serious first.
     found: tuple[Effect, ...] = ()
     # Whether the action can be undone.
-    can_be_taken_back: bool = field(default=False, compare=False)
+    can_be_withdrawn: bool = field(default=False, compare=False)
 
     @property
     def mark(self) -> str:

@@ -38,11 +38,13 @@ DISCARD_OPINIONS: Final = Hook[Callable[[Session, Variables, Variables], None]](
 """Deletes an office's written opinions, given the variables and the answers of its task."""
 
 
-def why_not_take_back(read: UnitOfWork, task: Task, actor: Actor, *, ignore_claims: bool = False) -> EngineError | None:
+def why_not_withdraw_answer(
+    read: UnitOfWork, task: Task, actor: Actor, *, ignore_claims: bool = False
+) -> EngineError | None:
     """Return why a person cannot withdraw a task, or None. The fact `kind` of a `TaskFollowed` names the obstacle.
 
     With `ignore_claims`, return the refusal that would remain if the following tasks were released. A feature can still
-    refuse to undo its own records, which only `try_take_back` finds out.
+    refuse to undo its own records, which only `try_withdrawal` finds out.
     """
     refusal = read.reopenings.refusal(task.id, actor, ignore_claims=ignore_claims)
     if isinstance(refusal, NotAuthorized) or task.state is not TaskState.COMPLETED:
@@ -58,15 +60,15 @@ def why_not_take_back(read: UnitOfWork, task: Task, actor: Actor, *, ignore_clai
     return built_on(dependent) if dependent else None
 
 
-def take_back_task(uow: UnitOfWork, task_id: str, reason: str) -> Task:
-    """Withdraw a completed task, or raise what `why_not_take_back` returns. Return the task that is now open.
+def withdraw_answer(uow: UnitOfWork, task_id: str, reason: str) -> Task:
+    """Withdraw a completed task, or raise what `why_not_withdraw_answer` returns. Return the task that is now open.
 
     A reopened task has its answers as its draft. A colleague who reopens it takes it over, and the person who
     had completed it is told who withdrew it and why.
     """
     kept = uow.reopenings.hold(task_id)
     task = uow.tasks.get(task_id)
-    if refusal := why_not_take_back(uow, task, uow.actor):
+    if refusal := why_not_withdraw_answer(uow, task, uow.actor):
         raise refusal
     _notify_author(uow, task, reason)
     if is_asked_again(uow, task, uow.actor):
@@ -82,11 +84,11 @@ def take_back_task(uow: UnitOfWork, task_id: str, reason: str) -> Task:
     return uow.tasks.get(task_id)
 
 
-def try_take_back(trial: UnitOfWork, task_id: str) -> EngineError | DomainError | None:
+def try_withdrawal(trial: UnitOfWork, task_id: str) -> EngineError | DomainError | None:
     """Withdraw a task in a transaction that is rolled back, and return the refusal, including those of features."""
     assert trial.is_trial
     try:
-        take_back_task(trial, task_id, "")
+        withdraw_answer(trial, task_id, "")
     except (NotAuthorized, StateConflict, DomainError) as refusal:
         return refusal
     return None

@@ -89,7 +89,7 @@ def undo_rescheduling(uow: UnitOfWork, code: str, rescheduling_id: int, *, reaso
     first_rescheduling_id = session.scalar(
         select(CycleRescheduling.id).where(CycleRescheduling.due_id == deadline.id).order_by(CycleRescheduling.id)
     )
-    reversal = commands.reissue_due(
+    reversal = commands.reschedule_due_date(
         uow,
         code,
         step=deadline.step,

@@ -38,9 +38,9 @@ from saanphaen.workflows.plans.queries.names import SubjectName, edition_choices
 from saanphaen.workflows.plans.queries.path import StageView, StepView
 from saanphaen.workflows.plans.queries.plan import PlanPage, PlanSummary, plan_page, plan_summaries
 from saanphaen.workflows.plans.queries.registers import DecisionView, EditionView, FileView, InputView, OwedView
-from saanphaen.workflows.plans.queries.remarks import ObservationView, observations
+from saanphaen.workflows.plans.queries.remarks import RemarkView, observations
 from saanphaen.workflows.plans.queries.rounds import ConsultationView, SectorCount
-from saanphaen.workflows.plans.queries.skipped_decisions import LeftOutView
+from saanphaen.workflows.plans.queries.skipped_decisions import SkippedDecisionView
 
 __all__ = [
     "ACTIVE",
@@ -56,9 +56,7 @@ __all__ = [
     "EditionView",
     "FileView",
     "InputView",
-    "LeftOutView",
     "NextDue",
-    "ObservationView",
     "OpinionView",
     "OwedView",
     "PlanFilter",
@@ -68,8 +66,10 @@ __all__ = [
     "PlanRow",
     "PlanSubmission",
     "PlanSummary",
+    "RemarkView",
     "ReschedulingView",
     "SectorCount",
+    "SkippedDecisionView",
     "StageView",
     "StepView",
     "SubjectName",

@@ -19,11 +19,11 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import is_late, late_from, was_overdue_on_arrival
 from saanphaen.workflows.core.database.read_cache import shared_row
-from saanphaen.workflows.plans.access.visibility import NATION, Sight
+from saanphaen.workflows.plans.access.visibility import NATION, Visibility
 from saanphaen.workflows.plans.models import Cycle, CycleUnit, Document
 from saanphaen.workflows.plans.queries.board_facts import BoardFacts, FinishedStage, read_facts
 from saanphaen.workflows.plans.queries.provenance import Provenance
-from saanphaen.workflows.plans.queries.skipped_decisions import LeftOutView, skip_of_decision
+from saanphaen.workflows.plans.queries.skipped_decisions import SkippedDecisionView, skip_of_decision
 from saanphaen.workflows.plans.rules.steps import STAGE_NAMES, PlanStage, board_stages, stages_of
 from saanphaen.workflows.plans.schedule.cycles import get_cycle
 from saanphaen.workflows.plans.states import FINAL_STATES, CycleState, DocumentState, PlanLevel
@@ -88,7 +88,7 @@ class BoardCell:
     arrived_overdue: bool = False  # already overdue when it opened; `working_days` then counts from the opening
     body: str = ""  # the body that rejected the plan
     reason: str = ""  # the reason for the rejection
-    skipped_step: LeftOutView | None = None
+    skipped_step: SkippedDecisionView | None = None
     paper: Provenance | None = None  # The paper record that finished the stage, if it was done offline.
 
 
@@ -138,7 +138,7 @@ def board(
     working_days: WorkingDays,
     region: str | None = None,
     cluster: str | None = None,
-    visibility: Sight | None = None,
+    visibility: Visibility | None = None,
 ) -> Board:
     """Return a cycle's board, limited to the visible units and optionally to one region or cluster.
 
@@ -148,7 +148,7 @@ def board(
         PlanNotFound: There is no such cycle.
     """
     cycle = get_cycle(session, cycle_code)
-    conditions = [(visibility or Sight(NATION)).of_units()]
+    conditions = [(visibility or Visibility(NATION)).of_units()]
     if region is not None:
         conditions.append(CycleUnit.region == region)
     if cluster is not None:

@@ -22,7 +22,7 @@ from saanphaen.workflows.plans.models import Cycle, CycleUnit, Decision, Documen
 from saanphaen.workflows.plans.queries.provenance import Provenance, provenance_for_plans
 from saanphaen.workflows.plans.queries.skipped_decisions import (
     CONSULTATION,
-    LeftOutView,
+    SkippedDecisionView,
     consultations_without_tasks,
     latest_skip_by_stage,
     skips_for_keys,
@@ -82,12 +82,12 @@ class BoardFacts:
     working_days_cache: dict[tuple[dt.datetime, dt.datetime, str], int] = field(default_factory=dict)
 
     @cached_property
-    def skipped_steps(self) -> tuple[LeftOutView, ...]:
+    def skipped_steps(self) -> tuple[SkippedDecisionView, ...]:
         """The skipped steps of the plans and their cycle. They are loaded only if a cell shows one."""
         return skips_for_keys(self.session, {self.cycle.code, *(plan.plan_key for plan in self.documents.values())})
 
     @cached_property
-    def skipped_steps_by_stage(self) -> Mapping[tuple[int, str], LeftOutView]:
+    def skipped_steps_by_stage(self) -> Mapping[tuple[int, str], SkippedDecisionView]:
         """The skipped steps by document and stage."""
         return latest_skip_by_stage(self.session, list(self.documents.values()), self.skipped_steps)
 

@@ -15,7 +15,7 @@ from typing import Final
 from sqlalchemy import bindparam, exists, func, select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.plans.access.visibility import NATION, Sight
+from saanphaen.workflows.plans.access.visibility import NATION, Visibility
 from saanphaen.workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Decision, Document, PlanStep
 from saanphaen.workflows.plans.queries.path import StepView, step_view
 from saanphaen.workflows.plans.queries.registers import DecisionView, decision_views
@@ -125,9 +125,9 @@ class CyclePage:
     batch_number: int
 
 
-def cycles(session: Session, *, visibility: Sight | None = None, limit: int = MAX_CYCLES) -> list[CycleSummary]:
+def cycles(session: Session, *, visibility: Visibility | None = None, limit: int = MAX_CYCLES) -> list[CycleSummary]:
     """Return the newest cycles in which at least one unit is visible."""
-    is_visible = (visibility or Sight(NATION)).of_units()
+    is_visible = (visibility or Visibility(NATION)).of_units()
     unit_counts = (
         select(CycleUnit.cycle_id, func.count().label("units"))
         .where(is_visible)
@@ -144,7 +144,7 @@ def cycles(session: Session, *, visibility: Sight | None = None, limit: int = MA
     return [_summary(cycle, units) for cycle, units in rows]
 
 
-def is_cycle_visible(session: Session, cycle: Cycle, visibility: Sight) -> bool:
+def is_cycle_visible(session: Session, cycle: Cycle, visibility: Visibility) -> bool:
     """Return whether a cycle has pages, and a unit that the user may see."""
     has_visible_unit = exists().where(CycleUnit.cycle_id == cycle.id, visibility.of_units())
     return cycle.state != CycleState.REGISTERED and bool(session.scalar(select(has_visible_unit)))

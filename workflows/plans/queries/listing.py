@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import UnitOfWork, find_subjects
 from saanphaen.workflows.core.search.keywords import era_variants
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.models import Cycle, CycleUnit, Document
 from saanphaen.workflows.plans.queries.plan import PlanSummary, build_plan_summary
 from saanphaen.workflows.plans.states import DocumentState
@@ -89,7 +89,7 @@ class PlanFilterChoices:
 
 
 def list_plans(
-    session: Session, visibility: Sight, criteria: PlanFilter, *, now: dt.datetime, page: int = 1
+    session: Session, visibility: Visibility, criteria: PlanFilter, *, now: dt.datetime, page: int = 1
 ) -> PlanList:
     """Return a page of the visible plans, newest cycle first. A page number past the end gives the last page."""
     conditions = [visibility.of_units(), *_conditions(session, criteria, now)]
@@ -177,7 +177,7 @@ def _cycles_of_page(cycles: Sequence[tuple[int, int]], offset: int) -> tuple[lis
     return cycle_ids, skipped if cycle_ids else 0
 
 
-def choices(session: Session, visibility: Sight) -> PlanFilterChoices:
+def choices(session: Session, visibility: Visibility) -> PlanFilterChoices:
     """Return the options by which a user can filter the list."""
     is_visible = visibility.of_units()
     cycles = session.execute(

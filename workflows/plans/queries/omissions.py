@@ -1,7 +1,7 @@
 """Finds the skipped steps and omitted consultations of many plans at once, for a list or an agenda.
 
-Administrators can skip a step of a plan's process, and a `LeftOutView` describes such a skip. The consultation is the
-stage in which organisations and the public comment on the draft.
+Administrators can skip a step of a plan's process, and a `SkippedDecisionView` describes such a skip. The consultation
+is the stage in which organisations and the public comment on the draft.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from saanphaen.workflows.organization.bodies import DecisionOutcome
 from saanphaen.workflows.plans.models import Consultation, Cycle, Decision, Document, PlanStep, SkippedPlanStep
 from saanphaen.workflows.plans.queries.skipped_decisions import (
     CONSULT_STEP,
-    LeftOutView,
+    SkippedDecisionView,
     build_skip_view,
     group_skips_by_key,
     latest_skip_of_body,
@@ -37,7 +37,7 @@ class Unconsulted(StrEnum):
     SAME_SUBSTANCE = "same_substance"  # the unit declared that the revision does not change the substance
 
 
-def outstanding_skips(session: Session, plan_keys: Collection[str]) -> dict[str, list[LeftOutView]]:
+def outstanding_skips(session: Session, plan_keys: Collection[str]) -> dict[str, list[SkippedDecisionView]]:
     """Return the skipped steps that have not been done since, by plan key.
 
     They include a plan's own steps and the national agendas that listed the plan.
@@ -58,7 +58,7 @@ def outstanding_skips(session: Session, plan_keys: Collection[str]) -> dict[str,
     plan_skips = plan_skips.where(SkippedPlanStep.business_key.in_(plan_keys), ~done_since, ~consulted_since)
     # Skips from before a new start no longer count.
     plan_skips = plan_skips.where(Document.opened_at.is_(None) | (SkippedPlanStep.at >= Document.opened_at))
-    skips: dict[str, list[LeftOutView]] = {}
+    skips: dict[str, list[SkippedDecisionView]] = {}
     for row in session.scalars(plan_skips.order_by(SkippedPlanStep.id)):
         skips.setdefault(row.business_key, []).append(build_skip_view(row))
     later = aliased(Decision)

@@ -21,7 +21,7 @@ from saanphaen.workflows.plans.models import Cycle, Decision, Document, PlanStep
 from saanphaen.workflows.plans.queries.board import ACTIVE, BoardCell, CellState
 from saanphaen.workflows.plans.queries.board_facts import days_late
 from saanphaen.workflows.plans.queries.provenance import Provenance
-from saanphaen.workflows.plans.queries.skipped_decisions import LeftOutView
+from saanphaen.workflows.plans.queries.skipped_decisions import SkippedDecisionView
 from saanphaen.workflows.plans.records import CYCLE_DUES, DECISIONS
 from saanphaen.workflows.plans.rules.steps import (
     ANSWER_POSTPONEMENT_STEP,
@@ -119,7 +119,7 @@ class StageView:
     finished_at: dt.datetime | None
     working_days_late: int
     # The step of this stage that administrators skipped.
-    left_out: LeftOutView | None = None
+    left_out: SkippedDecisionView | None = None
     runs_until: dt.datetime | None = None  # the most urgent open step's due date; `due` is the calendar's
     # Whether the stage was already overdue when it began.
     came_late: bool = False
@@ -139,7 +139,7 @@ class _StageProgress:
     state: StageState
     started: dt.datetime | None = None
     finished: dt.datetime | None = None
-    skipped_step: LeftOutView | None = None
+    skipped_step: SkippedDecisionView | None = None
     rejection: Rejection | None = None
 
 

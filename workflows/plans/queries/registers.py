@@ -44,7 +44,7 @@ from saanphaen.workflows.plans.models import (
     Edition,
     PlanFile,
 )
-from saanphaen.workflows.plans.queries.skipped_decisions import LeftOutView, skip_of_decision, skips_of_plan
+from saanphaen.workflows.plans.queries.skipped_decisions import SkippedDecisionView, skip_of_decision, skips_of_plan
 from saanphaen.workflows.plans.records import DECISIONS, EDITIONS, FILES, SENDINGS
 from saanphaen.workflows.plans.rules.plan_types import plans_of_family
 from saanphaen.workflows.plans.schedule.cycles import plan_key
@@ -123,7 +123,7 @@ class DecisionView:
     actor: str
     capacity: str
     at: dt.datetime
-    left_out: LeftOutView | None = None  # set if the decision was skipped
+    left_out: SkippedDecisionView | None = None  # set if the decision was skipped
     id: int = 0
     word: str = ""  # the wording of the outcome, if known
     remarks: tuple[str, ...] = ()
@@ -274,7 +274,9 @@ def decisions_of(session: Session, document: Document) -> tuple[DecisionView, ..
     return decision_views(decisions, skips_of_plan(session, document) if has_skips else ())
 
 
-def decision_views(decisions: Sequence[Decision], left_out: tuple[LeftOutView, ...] = ()) -> tuple[DecisionView, ...]:
+def decision_views(
+    decisions: Sequence[Decision], left_out: tuple[SkippedDecisionView, ...] = ()
+) -> tuple[DecisionView, ...]:
     """Build the views of decisions, including skipped ones.
 
     `decisions` must contain every version of each decision, so that replaced versions are recognised.

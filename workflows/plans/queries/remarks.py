@@ -30,14 +30,14 @@ from saanphaen.workflows.plans.states import (
     CycleKind,
     CycleState,
     DocumentState,
-    ObservationState,
+    RemarkState,
 )
 from saanphaen.workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY
 
 MAX_REMARKS_PER_UNIT: Final = 500
 """At most this many remarks are read for each unit, starting with the open ones."""
 
-_IS_OPEN: Final = Observation.state == ObservationState.OPEN
+_IS_OPEN: Final = Observation.state == RemarkState.OPEN
 _CONCERNS_PLANS: Final = or_(
     _IS_OPEN,
     Observation.closed_document_id.in_(bindparam("plans")),
@@ -82,7 +82,7 @@ class CarryingView:
 
 
 @dataclass(frozen=True, slots=True)
-class ObservationView:
+class RemarkView:
     """One remark of a reviewing body."""
 
     id: int
@@ -124,7 +124,7 @@ class ObservationView:
 class RemarkInPlan:
     """A remark with its status in one plan."""
 
-    remark: ObservationView
+    remark: RemarkView
     status: RemarkStatus
     was_open_at_announcement: bool
 
@@ -137,28 +137,28 @@ class RemarksOfPlan:
     title: str
     remarks: tuple[RemarkInPlan, ...]
 
-    def that_are(self, *standings: str) -> list[ObservationView]:
+    def that_are(self, *standings: str) -> list[RemarkView]:
         """Return the remarks that have any of these statuses."""
         return [entry.remark for entry in self.remarks if entry.status in standings]
 
     @property
-    def unanswered(self) -> list[ObservationView]:
+    def unanswered(self) -> list[RemarkView]:
         """The open remarks that this plan was due to answer, without those that are first due in a later year."""
         due = self.that_are(RemarkStatus.OPEN, RemarkStatus.CARRIED)
-        return [remark for remark in due if remark.state == ObservationState.OPEN]
+        return [remark for remark in due if remark.state == RemarkState.OPEN]
 
     @property
-    def named(self) -> list[ObservationView]:
+    def named(self) -> list[RemarkView]:
         """The remarks that were still open when the plan was announced."""
         return [entry.remark for entry in self.remarks if entry.was_open_at_announcement]
 
 
 def observations(
     session: Session, unit: str, *, kind: str = CycleKind.NEW_PLAN, only_open: bool = False
-) -> tuple[ObservationView, ...]:
+) -> tuple[RemarkView, ...]:
     """Return the remarks on a unit's plans of one family over the years, the open ones first."""
     remarks = _read_remarks(session, [unit], kind, _IS_OPEN) if only_open else _remarks_of_unit(session, unit, kind)
-    return tuple(sorted(remarks, key=lambda remark: remark.state != ObservationState.OPEN))
+    return tuple(sorted(remarks, key=lambda remark: remark.state != RemarkState.OPEN))
 
 
 def remarks_for_plans(session: Session, plan_keys: Collection[str]) -> list[RemarksOfPlan]:
@@ -170,7 +170,7 @@ def remarks_for_plans(session: Session, plan_keys: Collection[str]) -> list[Rema
 
 
 @once_per_reading
-def _remarks_of_unit(session: Session, unit: str, kind: str) -> list[ObservationView]:
+def _remarks_of_unit(session: Session, unit: str, kind: str) -> list[RemarkView]:
     return _read_remarks(session, [unit], kind)
 
 
@@ -178,7 +178,7 @@ def _remarks_of_unit(session: Session, unit: str, kind: str) -> list[Observation
 def _remarks_in(session: Session, *plan_keys: str) -> list[RemarksOfPlan]:
     documents = sorted(find_documents(session, plan_keys).values(), key=lambda plan: (plan.level, plan.unit))
     plans = [(document, shared_row(session, Cycle, document.cycle_id)) for document in documents]
-    by_unit: dict[tuple[str, str], list[ObservationView]] = defaultdict(list)
+    by_unit: dict[tuple[str, str], list[RemarkView]] = defaultdict(list)
     for kind in {cycle.kind for _document, cycle in plans}:
         for remark in _remarks_concerning(session, [document for document, cycle in plans if cycle.kind == kind], kind):
             by_unit[remark.unit, kind].append(remark)
@@ -187,7 +187,7 @@ def _remarks_in(session: Session, *plan_keys: str) -> list[RemarksOfPlan]:
     ]
 
 
-def _remarks_concerning(session: Session, documents: Sequence[Document], kind: str) -> list[ObservationView]:
+def _remarks_concerning(session: Session, documents: Sequence[Document], kind: str) -> list[RemarkView]:
     """Return the remarks that concern the plans, and possibly others.
 
     For a single plan, the cached list of its unit is reused unless that list reached the limit.
@@ -201,7 +201,7 @@ def _remarks_concerning(session: Session, documents: Sequence[Document], kind: s
     return _read_remarks(session, units, kind, _CONCERNS_PLANS, plan_ids=[document.id for document in documents])
 
 
-def _classify_remarks(document: Document, year: int, remarks: Sequence[ObservationView]) -> RemarksOfPlan:
+def _classify_remarks(document: Document, year: int, remarks: Sequence[RemarkView]) -> RemarksOfPlan:
     """Select the remarks that concern a plan and give each its status, with new remarks last."""
     plan_remarks = []
     for remark in remarks:
@@ -217,11 +217,9 @@ def _classify_remarks(document: Document, year: int, remarks: Sequence[Observati
     return RemarksOfPlan(document.plan_key, document.title, tuple(plan_remarks))
 
 
-def _status_in_plan(
-    remark: ObservationView, document: Document, year: int, carry_causes: set[str]
-) -> RemarkStatus | None:
+def _status_in_plan(remark: RemarkView, document: Document, year: int, carry_causes: set[str]) -> RemarkStatus | None:
     """Return the status of a remark in a plan, or None if the remark does not concern the plan."""
-    is_open = remark.state == ObservationState.OPEN
+    is_open = remark.state == RemarkState.OPEN
     if remark.closed_document_id == document.id:
         return RemarkStatus.ANSWERED
     if carry_causes - {CarriedBy.ANNOUNCEMENT}:
@@ -237,8 +235,8 @@ def _remarks_statement(kind: str, *conditions: ColumnElement[bool]) -> Select[Ob
     remark_ids = (
         select(Observation.id)
         .where(Observation.unit.in_(bindparam("units")), remarks_in_family(kind), *conditions)
-        .where(Observation.state != ObservationState.WITHDRAWN)
-        .order_by(Observation.state != ObservationState.OPEN, Observation.due_fiscal_year, Observation.id)
+        .where(Observation.state != RemarkState.WITHDRAWN)
+        .order_by(Observation.state != RemarkState.OPEN, Observation.due_fiscal_year, Observation.id)
         .limit(bindparam("limit"))
         .correlate(None)
     )
@@ -260,7 +258,7 @@ def _read_remarks(
     kind: str,
     *conditions: ColumnElement[bool],
     plan_ids: Collection[int] = (),
-) -> list[ObservationView]:
+) -> list[RemarkView]:
     parameters = {"units": list(units), "plans": list(plan_ids), "limit": MAX_REMARKS_PER_UNIT * len(units)}
     rows = session.execute(_remarks_statement(kind, *conditions), parameters)
     with_decision_text: dict[int, tuple[Observation, str]] = {}
@@ -281,7 +279,7 @@ def _read_remarks(
     }
     meetings = _awaited_meetings(session, set(postponed.values())) if postponed else {}
     views = [
-        ObservationView(
+        RemarkView(
             id=row.id,
             document_id=row.document_id,
             unit=row.unit,
@@ -308,9 +306,9 @@ def _read_remarks(
     return list(map(_without_lapsed_answer, views))
 
 
-def _without_lapsed_answer(remark: ObservationView) -> ObservationView:
+def _without_lapsed_answer(remark: RemarkView) -> RemarkView:
     """Move the earlier answer of a reopened remark to `sent_back`."""
-    if remark.state != ObservationState.OPEN or remark.closed_in is None:
+    if remark.state != RemarkState.OPEN or remark.closed_in is None:
         return remark
     return replace(
         remark,

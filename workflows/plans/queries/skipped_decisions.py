@@ -31,7 +31,7 @@ _SKIPS: Final[Register[str, SkippedPlanStep]] = plain_register(
 
 
 @dataclass(frozen=True, slots=True)
-class LeftOutView:
+class SkippedDecisionView:
     """A skipped decision, which pages show in place of the signature."""
 
     task_ids: tuple[str, ...]
@@ -50,27 +50,29 @@ class LeftOutView:
 class RoundSkips:
     """The skipped steps of a consultation round. `whole_round_skip` is the skip that cancelled the entire round."""
 
-    steps: tuple[LeftOutView, ...] = ()
-    whole_round_skip: LeftOutView | None = None
+    steps: tuple[SkippedDecisionView, ...] = ()
+    whole_round_skip: SkippedDecisionView | None = None
 
 
-def skips_of_plan(session: Session, document: Document) -> tuple[LeftOutView, ...]:
+def skips_of_plan(session: Session, document: Document) -> tuple[SkippedDecisionView, ...]:
     """Return a plan's skipped steps, oldest first, including those that its cycle skipped for all plans."""
     return skips_for_keys(session, _keys_of(session, document))
 
 
-def skips_of_cycle(session: Session, cycle: Cycle) -> tuple[LeftOutView, ...]:
+def skips_of_cycle(session: Session, cycle: Cycle) -> tuple[SkippedDecisionView, ...]:
     """Return the skipped steps of the cycle itself."""
     return skips_for_keys(session, [cycle.code])
 
 
-def skips_for_keys(session: Session, keys: Collection[str]) -> tuple[LeftOutView, ...]:
+def skips_for_keys(session: Session, keys: Collection[str]) -> tuple[SkippedDecisionView, ...]:
     """Return the skipped steps of the plans and cycles with these business keys, oldest first."""
     rows = [row for rows in _SKIPS.of_each(session, keys).values() for row in rows]
     return tuple(map(build_skip_view, sorted(rows, key=lambda row: row.id)))
 
 
-def find_skipped_consultations(session: Session, plan_keys: Collection[str]) -> dict[str, tuple[LeftOutView, ...]]:
+def find_skipped_consultations(
+    session: Session, plan_keys: Collection[str]
+) -> dict[str, tuple[SkippedDecisionView, ...]]:
     """Return by plan key the consultations that were skipped entirely."""
     skips_by_plan = {
         key: tuple(skip for skip in skips if skip.element_id == CONSULT_STEP)
@@ -79,14 +81,14 @@ def find_skipped_consultations(session: Session, plan_keys: Collection[str]) -> 
     return {key: skips for key, skips in skips_by_plan.items() if skips}
 
 
-def group_skips_by_key(session: Session, keys: Collection[str]) -> dict[str, tuple[LeftOutView, ...]]:
+def group_skips_by_key(session: Session, keys: Collection[str]) -> dict[str, tuple[SkippedDecisionView, ...]]:
     """Return the skipped steps of plans and cycles by business key."""
     return {key: tuple(map(build_skip_view, rows)) for key, rows in _SKIPS.of_each(session, keys).items() if rows}
 
 
 def latest_skip_by_stage(
-    session: Session, documents: Sequence[Document], skips: Sequence[LeftOutView]
-) -> dict[tuple[int, str], LeftOutView]:
+    session: Session, documents: Sequence[Document], skips: Sequence[SkippedDecisionView]
+) -> dict[tuple[int, str], SkippedDecisionView]:
     """Return the latest skip in each stage of the plans, by plan id and stage."""
     plan_ids = {document.plan_key: document.id for document in documents}
     skip_by_task = {task: skip for skip in skips for task in skip.task_ids}
@@ -125,20 +127,20 @@ def consultations_without_tasks(documents: BindParameter[int]) -> Select[int, st
     )
 
 
-def skip_of_decision(decision: Decision, skips: tuple[LeftOutView, ...]) -> LeftOutView | None:
+def skip_of_decision(decision: Decision, skips: tuple[SkippedDecisionView, ...]) -> SkippedDecisionView | None:
     """Return the skip that replaced a decision, or None if the body did decide."""
     return (
         latest_skip_of_body(decision.body, decision.at, skips) if decision.outcome == DecisionOutcome.SKIPPED else None
     )
 
 
-def latest_skip_of_body(body: str, at: dt.datetime, skips: Sequence[LeftOutView]) -> LeftOutView | None:
+def latest_skip_of_body(body: str, at: dt.datetime, skips: Sequence[SkippedDecisionView]) -> SkippedDecisionView | None:
     """Return the skip that replaced the decision that a body would have made at the time `at`."""
     matching_skips = (skip for skip in skips if _replaces(skip, body) and skip.at <= at)
     return max(matching_skips, key=lambda skip: skip.at, default=None)
 
 
-def _replaces(skip: LeftOutView, body: str) -> bool:
+def _replaces(skip: SkippedDecisionView, body: str) -> bool:
     """Return whether a skip replaces a body's decision.
 
     Skipping the task that records a letter covers all national bodies.
@@ -146,7 +148,7 @@ def _replaces(skip: LeftOutView, body: str) -> bool:
     return body in NATIONAL_BODIES if skip.element_id == RECORD_LETTER[1] else skip.body.partition("@")[0] == body
 
 
-def skip_by_decision_id(session: Session, decision_id: int) -> LeftOutView | None:
+def skip_by_decision_id(session: Session, decision_id: int) -> SkippedDecisionView | None:
     """Return the skip that replaced a decision, for lists that have only the decision's id."""
     decision = session.get(Decision, decision_id)
     if decision is None or decision.outcome != DecisionOutcome.SKIPPED:
@@ -180,9 +182,9 @@ def _keys_of(session: Session, document: Document) -> tuple[str, str]:
     return document.plan_key, shared_row(session, Cycle, document.cycle_id).code
 
 
-def build_skip_view(row: SkippedPlanStep) -> LeftOutView:
+def build_skip_view(row: SkippedPlanStep) -> SkippedDecisionView:
     """Return a skip as pages show it."""
-    return LeftOutView(
+    return SkippedDecisionView(
         task_ids=tuple(row.task_id.split()),
         name=row.name,
         body=row.body,

@@ -17,7 +17,7 @@ from saanphaen.workflows.core.database.read_cache import shared_row
 from saanphaen.workflows.organization.bodies import DecisionOutcome
 from saanphaen.workflows.plans.editions.edition_status import EditionVerdict, verdicts_by_edition
 from saanphaen.workflows.plans.models import Cycle, Document, Observation
-from saanphaen.workflows.plans.queries.remarks import ObservationView
+from saanphaen.workflows.plans.queries.remarks import RemarkView
 from saanphaen.workflows.plans.records import DECISIONS, EDITIONS, UNIT_PLANS
 from saanphaen.workflows.plans.states import FINAL_STATES, DocumentState
 
@@ -31,7 +31,7 @@ class AnsweringEditions:
     later_plans: frozenset[int]  # the ids of the same unit's later plans
     postponement_remark_ids: frozenset[int]  # the ids of this plan's remarks that came with a postponement
 
-    def of(self, remark: Observation | ObservationView) -> tuple[int, ...]:
+    def of(self, remark: Observation | RemarkView) -> tuple[int, ...]:
         """Return the numbers of the editions that can answer a remark made on this plan or another."""
         if remark.document_id in self.later_plans:
             return ()

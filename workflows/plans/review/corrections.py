@@ -23,7 +23,7 @@ from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcom
 from saanphaen.workflows.plans.editions.lifecycle import find_edition
 from saanphaen.workflows.plans.errors import DecisionOnItsWay, NotCorrectable, ReasonRequired
 from saanphaen.workflows.plans.models import Carrying, Cycle, Decision, Edition, Observation, PlanStep
-from saanphaen.workflows.plans.review.decisions import DecisionTarget, add_observation, ensure_complete
+from saanphaen.workflows.plans.review.decisions import DecisionTarget, add_remark, ensure_complete
 from saanphaen.workflows.plans.review.delivery import delivery_progress
 from saanphaen.workflows.plans.review.postponements import resend_postponement
 from saanphaen.workflows.plans.review.recorded_decisions import (
@@ -32,7 +32,7 @@ from saanphaen.workflows.plans.review.recorded_decisions import (
     steps_after,
 )
 from saanphaen.workflows.plans.signing.document_evidence import EDITION_DECIDED, decision_evidence
-from saanphaen.workflows.plans.states import ADVANCING_OUTCOMES, DecisionSubject, ObservationState, StepState
+from saanphaen.workflows.plans.states import ADVANCING_OUTCOMES, DecisionSubject, RemarkState, StepState
 from saanphaen.workflows.plans.tracking.decision_notifications import notify_decision
 
 if TYPE_CHECKING:
@@ -75,7 +75,7 @@ def correct(uow: UnitOfWork, task: Task, decision_id: int, answers: Mapping[str,
         NotCorrectable: Somebody has acted on the decision, or a newer version exists.
         ValueRefused: The outcome would send the plan along a different path.
         ReasonRequired: The correction has no reason, or the outcome lacks a required reason.
-        ObservationRequired: The outcome is "with observations", but there are none.
+        RemarkRequired: The outcome is "with observations", but there are none.
     """
     recorded, others = lock_correctable(uow, task, decision_id, why=why)
     outcome = code(DecisionOutcome, answers.get("outcome"))
@@ -178,7 +178,7 @@ def _sync_remarks(uow: UnitOfWork, recorded: RecordedDecision, new: Decision, ed
         if observation.text in remarks_to_add:
             remarks_to_add.remove(observation.text)
             observation.decision_id = new.id
-        elif observation.state == ObservationState.OPEN and observation.id not in carried:
+        elif observation.state == RemarkState.OPEN and observation.id not in carried:
             session.delete(observation)
     target = DecisionTarget(
         cycle=session.get_one(Cycle, new.cycle_id),
@@ -188,5 +188,5 @@ def _sync_remarks(uow: UnitOfWork, recorded: RecordedDecision, new: Decision, ed
         edition=edition,
     )
     for remark in remarks_to_add:
-        add_observation(session, target, remark, decision=new, now=uow.now)
+        add_remark(session, target, remark, decision=new, now=uow.now)
     session.flush()

@@ -25,7 +25,7 @@ from saanphaen.workflows.plans.editions.lifecycle import (
     seal_edition,
 )
 from saanphaen.workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_SUBMISSION_STEP
-from saanphaen.workflows.plans.errors import NotTheEndingBody, ObservationRequired, ProofRequired, ReasonRequired
+from saanphaen.workflows.plans.errors import NotTheEndingBody, ProofRequired, ReasonRequired, RemarkRequired
 from saanphaen.workflows.plans.models import Cycle, Decision, Document, Edition, Observation, PaperRecord, Pin
 from saanphaen.workflows.plans.review.pinned_remarks import as_remark, find_pending_pins
 from saanphaen.workflows.plans.rules.paper_source import paper_record_of_latest_step
@@ -38,7 +38,7 @@ from saanphaen.workflows.plans.states import (
     DecisionSubject,
     DocumentState,
     EditionState,
-    ObservationState,
+    RemarkState,
 )
 from saanphaen.workflows.plans.tracking.carried_remarks import due_year, reopen_answered_remarks
 from saanphaen.workflows.plans.tracking.decision_notifications import notify_decision
@@ -64,14 +64,14 @@ def ensure_complete(outcome: str, answers: Mapping[str, object]) -> None:
 
     Raises:
         ReasonRequired: The outcome asks for a reason and there is none.
-        ObservationRequired: The outcome is "with observations", but there are none.
+        RemarkRequired: The outcome is "with observations", but there are none.
     """
     if outcome in NEEDS_REASON and not text(answers, "comment"):
         raise ReasonRequired(f"Expected a reason for {outcome}, but there is none.", outcome=outcome)
     if outcome == DecisionOutcome.APPROVE_WITH_OBSERVATIONS and not split_into_points(
         answers.get("observations", answers.get("comment"))
     ):
-        raise ObservationRequired
+        raise RemarkRequired
 
 
 def ensure_may_end(cycle: Cycle, body: str) -> None:
@@ -153,7 +153,7 @@ def record_decision(
             attest(session, EDITION_DECIDED, decision_evidence(session, target.document, edition, recorded), by=actor)
         reopen_answered_remarks(session, recorded)
         for remark in remarks:
-            add_observation(session, target, remark, decision=recorded, now=now).about = uid_by_remark.get(remark)
+            add_remark(session, target, remark, decision=recorded, now=now).about = uid_by_remark.get(remark)
         for pin in pins:
             pin.decision_id = recorded.id
         notify_decision(
@@ -185,7 +185,7 @@ def _pending_pins(session: Session, target: DecisionTarget) -> Sequence[Pin]:
     return find_pending_pins(session, target.document, target.edition.number, target.body)
 
 
-def add_observation(
+def add_remark(
     session: Session, target: DecisionTarget, remark: str, *, decision: Decision | None, now: dt.datetime
 ) -> Observation:
     """Open a remark for the unit's drafters, due in the year that `due_year` calculates."""
@@ -200,7 +200,7 @@ def add_observation(
         owner=planner_group_of(document),
         raised_on=target.edition.number if target.edition is not None else None,
         due_fiscal_year=due_year(target.cycle, decision),
-        state=ObservationState.OPEN,
+        state=RemarkState.OPEN,
         raised_at=now,
         proof="",
     )
@@ -209,7 +209,7 @@ def add_observation(
     return observation
 
 
-def close_observation(
+def close_remark(
     session: Session,
     observation: Observation,
     *,
@@ -226,7 +226,7 @@ def close_observation(
     """
     if not proof.strip():
         raise ProofRequired
-    observation.state = ObservationState.CLOSED
+    observation.state = RemarkState.CLOSED
     observation.proof = proof.strip()
     observation.closed_in = edition
     observation.closed_document_id = document.id
@@ -236,11 +236,11 @@ def close_observation(
     session.flush()
 
 
-def open_observations(session: Session, unit: str) -> Sequence[Observation]:
+def open_remarks(session: Session, unit: str) -> Sequence[Observation]:
     """Return the remarks that a unit still has to answer, earliest due first."""
     return session.scalars(
         select(Observation)
-        .where(Observation.unit == unit, Observation.state == ObservationState.OPEN)
+        .where(Observation.unit == unit, Observation.state == RemarkState.OPEN)
         .order_by(Observation.due_fiscal_year, Observation.id)
     ).all()
 

@@ -18,9 +18,9 @@ from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_numbe
 from saanphaen.workflows.plans.models import Observation
 from saanphaen.workflows.plans.queries.remarks import RemarkStatus, remarks_for_plans
 from saanphaen.workflows.plans.review.answering_editions import find_answering_editions
-from saanphaen.workflows.plans.review.decisions import close_observation
+from saanphaen.workflows.plans.review.decisions import close_remark
 from saanphaen.workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
-from saanphaen.workflows.plans.states import ObservationState
+from saanphaen.workflows.plans.states import RemarkState
 from saanphaen.workflows.plans.tracking.carried_remarks import carry_remark_over
 from saanphaen.workflows.processes.final_steps import FinalReason
 
@@ -62,7 +62,7 @@ def store_remark_answers(session: Session, event: object, now: dt.datetime) -> N
     answering_editions = find_answering_editions(session, document)
     for row in (row for row in answers if number(row, "id") in {due_remark["id"] for due_remark in due_remarks}):
         remark = session.get_one(Observation, number(row, "id"), with_for_update=True, populate_existing=True)
-        if remark.state != ObservationState.OPEN:  # A colleague answered first, and that answer is kept.
+        if remark.state != RemarkState.OPEN:  # A colleague answered first, and that answer is kept.
             continue
         explanation = text(row, "proof")
         if text(row, "how") == RemarkStatus.CARRIED:
@@ -70,6 +70,4 @@ def store_remark_answers(session: Session, event: object, now: dt.datetime) -> N
         elif edition not in answering_editions.of(remark):
             raise EditionCannotAnswer
         else:
-            close_observation(
-                session, remark, proof=explanation, document=document, edition=edition, actor=actor, now=now
-            )
+            close_remark(session, remark, proof=explanation, document=document, edition=edition, actor=actor, now=now)

@@ -66,7 +66,7 @@ class ReschedulingPreview:
 
 
 @dataclass(frozen=True, slots=True)
-class ReissuedDate:
+class RescheduledDate:
     """The new date that an order has given to a step, and the open tasks that it concerns."""
 
     order: CycleRescheduling
@@ -75,7 +75,7 @@ class ReissuedDate:
     moved: Sequence[FollowingTask]  # Each has the due date that it had before the order.
 
 
-DATE_REISSUED: Final = Hook[Callable[[Session, ReissuedDate, dt.datetime], None]]("date reissued")
+DATE_RESCHEDULED: Final = Hook[Callable[[Session, RescheduledDate, dt.datetime], None]]("date reissued")
 """Runs after the tasks have their new due dates, in the same transaction."""
 
 

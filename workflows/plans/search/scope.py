@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.core.search.queries import NEAR_SCOPES
 from saanphaen.workflows.core.search.statements import constant
 from saanphaen.workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, Reader, classify_reader
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.handover.shown_edition import was_not_passed_over
 from saanphaen.workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
 from saanphaen.workflows.plans.states import VOID_STATES, EditionState, FileRole
@@ -44,7 +44,7 @@ class _SealedEdition(NamedTuple):
     sealed_at: dt.datetime | None
 
 
-def visible_plans(session: Session, visibility: Sight, capacity: str) -> dict[int, VisiblePlan]:
+def visible_plans(session: Session, visibility: Visibility, capacity: str) -> dict[int, VisiblePlan]:
     """Return the visible plans by ID, with the user's own unit first and then the newest first."""
     rows = session.connection().execute(_plans_statement(visibility)).all()
     row_by_unit = {row[1]: row for row in rows}
@@ -53,7 +53,7 @@ def visible_plans(session: Session, visibility: Sight, capacity: str) -> dict[in
 
 
 @lru_cache(maxsize=128)
-def _plans_statement(visibility: Sight) -> Select[int, str, str, str, str, int]:
+def _plans_statement(visibility: Visibility) -> Select[int, str, str, str, str, int]:
     return (
         select(Document.id, Document.unit, Document.plan_key, Document.title, Document.state, Document.cycle_id)
         .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))

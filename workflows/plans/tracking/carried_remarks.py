@@ -14,10 +14,10 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor
 from saanphaen.workflows.organization.bodies import DecisionOutcome
-from saanphaen.workflows.plans.errors import ObservationClosed, ObservationNotDue, ReasonRequired
+from saanphaen.workflows.plans.errors import ReasonRequired, RemarkClosed, RemarkNotDue
 from saanphaen.workflows.plans.models import Carrying, Cycle, Decision, Document, Observation
 from saanphaen.workflows.plans.rules.plan_types import cycle_kind_of, remarks_in_family
-from saanphaen.workflows.plans.states import FINAL_STATES, CarriedBy, ObservationState
+from saanphaen.workflows.plans.states import FINAL_STATES, CarriedBy, RemarkState
 
 CONSULTATION_PROMISE_BODY: Final = "consultation"
 """The `body` of a remark that records a promise from a consultation report."""
@@ -36,14 +36,14 @@ def carry_remark_over(
     """Carry a due remark over to the next year's plan, with a reason that the reviewers will see.
 
     Raises:
-        ObservationClosed: The remark is already answered.
-        ObservationNotDue: The remark is due in a later year, or the plan has ended.
+        RemarkClosed: The remark is already answered.
+        RemarkNotDue: The remark is due in a later year, or the plan has ended.
         ReasonRequired: There is no reason.
     """
-    if remark.state != ObservationState.OPEN:
-        raise ObservationClosed(f"Expected an open remark, but {remark.id} was closed.")
+    if remark.state != RemarkState.OPEN:
+        raise RemarkClosed(f"Expected an open remark, but {remark.id} was closed.")
     if document.state in FINAL_STATES or remark.due_fiscal_year > _year_of(session, document):
-        raise ObservationNotDue(f"Expected a remark that is due in {document.plan_key}, but {remark.id} is not.")
+        raise RemarkNotDue(f"Expected a remark that is due in {document.plan_key}, but {remark.id} is not.")
     if not reason.strip():
         raise ReasonRequired("Expected a reason why a remark is carried forward, but there is none.")
     _carry(session, remark, document, CarriedBy.DRAFTERS, reason=reason.strip(), actor=actor, now=now)
@@ -58,7 +58,7 @@ def carry_over_open_remarks(
         carried = select(Carrying.observation_id).where(Carrying.document_id == document.id)
         from_reviewers = (Observation.document_id == document.id) & (Observation.body != CONSULTATION_PROMISE_BODY)
         is_outstanding = or_(is_outstanding, from_reviewers, Observation.id.in_(carried))
-    query = select(Observation).where(Observation.unit == document.unit, Observation.state == ObservationState.OPEN)
+    query = select(Observation).where(Observation.unit == document.unit, Observation.state == RemarkState.OPEN)
     query = query.where(remarks_in_family(cycle_kind_of(session, document)))
     for remark in session.scalars(query.where(is_outstanding).order_by(Observation.id).with_for_update()).all():
         _carry(session, remark, document, why, reason=reason, actor=actor, now=now)
@@ -66,18 +66,16 @@ def carry_over_open_remarks(
 
 def reopen_answered_remarks(session: Session, decision: Decision) -> None:
     """Reopen a body's remarks when it sends back the edition that answered them. The answers stay stored."""
-    _set_answered(session, decision, ObservationState.OPEN)
+    _set_answered(session, decision, RemarkState.OPEN)
 
 
 def restore_remark_answers(session: Session, decision: Decision) -> None:
     """Close the remarks again when a return is withdrawn, except any that were carried over since."""
     carried = exists().where(Carrying.observation_id == Observation.id, Carrying.at > Observation.closed_at)
-    _set_answered(session, decision, ObservationState.CLOSED, ~carried)
+    _set_answered(session, decision, RemarkState.CLOSED, ~carried)
 
 
-def _set_answered(
-    session: Session, decision: Decision, state: ObservationState, *conditions: ColumnElement[bool]
-) -> None:
+def _set_answered(session: Session, decision: Decision, state: RemarkState, *conditions: ColumnElement[bool]) -> None:
     """If a decision sends an edition back, set the state of that body's remarks that the edition answered."""
     if decision.outcome not in _SENDS_BACK or decision.edition_number is None:
         return

@@ -247,7 +247,7 @@ class Player:
             calendar_row = find_cycle_due(read.session, get_cycle(read.session, scene.cycle), scene.step, "")
             original_due = calendar_row.original_due if calendar_row is not None else None
         with self._engine.unit_of_work(performer.actor) as uow:
-            change = commands.reissue_due(
+            change = commands.reschedule_due_date(
                 uow,
                 scene.cycle,
                 step=scene.step,

@@ -7,7 +7,7 @@ from decimal import Decimal
 
 import pytest
 
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.content import queries
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.tree import Item
@@ -46,7 +46,7 @@ def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> N
                     copy.add(Item(uid=uid, body=Project(name=f"ฝายน้ำล้น {uid.upper()}", places=places)))
                     copy.add(Item(uid=f"{uid}1", parent=uid, body=Activity(money=(Money(year=2028, satang=10**12),))))
                 seal_edition(session, last_edition(session, document), EditionState.DECIDED, now=uow.now)
-        assert get_search_scope(session, Sight("TH"), "nesdc@TH") == SearchScope({}, []), (
+        assert get_search_scope(session, Visibility("TH"), "nesdc@TH") == SearchScope({}, []), (
             "not before they are submitted"
         )
         for unit in PLACES:
@@ -54,7 +54,7 @@ def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> N
         session.flush()
 
         assert rebuild(session) == (6, [])
-        among = get_search_scope(session, Sight("TH"), "nesdc@TH").sources
+        among = get_search_scope(session, Visibility("TH"), "nesdc@TH").sources
         every = ProjectSearch(session, among, ProjectFilter())
         assert (every.total(), find_unindexed_editions(session, among)) == (ProjectTally(4, 4 * 10**12), [])
         assert every.by_area() == dict.fromkeys(("50", "52"), ProjectTally(2, 2 * 10**12))
@@ -69,7 +69,7 @@ def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> N
             ["ฝายน้ำล้น B"] * 2 + ["ฝายน้ำล้น A"] * 2,
             [],
         )
-        own = get_search_scope(session, Sight("TH-52"), "governor@TH-52", cycle="another")
+        own = get_search_scope(session, Visibility("TH-52"), "governor@TH-52", cycle="another")
         assert (own.sources, len(own.cycles)) == ({}, 1)
         assert list(queries.working_copy(uow, document.plan_key).map_projects(summary_of)) == ["a", "b"]
         assert list(queries.working_copy(uow, document.plan_key).narrowed_to_project("b1").items) == ["b", "b1"]
@@ -78,6 +78,7 @@ def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> N
             copy.remove("a")
         seal_edition(session, last_edition(session, document), EditionState.DECIDED, now=uow.now + dt.timedelta(days=1))
         read = [
-            get_search_scope(session, Sight("TH-50"), one).sources.values() for one in ("governor@TH-50", "nesdc@TH")
+            get_search_scope(session, Visibility("TH-50"), one).sources.values()
+            for one in ("governor@TH-50", "nesdc@TH")
         ]
         assert [[one.edition for one in its] for its in read] == [[3], [2]], "what follows a submission is not sent yet"

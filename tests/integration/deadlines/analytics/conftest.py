@@ -6,12 +6,12 @@ import pytest
 
 from saanphaen.engine import ProcessEngine
 from saanphaen.workflows.deadlines.analytics import Selection, refresh, step_report
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 
 MONDAY = "2026-02-02T09:00:00+07:00"  # February 2026 has no national holiday.
-NATIONAL = Sight("TH")
+NATIONAL = Visibility("TH")
 
 
 @pytest.fixture
@@ -25,10 +25,10 @@ def review(key="p", name=None):
     return flow.flow_if("=again = true").to("write").at("decided").otherwise().user_task("file").end().file()
 
 
-def ask(engine, query, *arguments, process_id="p", sight=NATIONAL, options=None, **filters):
+def ask(engine, query, *arguments, process_id="p", visibility=NATIONAL, options=None, **filters):
     refresh(engine)
     with engine.reading() as read:
-        return query(read, Selection(process_id, sight, **filters), *arguments, **(options or {}))
+        return query(read, Selection(process_id, visibility, **filters), *arguments, **(options or {}))
 
 
 def steps(engine, **filters):

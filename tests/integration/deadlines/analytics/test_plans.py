@@ -5,7 +5,7 @@ from contextlib import closing
 import pytest
 
 from saanphaen.workflows.deadlines.analytics import Subset, escalation_cases, escalation_levels, refresh, step_cases
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from tests.integration.deadlines.analytics.conftest import ask, steps
 from tests.support.plans.paper_records import LoneOffice, decided
 
@@ -25,7 +25,7 @@ def test_paper_steps_are_kept_apart_and_other_provinces_see_nothing(office):
     office.receive(decided("cabinet", "approve"))
     office.announce()
 
-    found = steps(office.engine, process_id=PLAN, sight=Sight("TH-55"), cycle=office.cycle, region="NORTH")
+    found = steps(office.engine, process_id=PLAN, visibility=Visibility("TH-55"), cycle=office.cycle, region="NORTH")
 
     for key in ("draft", "consult", "hold_meeting", "await_outcome"):
         assert (found[key].paper > 0, found[key].total.count) == (True, 0), key
@@ -34,8 +34,8 @@ def test_paper_steps_are_kept_apart_and_other_provinces_see_nothing(office):
     assert [key for key, step in found.items() if step.returns or step.rework] == []
     (row,) = ask(office.engine, step_cases, PLAN, "draft", Subset.PAPER, process_id=PLAN).rows
     assert (row.plan_key, row.total_days) == (office.key, None)
-    assert steps(office.engine, process_id="planning-cycle", sight=Sight("TH-52")) == {}
-    seen = steps(office.engine, process_id="planning-cycle", sight=Sight("TH-55"))
+    assert steps(office.engine, process_id="planning-cycle", visibility=Visibility("TH-52")) == {}
+    seen = steps(office.engine, process_id="planning-cycle", visibility=Visibility("TH-55"))
     assert {step.process_id for step in seen.values()} >= {PLAN, "consultation"}
     assert {step.process_id for step in seen.values()}.isdisjoint({"planning-cycle", "national-review"})
 
@@ -61,4 +61,4 @@ def test_only_the_level_just_before_an_action_was_followed_by_it(office):
 
     assert (fired(0, acted=True), fired(1, acted=True)) == (0, 1)
     assert {one.level: one.acted for one in ask(engine, escalation_levels, process_id=PLAN) if one.acted} == {1: 1}
-    assert ask(engine, escalation_levels, process_id=PLAN, sight=Sight("TH-52")) == []
+    assert ask(engine, escalation_levels, process_id=PLAN, visibility=Visibility("TH-52")) == []

@@ -14,7 +14,9 @@ def test_rescheduling_another_step_does_not_restart_a_wait(sqlite_url, tmp_path)
         product.clock.advance(days=2)
         before = steps(engine, process_id="cluster-plan"), ask(engine, common_paths, process_id="cluster-plan")
         with engine.unit_of_work(product.holder(NESDC).actor) as uow:
-            commands.reissue_due(uow, cycle, step="consultation", due=product.day(60), reason="อุทกภัย", order_ref="1")
+            commands.reschedule_due_date(
+                uow, cycle, step="consultation", due=product.day(60), reason="อุทกภัย", order_ref="1"
+            )
         engine.run_due()
 
         after = steps(engine, process_id="cluster-plan"), ask(engine, common_paths, process_id="cluster-plan")

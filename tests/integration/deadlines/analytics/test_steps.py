@@ -22,7 +22,7 @@ from saanphaen.workflows.deadlines.analytics import (
     refreshing,
     step_cases,
 )
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from tests.integration.deadlines.analytics.conftest import NATIONAL, ask, complete, review, steps
 from tests.support.engine.bpmn import process
 
@@ -139,18 +139,26 @@ def test_readers_see_only_work_in_their_own_area(engine):
     engine.deploy(review())
     for unit in ("TH-52", "TH-55", "TH-90", None):
         engine.start("p", {"unit": unit})
-    agency = Sight("TH-52", upward=False, seat="TH-52-PAO")
+    agency = Visibility("TH-52", upward=False, seat="TH-52-PAO")
 
-    for sight, count in {NATIONAL: 4, Sight("NORTH"): 2, Sight("TH-52"): 1, agency: 0, Sight(): 0}.items():
+    for visibility, count in {
+        NATIONAL: 4,
+        Visibility("NORTH"): 2,
+        Visibility("TH-52"): 1,
+        agency: 0,
+        Visibility(): 0,
+    }.items():
         assert {
-            sum(step.total.count for step in steps(engine, sight=sight).values()),
-            sum(path.count for path in ask(engine, common_paths, sight=sight)),
-            ask(engine, step_cases, "p", "write", sight=sight).total,
-            ask(engine, path_cases, sight=sight).total,
-            len(ask(engine, analytics.filter_choices, sight=sight).units),
-            ask(engine, lambda *given: "".join(analytics.event_log(*given)), "xes", sight=sight).count("<trace>"),
+            sum(step.total.count for step in steps(engine, visibility=visibility).values()),
+            sum(path.count for path in ask(engine, common_paths, visibility=visibility)),
+            ask(engine, step_cases, "p", "write", visibility=visibility).total,
+            ask(engine, path_cases, visibility=visibility).total,
+            len(ask(engine, analytics.filter_choices, visibility=visibility).units),
+            ask(engine, lambda *given: "".join(analytics.event_log(*given)), "xes", visibility=visibility).count(
+                "<trace>"
+            ),
         } == {count}
-    assert steps(engine, sight=Sight("TH-52"), unit="TH-55") == {}
+    assert steps(engine, visibility=Visibility("TH-52"), unit="TH-55") == {}
     assert steps(engine, region="NORTH")["write"].open == 2
 
 

@@ -24,7 +24,7 @@ OPENED, MOVED, MET, MISSED, CANCELLED = (
 def kinds(clockwork: Clockwork, task_id: str) -> list[DeadlineEventKind]:
     found = clockwork.find_clock(task_id)
     assert found is not None
-    return [line.kind for line in found.history if line.kind is not DeadlineEventKind.RUNG]
+    return [line.kind for line in found.history if line.kind is not DeadlineEventKind.LEVEL]
 
 
 def test_a_task_with_a_due_date_starts_a_clock(clockwork: Clockwork) -> None:

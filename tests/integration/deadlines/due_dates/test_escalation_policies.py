@@ -8,7 +8,7 @@ import pytest
 
 from saanphaen.engine import Actor
 from saanphaen.workflows.deadlines.due_dates import read_escalation_policies
-from saanphaen.workflows.deadlines.due_dates.errors import LadderRefused
+from saanphaen.workflows.deadlines.due_dates.errors import EscalationPolicyRefused
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
     EscalationAction,
     EscalationActionKind,
@@ -227,7 +227,7 @@ def test_a_deed_on_a_suspended_run_waits_until_it_goes_on(clockwork: Clockwork) 
     ],
 )
 def test_a_ladder_that_cannot_be_climbed_is_refused(clockwork: Clockwork, why: str, rung: EscalationLevel) -> None:
-    with pytest.raises(LadderRefused) as refused:
+    with pytest.raises(EscalationPolicyRefused) as refused:
         change(clockwork, rung)
 
     assert refused.value.facts["why"] == why
@@ -248,7 +248,7 @@ def test_the_nearest_units_policy_applies_to_open_tasks(clockwork):
     assert names == ["lampang", "local", "default"]
     assert policy_for("p", "draft", "business", unit="TH-52").name == "invited"
     assert clockwork.told("governor") == [("overdue_below", 2)]
-    with pytest.raises(LadderRefused):
+    with pytest.raises(EscalationPolicyRefused):
         use(clockwork, "local", unit="nowhere")
 
 

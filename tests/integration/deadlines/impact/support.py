@@ -31,10 +31,10 @@ def new_draft(engine, files):
         return uow.drafts.create(files, title="Draft").id
 
 
-def impact_of(engine, files, sight=None):
+def impact_of(engine, files, visibility=None):
     draft = new_draft(engine, files)
     with engine.reading() as read:
-        return draft_impact(read, draft, sight)
+        return draft_impact(read, draft, visibility)
 
 
 def milestones(impact, process=0, basis=0):

@@ -11,7 +11,7 @@ from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.deadlines.analytics import refresh
 from saanphaen.workflows.deadlines.impact.impact import draft_impact
 from saanphaen.workflows.deadlines.impact.results import DurationSource, NoScheduleReason
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.simulation.test_runs.environment import environment_for_draft
 from saanphaen.workflows.simulation.test_runs.runner import play_script
 from saanphaen.workflows.simulation.test_runs.script import Script
@@ -202,12 +202,14 @@ def test_history_replaces_due_dates_except_for_new_and_changed_steps(memory_driv
     for run, day in zip(runs, (4, 5, 12), strict=True):  # 1, 2 and 7 working days; 3 March is a holiday
         memory_driver.clock.set(noon(dt.date(2026, 3, day)))
         refresh(engine)
-        assert len(impact_of(engine, begun().end().file(), Sight("TH")).processes[0].comparisons) == 1, "too few cases"
+        assert len(impact_of(engine, begun().end().file(), Visibility("TH")).processes[0].comparisons) == 1, (
+            "too few cases"
+        )
         engine.complete(engine.tasks(instance_id=run.id)[0].id, {})
     refresh(engine)
 
     def totals(drawn, home="TH"):
-        found = impact_of(engine, drawn.file(), Sight(home)).processes[0].comparisons
+        found = impact_of(engine, drawn.file(), Visibility(home)).processes[0].comparisons
         return {str(one.basis): (one.before.days, one.after.days) for one in found}
 
     added = begun().user_task("new", **days(10)).end()

@@ -14,7 +14,7 @@ from saanphaen.workflows.core.calendar import end_of, read_calendar
 from saanphaen.workflows.deadlines.analytics import Spread
 from saanphaen.workflows.deadlines.impact.results import PastPace
 from saanphaen.workflows.deadlines.impact.safe_dates import plan_past_pace, plan_safe_dates, task_safe_dates
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.models import Cycle, CycleDue
 from saanphaen.workflows.plans.schedule.reference_dates import first_meeting_day
 from saanphaen.workflows.simulation.test_runs.environment import environment_for_version
@@ -149,9 +149,9 @@ def test_the_past_pace_reserves_time_for_a_step_with_a_fixed_date(product):
     history = {("provincial-plan", "committee_resolution"): Spread(2, 2.5, 4)}
 
     with product.engine.reading() as read:
-        assert plan_past_pace(read, f"{cycle}/TH-52", Sight("TH-52")) == {}
+        assert plan_past_pace(read, f"{cycle}/TH-52", Visibility("TH-52")) == {}
         with patch("saanphaen.workflows.deadlines.impact.history.observed_durations", return_value=history):
-            pace = plan_past_pace(read, f"{cycle}/TH-52", Sight("TH-52"))
+            pace = plan_past_pace(read, f"{cycle}/TH-52", Visibility("TH-52"))
 
     assert pace["provincial-plan", "committee_resolution"] == PastPace(dt.date(2026, 5, 5), days=3, cases=2)
     assert pace["consultation", "publish_answers"] == PastPace(dt.date(2026, 4, 29), None, 0)  # 4 May is a holiday

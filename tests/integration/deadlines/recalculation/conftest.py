@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import text
 
 from saanphaen.workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, seed_holidays
-from saanphaen.workflows.deadlines.recalculation import Recounting, announce
+from saanphaen.workflows.deadlines.recalculation import DueDateRecalculationJob, announce
 from saanphaen.workflows.deadlines.recalculation.models import DeadlineRecalculation
 from tests.integration.deadlines.due_dates.conftest import Clockwork, areas_of
 from tests.support.engine.driver import Driver
@@ -22,7 +22,7 @@ class Announcements(Clockwork):
 
     def __init__(self, driver: Driver) -> None:
         super().__init__(driver)
-        duties = (Recounting(areas_of=areas_of, positions=self.office), *driver.ports.duties)
+        duties = (DueDateRecalculationJob(areas_of=areas_of, positions=self.office), *driver.ports.duties)
         driver.plug(duties=duties)
         with driver.engine.unit_of_work() as uow:
             seed_holidays(uow.session, uow.now)

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from lxml import html
 
-from saanphaen.workflows.plans.errors import ObservationRequired
+from saanphaen.workflows.plans.errors import RemarkRequired
 from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import Product
 
@@ -47,7 +47,7 @@ def test_one_outcome_for_all_is_seen_before_it_is_recorded_and_leaves_what_was_c
     task = bodies.task("regional_review")
     fresh = fields_of(bodies.page(task))
     assert fresh[f"{FIRST}:decision"] == fresh[f"{SECOND}:decision"] == fresh["v:outcomes:all"] == ""
-    with pytest.raises(ObservationRequired):
+    with pytest.raises(RemarkRequired):
         bodies.body("regional_review", "approve_with_observations")
 
     for_all = {"v:outcomes:all": "approve_with_observations", "v:outcomes:all-observations": "เพิ่มค่าฐาน"}

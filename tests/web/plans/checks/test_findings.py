@@ -17,7 +17,7 @@ from saanphaen.workflows.plans.content import commands, queries
 from saanphaen.workflows.plans.content.checks.blocking_rules import FindingsBlock, open_findings
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project
 from saanphaen.workflows.plans.content.objects.values import Kind, Link, Money, Party, Place
-from saanphaen.workflows.plans.editions.required_files import EnclosuresMissing
+from saanphaen.workflows.plans.editions.required_files import RequiredFilesMissing
 from saanphaen.workflows.plans.models import Observation
 from saanphaen.workflows.plans.references.trees import trees_for
 from saanphaen.workflows.plans.review.recalls import recall
@@ -128,7 +128,7 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
 def test_written_chapters_are_the_plan_book_and_who_signs_prints_them(drafting: Product) -> None:
     planner, task = taken(drafting, PLAN, "draft")
     planner.post(f"{DESK}/begin", {"from": "template"})
-    with pytest.raises(EnclosuresMissing):
+    with pytest.raises(RequiredFilesMissing):
         drafting.act(PLAN, "draft", {"edition": 1})
     seen = html.fromstring(planner.get(f"/tasks/{task}").text).get_element_by_id(f"task-form-{task}").form_values()
     add_content_object(drafting, chapter("ภาคผนวก", "ฝุ่นเกินมาตรฐาน"))

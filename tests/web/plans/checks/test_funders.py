@@ -6,7 +6,7 @@ from lxml import html
 from saanphaen.workflows.budget.action_plans.process.opening import open_action_plans
 from saanphaen.workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
 from saanphaen.workflows.install import units_for_cycle
-from saanphaen.workflows.plans.access.visibility import NATION, Sight
+from saanphaen.workflows.plans.access.visibility import NATION, Visibility
 from saanphaen.workflows.plans.content.history.undo import undo
 from saanphaen.workflows.plans.content.models import FunderAnswer
 from saanphaen.workflows.plans.content.objects.funders import totals_by_funder
@@ -151,6 +151,6 @@ def test_a_project_that_a_province_and_its_cluster_both_pick_counts_once(draftin
             document.submitted_at = uow.now
     with drafting.engine.unit_of_work() as uow:
         rebuild(uow.session)
-        scope = get_search_scope(uow.session, Sight(NATION), NESDC, cycle=cycle)
+        scope = get_search_scope(uow.session, Visibility(NATION), NESDC, cycle=cycle)
         counted = {unit: money.total() for unit, money in money_by_unit(uow.session, scope.sources).items()}
     assert counted == {"TH-52": 500_000_00, "NU1": 8_000_000_00}

@@ -30,7 +30,7 @@ BOTH = "ทันกำหนด แต่กลุ่มจังหวัด�
 def reissue(bodies: ReviewStory, step: str, day: dt.date, unit: str = "") -> int:
     bodies.clock.advance(seconds=60)
     with bodies.engine.unit_of_work(bodies.product.holder(NESDC).actor) as uow:
-        return commands.reissue_due(
+        return commands.reschedule_due_date(
             uow, bodies.cycle, step=step, due=day, reason="ล่าช้า", order_ref="ว 15", unit=unit
         ).id
 

@@ -10,7 +10,7 @@ import pytest
 from lxml import html
 
 from saanphaen.engine import SYSTEM
-from saanphaen.workflows.plans.commands import reissue_due
+from saanphaen.workflows.plans.commands import reschedule_due_date
 from saanphaen.workflows.plans.errors import CancelledPlanRescheduled
 from saanphaen.workflows.plans.process.cancellation import cancel_plan
 from saanphaen.workflows.plans.schedule.cycles import close as close_cycle
@@ -68,7 +68,9 @@ def test_one_unit_may_get_its_own_date(product: Product) -> None:
     offered = html.fromstring(browser.get(REISSUE).text).xpath("//*[@name='v:unit']/descendant-or-self::*/@value")
     assert ("TH-50" in offered, "TH-52" in offered) == (True, False)
     with pytest.raises(CancelledPlanRescheduled), product.engine.unit_of_work(manager) as uow:
-        reissue_due(uow, CYCLE, step="work_plan", due=dt.date(2026, 4, 1), reason="ก", order_ref="ข", unit="TH-52")
+        reschedule_due_date(
+            uow, CYCLE, step="work_plan", due=dt.date(2026, 4, 1), reason="ก", order_ref="ข", unit="TH-52"
+        )
 
 
 @pytest.mark.parametrize(

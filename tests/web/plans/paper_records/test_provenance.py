@@ -17,7 +17,7 @@ from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
 from saanphaen.workflows.deadlines.overview.forecasts import _durations_of, _latest_plans
 from saanphaen.workflows.deadlines.overview.on_time_rates import Rate, months_until, on_time_rates
 from saanphaen.workflows.deadlines.overview.visibility import find_visible_units
-from saanphaen.workflows.plans.access.visibility import NATION, Sight
+from saanphaen.workflows.plans.access.visibility import NATION, Visibility
 from saanphaen.workflows.plans.documents.official_letters.printing import list_plan_letters
 from saanphaen.workflows.plans.models import Decision, Document, PlanStep
 from saanphaen.workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply
@@ -143,7 +143,7 @@ def test_work_before_adoption_counts_in_no_rate_and_no_forecast(nan):
 
     with nan.engine.reading() as reading:
         session, days_off = reading.session, read_calendar(reading.session, ()).non_working_days
-        rates = on_time_rates(session, find_visible_units(session, Sight(NATION), now), months_until(now), now=now)
+        rates = on_time_rates(session, find_visible_units(session, Visibility(NATION), now), months_until(now), now=now)
         learnt = [
             _durations_of(session, "provincial-plan", step, now=now, days_off=days_off)
             for step in ("draft", "announce")

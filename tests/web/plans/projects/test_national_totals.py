@@ -13,7 +13,7 @@ from lxml import html
 from openpyxl import load_workbook
 
 from saanphaen import migrations
-from saanphaen.workflows.plans.access.visibility import NATION, Sight
+from saanphaen.workflows.plans.access.visibility import NATION, Visibility
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project
 from saanphaen.workflows.plans.content.objects.tree import Item, ObjectOrigin
 from saanphaen.workflows.plans.content.objects.values import Alignment, Kind, Link, Money
@@ -88,7 +88,7 @@ def test_each_request_counts_once_on_the_page_in_the_workbook_and_after_the_upgr
             "Without a year, and in no total 4",
         ]
         with product.engine.reading() as read:
-            scope = get_search_scope(read.session, Sight(NATION), NESDC, cycle=cycle)
+            scope = get_search_scope(read.session, Visibility(NATION), NESDC, cycle=cycle)
             by_funder = sum(money_by_unit(read.session, scope.sources).values(), Counter())
         assert by_funder == {"province": 100_100, "cluster": 900, "ministry": 20_000, "other": 3_000}
         board = nation.get(f"/cycles/{cycle}?funder=ministry")

@@ -18,7 +18,7 @@ from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Pro
 from saanphaen.workflows.plans.content.objects.values import Money
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.models import Cycle, Edition, FileRead
-from saanphaen.workflows.plans.review.decisions import DecisionTarget, add_observation
+from saanphaen.workflows.plans.review.decisions import DecisionTarget, add_remark
 from tests.support.command import Command
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.page_text import fetch_texts
@@ -234,7 +234,7 @@ def _a_year_later(product: Product, remarked: str, dropped: str) -> None:
         about = DecisionTarget(
             cycle=uow.session.get_one(Cycle, plan.cycle_id), body=DecisionBody.CENTRAL_TEAM, document=plan
         )
-        remark = add_observation(uow.session, about, "เพิ่มจุดรับซื้อ", decision=None, now=uow.now)
+        remark = add_remark(uow.session, about, "เพิ่มจุดรับซื้อ", decision=None, now=uow.now)
         remark.about, remark.raised_on, remark.state, remark.closed_at = remarked, 1, "closed", uow.now
         remark.closed_in, remark.closed_document_id, plan.state = 2, plan.id, "announced"
     key = f"{product.open_cycle(['TH-52'], fiscal_year=2576)}/TH-52"

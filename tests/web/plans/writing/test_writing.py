@@ -15,7 +15,7 @@ from saanphaen.workflows.plans.content.objects.kinds import Activity, Indicator,
 from saanphaen.workflows.plans.content.objects.values import Baseline, Money, Stage, Typed, YearValue
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.models import Cycle, Document, Edition
-from saanphaen.workflows.plans.review.decisions import DecisionTarget, add_observation
+from saanphaen.workflows.plans.review.decisions import DecisionTarget, add_remark
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.pages.flashed import tone
 from tests.support.pages.page_text import fetch_texts
@@ -176,7 +176,7 @@ def test_last_years_plan_comes_with_its_results_and_open_remarks(drafting: Produ
         about = DecisionTarget(
             cycle=uow.session.get_one(Cycle, plan.cycle_id), body=DecisionBody.CENTRAL_TEAM, document=plan
         )
-        add_observation(uow.session, about, "ทบทวนค่าฐาน", decision=None, now=uow.now).about = days
+        add_remark(uow.session, about, "ทบทวนค่าฐาน", decision=None, now=uow.now).about = days
     assert "อ่านเนื้อหาได้อย่างเดียว" in planner.get(f"{DESK}/{uid}").text
     later = f"/plans/{drafting.open_cycle(['TH-52'], fiscal_year=2576)}/TH-52/content"
     assert "/previous/projects" in planner.get(later).text

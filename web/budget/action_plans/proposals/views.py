@@ -33,7 +33,7 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.withdrawals.notes import shown_notes
-from saanphaen.web.core.withdrawals.views import take_back_page
+from saanphaen.web.core.withdrawals.views import withdrawal_page
 from saanphaen.web.plans.checks.display import unresolved_findings
 from saanphaen.web.plans.plan_page.shown_version import shows_edition
 from saanphaen.web.plans.projects.office_notices import describe_change_by_others
@@ -78,7 +78,7 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
     form = BulkChangeForm()
     if form.action == "take_back" and form.validate():
         keep_page()
-        return take_back_page("proposals", document_id)
+        return withdrawal_page("proposals", document_id)
     if not (saved := form.submit(lambda uow: form.apply(uow, key))):
         return _list_page(document_id, form), form.status
     count = saved.result

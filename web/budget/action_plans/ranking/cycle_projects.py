@@ -24,7 +24,7 @@ from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.text.areas import area_choices, area_name
 from saanphaen.web.plans.cycles.views import cycle_header_context
 from saanphaen.web.plans.projects.search_export import AmountColumns, cluster_name
@@ -78,7 +78,7 @@ def cycle_projects(cycle_id: int) -> str | Response:
     outcome = query.outcome if query.outcome in outcomes else ""
     filters = CycleProjectFilter(tidy(query.search), query.area, {"1": 1, "2": 2}.get(query.part), outcome)
     with reading() as read:
-        visible = select(CycleUnit.cycle_id).where(CycleUnit.cycle_id == cycle_id, sight().of_units())
+        visible = select(CycleUnit.cycle_id).where(CycleUnit.cycle_id == cycle_id, user_visibility().of_units())
         cycle = read.session.scalar(select(Cycle).where(Cycle.id.in_(visible), Cycle.kind == CycleKind.ACTION_PLAN))
         if cycle is None:
             abort(HTTPStatus.NOT_FOUND)
@@ -107,7 +107,9 @@ def cycle_projects(cycle_id: int) -> str | Response:
 
 def _export_sheet(session: Session, cycle: Cycle, projects: CycleProjects, count: int) -> ExportSheet:
     """Return a row for each project. The columns from its edition stay empty if the user may not read that."""
-    scope = get_search_scope(session, sight(), current_user.actor.capacity, cycle=cycle.code, only_submitted=True)
+    scope = get_search_scope(
+        session, user_visibility(), current_user.actor.capacity, cycle=cycle.code, only_submitted=True
+    )
     search = ProjectSearch(session, scope.sources, ProjectFilter())
     columns = AmountColumns(GoalNames(session, search.goals_by_unit()))
     editions = {source.document.unit: source.edition for source in search.sources.values()}

@@ -17,7 +17,7 @@ from saanphaen.web.budget.project_sections import HistoryEntry, ProjectLink, Pro
 from saanphaen.web.core.composition import Reading, directory
 from saanphaen.web.core.text.formatting import short_date
 from saanphaen.web.core.text.years import format_fiscal_year
-from saanphaen.web.core.withdrawals.kinds import take_back_url
+from saanphaen.web.core.withdrawals.kinds import withdrawal_url
 from saanphaen.web.core.withdrawals.notes import ShownNote, shown_notes
 from saanphaen.workflows.budget.ledger.models import YearProject
 from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
@@ -73,7 +73,7 @@ def _history(read: Reading, frame: YearFrame, project: YearProject) -> Iterator[
             title = entry.title or _("Progress report")
             yield replace(entry, title=title, is_withdrawn=True, withdrawal_notes=notes.get(report.id, ()))
             continue
-        url = take_back_url("report", report.id)
+        url = withdrawal_url("report", report.id)
         withdrawal = ProjectLink(_("Withdraw this report"), url, withdrawals.why_not(report), is_dangerous=True)
         entry = replace(
             entry,

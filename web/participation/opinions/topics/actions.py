@@ -154,12 +154,12 @@ def give(cycle: str, unit: str, number: int, group_id: int) -> Response:
 def take_back(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Withdraw a topic's assignment to an office."""
     round_page = _load_editable_round(cycle, unit, number)
-    is_taken_back = transact(
+    is_withdrawn = transact(
         lambda uow: agency_tasks.unassign_group(
             uow, round_page.round_in(uow), group_id, position=TopicAction().position
         )
     )
-    confirm_outcome(is_taken_back, _("The topic is with the plan's writers again."))
+    confirm_outcome(is_withdrawn, _("The topic is with the plan's writers again."))
     return _redirect_to_group(round_page, group_id)
 
 

@@ -47,7 +47,7 @@ from saanphaen.workflows.plans.editions.edition_status import unanswered_returns
 from saanphaen.workflows.plans.editions.lifecycle import find_edition, get_document, last_edition
 from saanphaen.workflows.plans.errors import PlanNotFound
 from saanphaen.workflows.plans.models import Decision, Document, Edition
-from saanphaen.workflows.plans.queries.remarks import ObservationView, observations
+from saanphaen.workflows.plans.queries.remarks import RemarkView, observations
 from saanphaen.workflows.plans.rules.plan_types import cycle_kind_of
 from saanphaen.workflows.plans.states import FINAL_STATES
 from saanphaen.workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY
@@ -222,7 +222,7 @@ def differences_between(plan_key: str, before: int, number: int) -> Differences 
 
 
 @blueprint.app_template_global()
-def became_of(remark: ObservationView, plan_key: str, number: int | None = None) -> ChangeOfObject | None:
+def became_of(remark: RemarkView, plan_key: str, number: int | None = None) -> ChangeOfObject | None:
     """Describe how the object of a pinned remark changed in an edition, by default the newest."""
     old, new = _editions_to_compare(remark, plan_key, number)
     uid = remark.about or ""
@@ -238,7 +238,7 @@ def became_of(remark: ObservationView, plan_key: str, number: int | None = None)
 
 
 @blueprint.app_template_global()
-def proof_of(remark: ObservationView) -> list[Redline]:
+def proof_of(remark: RemarkView) -> list[Redline]:
     """Return the redlines of a closed remark's object, from the remark's edition to the answering edition."""
     if remark.about is None or None in (remark.raised_on, remark.closed_in) or remark.closed_document_id is None:
         return []
@@ -248,7 +248,7 @@ def proof_of(remark: ObservationView) -> list[Redline]:
 
 
 @blueprint.app_template_global()
-def is_untouched(remark: ObservationView, plan_key: str, number: int | None = None) -> bool:
+def is_untouched(remark: RemarkView, plan_key: str, number: int | None = None) -> bool:
     """Return whether the object of a pinned remark is unchanged."""
     old, new = _editions_to_compare(remark, plan_key, number)
     uid = remark.about or ""
@@ -261,9 +261,9 @@ def is_untouched(remark: ObservationView, plan_key: str, number: int | None = No
 
 
 @blueprint.app_template_global()
-def remarks_until(document: Document, number: int) -> dict[str, list[ObservationView]]:
+def remarks_until(document: Document, number: int) -> dict[str, list[RemarkView]]:
     """Return by object the remarks pinned to a plan up to an edition, and those left from earlier plans."""
-    remarks_by_object: dict[str, list[ObservationView]] = defaultdict(list)
+    remarks_by_object: dict[str, list[RemarkView]] = defaultdict(list)
     if not _reads_remarks(document):
         return remarks_by_object
     with current_or_new_reading() as read:
@@ -276,7 +276,7 @@ def remarks_until(document: Document, number: int) -> dict[str, list[Observation
     return remarks_by_object
 
 
-def remarks_on_unchanged_objects(document: Document, number: int) -> list[ObservationView]:
+def remarks_on_unchanged_objects(document: Document, number: int) -> list[RemarkView]:
     """Return the remarks pinned before an edition whose objects that edition did not change."""
     pinned = (remark for remarks in remarks_until(document, number).values() for remark in remarks)
     earlier = (remark for remark in pinned if (remark.document_id, remark.raised_on) != (document.id, number))
@@ -302,7 +302,7 @@ def _reads_remarks(document: Document) -> bool:
 
 
 def _editions_to_compare(
-    remark: ObservationView, plan_key: str, number: int | None
+    remark: RemarkView, plan_key: str, number: int | None
 ) -> tuple[OpenedEdition | None, OpenedEdition | None]:
     """Return the edition to which a remark was pinned, and the one with which it is compared."""
     if remark.about is None or remark.raised_on is None:

@@ -42,7 +42,7 @@ from saanphaen.workflows.plans.content.diff.file_comparison import compare_conte
 from saanphaen.workflows.plans.content.errors import SealBroken
 from saanphaen.workflows.plans.content.storage.sealing import editions_with_content, read_content_bytes
 from saanphaen.workflows.plans.models import Document, Edition, PlanFile
-from saanphaen.workflows.plans.queries.remarks import ObservationView
+from saanphaen.workflows.plans.queries.remarks import RemarkView
 
 
 class ComparisonQuery(Query):
@@ -122,7 +122,7 @@ def compare(cycle: str, unit: str, file_id: int) -> Response:
 
 
 @blueprint.app_template_global()
-def proof_address(remark: ObservationView) -> str:
+def proof_address(remark: RemarkView) -> str:
     """Return the URL of the redline of a closed remark's object, or "" if there is none."""
     if remark.about is None or remark.closed_document_id is None:
         return ""

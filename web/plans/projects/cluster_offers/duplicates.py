@@ -16,7 +16,7 @@ from flask_login import current_user
 from sqlalchemy import ColumnElement, select
 
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.permissions.visibility import user_visibility
 from saanphaen.web.core.text.areas import area_name
 from saanphaen.web.core.text.exchange_files import incoming_label
 from saanphaen.web.core.text.years import year_label
@@ -278,7 +278,7 @@ def _detailed_facts(content: Content, uid: str, offer: Offer | None = None) -> d
 
 
 def _searchable_sources(read: Reading, cycle: str) -> dict[str, SearchSource]:
-    return get_search_scope(read.session, sight(), current_user.actor.capacity, cycle=cycle).sources
+    return get_search_scope(read.session, user_visibility(), current_user.actor.capacity, cycle=cycle).sources
 
 
 def _sealed_candidates(

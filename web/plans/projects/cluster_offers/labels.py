@@ -67,7 +67,7 @@ REQUEST_LABELS: Final[Mapping[Requested, LazyString]] = {
     Requested.NOTHING: _l("The plan requests no budget of its own"),
     Requested.ABSENT: _l("The plan does not have the project"),
 }
-ACT_LABELS: Final[Mapping[Act, LazyString]] = {
+PROPOSAL_ACTION_LABELS: Final[Mapping[Act, LazyString]] = {
     Act.PROPOSE: POSITION_LABELS[Position.PROPOSED],
     Act.REVISE: POSITION_LABELS[Position.REVISED],
     Act.WITHDRAW: POSITION_LABELS[Position.WITHDRAWN],

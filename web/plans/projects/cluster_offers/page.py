@@ -114,7 +114,7 @@ OFFER_LABELS: Final = {
     "explanations": labels.EXPLANATIONS,
     "remedies": labels.REMEDY_LABELS,
     "requests": labels.REQUEST_LABELS,
-    "acts": labels.ACT_LABELS,
+    "acts": labels.PROPOSAL_ACTION_LABELS,
     "outcomes": labels.OUTCOME_LABELS,
 }
 

@@ -165,8 +165,8 @@ def _history(proposal: Proposal) -> list[ProposalEvent]:
         events = proposal.events_of(side)
         requested = ""
         for previous, event in zip([None, *events], events, strict=False):
-            follows_act = previous is not None and previous.act != Act.REPORT and previous.at == event.at
-            if event.act != Act.REPORT or not (follows_act or event.target == requested):
+            follows_action = previous is not None and previous.act != Act.REPORT and previous.at == event.at
+            if event.act != Act.REPORT or not (follows_action or event.target == requested):
                 shown.add(event)
             requested = event.target if event.act == Act.REPORT else requested
     return [event for event in proposal.events if event in shown]

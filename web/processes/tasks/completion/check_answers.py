@@ -59,7 +59,7 @@ def complete_if_confirmed(submitted: SubmittedForm) -> tuple[Completion, Effects
         if not completion.is_new:
             return completion, Effects()
         effects = collect_side_effects(uow, first_event_index=first_event_index)
-        effects = replace(effects, can_be_taken_back=completion.is_reversible)
+        effects = replace(effects, can_be_withdrawn=completion.is_reversible)
         must_confirm = ignores_request or _needs_confirmation(uow, task, submission.outcome, effects)
         if (must_confirm and effects.mark != confirmed_mark()) or submitted.questions.are_open:
             raise ConfirmationNeeded(effects)
@@ -86,7 +86,7 @@ def _needs_confirmation(uow: UnitOfWork, task: Task, outcome: str | None, effect
         sent.is_from_page and is_irreversible(task, outcome) and not is_confirmed_by_reason
     ):
         return True
-    is_far_reaching = not effects.can_be_taken_back or SideEffectKind.LATER in effects.counts
+    is_far_reaching = not effects.can_be_withdrawn or SideEffectKind.LATER in effects.counts
     return bool(effects.found) and (is_far_reaching or opens_work_for_others(uow))
 
 

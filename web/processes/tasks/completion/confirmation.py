@@ -92,7 +92,7 @@ def completion_message(
 
 def append_undoable_effects(read: Reading, message: str, task: Task, effects: Effects) -> str:
     """Add to a message what a reversible step has done to other people's work, and a link that undoes it."""
-    if not effects.can_be_taken_back:
+    if not effects.can_be_withdrawn:
         return message
     full_message = f"{message} {_describe_effects(read, effects)}" if effects.found else message
     return with_withdrawal_link(full_message, task.id)

@@ -21,7 +21,7 @@ from saanphaen.web.core.text.translated_names import translated
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.organization.bodies import DecisionOutcome
-from saanphaen.workflows.plans.errors import ObservationRequired, ReasonRequired
+from saanphaen.workflows.plans.errors import ReasonRequired, RemarkRequired
 from saanphaen.workflows.plans.queries.registers import DecisionView
 from saanphaen.workflows.plans.schedule.reference_dates import (
     MAX_DAYS_BEFORE_EDITION,
@@ -90,7 +90,7 @@ class CorrectionForm(Form):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        if isinstance(error, ObservationRequired):
+        if isinstance(error, RemarkRequired):
             self.add_error(OBSERVATIONS, _("Write at least one observation, or choose another outcome."))
         elif isinstance(error, ReasonRequired):
             self.add_error("comment", _("This outcome requires a reason."))

@@ -1,7 +1,7 @@
 """Turns an error from completing a task into messages for the form, which keeps the user's input.
 
-Most errors concern an edition, which is a numbered version of a plan: it lacks required files (`EnclosuresMissing`), it
-has changed since the page showed it (`ShownChanged`), or a newer one was started that the page did not mention
+Most errors concern an edition, which is a numbered version of a plan: it lacks required files (`RequiredFilesMissing`),
+it has changed since the page showed it (`ShownChanged`), or a newer one was started that the page did not mention
 (`NewerDraftNotShown`).
 """
 
@@ -33,7 +33,7 @@ from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.files.errors import FileRefused
 from saanphaen.workflows.plans.content.storage import sealing
 from saanphaen.workflows.plans.editions.duplicate_files import NamedTwice
-from saanphaen.workflows.plans.editions.required_files import Demand, EnclosuresMissing
+from saanphaen.workflows.plans.editions.required_files import Demand, RequiredFilesMissing
 from saanphaen.workflows.plans.errors import EditionCannotAnswer, PlanNotFound, ReasonRequired
 from saanphaen.workflows.plans.handover.newer_drafts import NewerDraftNotShown
 from saanphaen.workflows.plans.handover.shown_content import EditionDifference, ShownChanged
@@ -53,7 +53,7 @@ def attach_error_to_form(error: DomainError | EngineError, form: BoundForm | Non
         return messages
     add_control_error(form, control, " ".join(messages))
     # Such an error concerns the stored edition, not the value that the user entered.
-    control.about_record = isinstance(error, EnclosuresMissing) or {"why", "edition"} <= error.facts.keys()
+    control.about_record = isinstance(error, RequiredFilesMissing) or {"why", "edition"} <= error.facts.keys()
     return []
 
 
@@ -65,18 +65,18 @@ def _control_for_error(error: DomainError, form: BoundForm) -> Control | None:
     ]
     keys = error.field_keys
     # None of the missing files is mandatory, so the user can give a reason instead.
-    if isinstance(error, EnclosuresMissing) and Demand.REQUIRED not in error.missing.values():
+    if isinstance(error, RequiredFilesMissing) and Demand.REQUIRED not in error.missing.values():
         keys = ReasonRequired.fields
     named_control = next((control for key in keys for control in controls if control.field.key == key), None)
     is_about_files = isinstance(
-        error, EnclosuresMissing | NamedTwice | FileRefused | PlanNotFound | EditionCannotAnswer
+        error, RequiredFilesMissing | NamedTwice | FileRefused | PlanNotFound | EditionCannotAnswer
     )
     return named_control or (find_edition_control(form) if is_about_files else None) or form.outcome_control
 
 
 def _describe_error(error: DomainError, form: BoundForm | None) -> list[str]:
     """Return one message for each problem, and what to do about it."""
-    if isinstance(error, EnclosuresMissing):
+    if isinstance(error, RequiredFilesMissing):
         return [describe_missing_files(error.missing, form, error.level)]
     if isinstance(error, ShownChanged):
         messages = [message for change in error.changes for message in _describe_differences(change)]

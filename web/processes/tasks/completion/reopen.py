@@ -25,7 +25,7 @@ from saanphaen.web.processes.tasks.form_loading import read_form
 from saanphaen.web.processes.tasks.views import blueprint
 from saanphaen.web.processes.tasks.withdrawal_offer import explain_refusal
 from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP, HOLD_MEETING_STEP
-from saanphaen.workflows.plans.process.take_back import is_asked_again, take_back_task
+from saanphaen.workflows.plans.process.take_back import is_asked_again, withdraw_answer
 from saanphaen.workflows.processes.tasks.answers import submitted_variables
 from saanphaen.workflows.processes.tasks.drafts import draft_authors
 
@@ -35,7 +35,7 @@ from saanphaen.workflows.processes.tasks.drafts import draft_authors
 @describe_route(_l("Check whether a completed task can be withdrawn"), expect.TASK_VIEWERS)
 def ask_take_back(task_id: str) -> tuple[str, int]:
     """Show what reopening a task will change, or why it is too late."""
-    return withdrawals.take_back_page(COMPLETED_TASK.name, _visible_id(task_id))
+    return withdrawals.withdrawal_page(COMPLETED_TASK.name, _visible_id(task_id))
 
 
 def _visible_id(task_id: str) -> int:
@@ -65,7 +65,7 @@ def _load(read: Reading, task_id: int) -> Entry:
 
 def _withdraw(task: Task, uow: UnitOfWork, reason: str) -> None:
     """Withdraw the task. If a new task asks for the reply again, fill its form with the earlier answers."""
-    open_task = take_back_task(uow, task.id, reason)
+    open_task = withdraw_answer(uow, task.id, reason)
     if open_task.id != task.id and (form := read_form(uow, open_task)):
         inputs = form.inputs_of({**open_task.variables, **(submitted_variables(uow, task) or {})})
         save_form_draft(uow, open_task, form, inputs, 0, force=True)

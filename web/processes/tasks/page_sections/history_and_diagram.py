@@ -88,7 +88,7 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
         _entries_about_plan(read, current_task) if is_review and current_task.element_id == _SCREENING else []
     )
     entries = plan_entries or read.history.latest(instance_id, limit=MAX_ENTRIES + 1, kinds=tuple(labels.HISTORY_KINDS))
-    shown_entries = _with_take_backs_once(_without_agenda_repairs(entries[:MAX_ENTRIES]))
+    shown_entries = _with_withdrawals_once(_without_agenda_repairs(entries[:MAX_ENTRIES]))
     senders = _plan_titles_by_key(read, shown_entries) if is_review else {}
     people = directory().names_then(
         read.session, sorted({person for entry in shown_entries for person in _people_in_entry(entry)})
@@ -293,7 +293,7 @@ def _without_agenda_repairs(entries: Sequence[HistoryEntry]) -> list[HistoryEntr
     ]
 
 
-def _with_take_backs_once(entries: Sequence[HistoryEntry]) -> list[HistoryEntry]:
+def _with_withdrawals_once(entries: Sequence[HistoryEntry]) -> list[HistoryEntry]:
     """Leave a take-back and its reason to its own entry. `entries` are newest first.
 
     The tasks that it cancels repeat the reason, and the system releases the task if a colleague takes it over.

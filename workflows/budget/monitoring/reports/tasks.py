@@ -27,7 +27,7 @@ from saanphaen.workflows.core.database.handler_context import ActorContext
 from saanphaen.workflows.core.errors import N_, DomainError
 from saanphaen.workflows.core.fiscal_years import buddhist_year
 from saanphaen.workflows.core.form_values import mapping
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.organization.assignees import PROGRESS_REPORT
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.permissions import OWNER_ROLES
@@ -68,7 +68,7 @@ class IncompleteReport(DomainError):
     user_message = N_("A project has no valid answer. Open the report again and complete it.")
 
 
-class ReportTasks(TimedDuty):
+class ReportTasks(ScheduledJob):
     """Opens and closes the tasks after a new period, a report, or a change to the projects or their money."""
 
     next_due = Prepared(_NEXT_DUE_YEAR)

@@ -45,7 +45,7 @@ from saanphaen.workflows.budget.monitoring.signals.states import CHASING_RULES, 
 from saanphaen.workflows.budget.monitoring.signals.summary import summarize_signal
 from saanphaen.workflows.core.calendar.local_time import day_of, moment_of
 from saanphaen.workflows.core.fiscal_years import fiscal_month_end, fiscal_year
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.data.models import Batch
 from saanphaen.workflows.organization.models import Unit
@@ -146,7 +146,7 @@ _DUE: Final = union_all(
 ).order_by("at", "year_id")
 
 
-class RecomputeSignals(TimedDuty):
+class RecomputeSignals(ScheduledJob):
     """Checks the years that are new, changed or due for their daily check."""
 
     next_due = Prepared(_DUE.limit(1))

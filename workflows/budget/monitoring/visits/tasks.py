@@ -36,7 +36,7 @@ from saanphaen.workflows.budget.monitoring.year_end.review import update_review_
 from saanphaen.workflows.core.calendar.local_time import day_of, moment_of
 from saanphaen.workflows.core.database.handler_context import ActorContext
 from saanphaen.workflows.core.form_values import mapping, text
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.core.places.calendar_areas import proposed_due_day
 from saanphaen.workflows.organization.assignees import COMPLETION_CHECK, VISIT_FOLLOW_UP
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
@@ -68,7 +68,7 @@ _NEXT_DUE_YEAR: Final = (
 )
 
 
-class CheckTasks(TimedDuty):
+class CheckTasks(ScheduledJob):
     """Opens and cancels completion check tasks, independently of the year's process, which ends earlier."""
 
     next_due = Prepared(_NEXT_DUE_YEAR)

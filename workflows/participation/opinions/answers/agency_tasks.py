@@ -20,7 +20,7 @@ from saanphaen.engine import InstanceState, Prepared, Task
 from saanphaen.workflows.core.database.handler_context import ActorContext
 from saanphaen.workflows.core.errors import N_, DomainError
 from saanphaen.workflows.core.form_values import as_day
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.core.personal_data.masking import STAFF
 from saanphaen.workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
 from saanphaen.workflows.organization.roles import split_group
@@ -225,7 +225,7 @@ OFFICE_ANSWERS: Final[Binding[OpinionAssignment]] = Binding(
 )
 
 
-class TasksOfEndedRounds(TimedDuty):
+class TasksOfEndedRounds(ScheduledJob):
     """The scheduled job that ends the offices' tasks as soon as their round has ended.
 
     A job is needed because the step that closes the answers cannot end other process instances.

@@ -37,7 +37,7 @@ from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.publication.editions import approved_edition
 from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
 from saanphaen.workflows.plans.models import Document, Effect, Observation, OpinionGroup
-from saanphaen.workflows.plans.states import EffectKind, ObservationState
+from saanphaen.workflows.plans.states import EffectKind, RemarkState
 
 
 class EffectState(StrEnum):
@@ -122,7 +122,7 @@ class EffectCheck:
     def _answered_effect_ids(self) -> set[int]:
         query = select(Effect.id).join(OpinionGroup).filter_by(consultation_id=self._round.id)
         query = query.join(Observation, Observation.id == Effect.observation_id)
-        return set(self._session.scalars(query.where(Observation.state == ObservationState.CLOSED)))
+        return set(self._session.scalars(query.where(Observation.state == RemarkState.CLOSED)))
 
     @cached_property
     def _hashes(self) -> tuple[str | None, ...]:

@@ -47,7 +47,7 @@ from saanphaen.workflows.plans.models import (
     Opinion,
     OpinionGroup,
 )
-from saanphaen.workflows.plans.states import EffectKind, ObservationState
+from saanphaen.workflows.plans.states import EffectKind, RemarkState
 from saanphaen.workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY, due_year
 
 if TYPE_CHECKING:
@@ -186,7 +186,7 @@ def _add_remark(session: Session, round_: Round, effect: Effect, now: dt.datetim
         text=": ".join(filter(None, [group.topic, effect.text])),
         raised_on=round_.consultation.edition_number,
         due_fiscal_year=due_year(session.get_one(Cycle, document.cycle_id), None),
-        state=ObservationState.OPEN,
+        state=RemarkState.OPEN,
         raised_at=now,
         proof="",
         about=group.about,

@@ -23,7 +23,7 @@ from saanphaen.workflows.participation.opinions.rounds import Round, check_draft
 from saanphaen.workflows.plans.consultation.answer_notifications import notify_answers_corrected
 from saanphaen.workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
 from saanphaen.workflows.plans.models import IS_ADMITTED, Effect, Observation, Opinion, OpinionGroup
-from saanphaen.workflows.plans.states import EffectKind, ObservationState
+from saanphaen.workflows.plans.states import EffectKind, RemarkState
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -168,9 +168,9 @@ def _publish_answer(uow: UnitOfWork, round_: Round, group: OpinionGroup, correct
 def _update_promise_remarks(uow: UnitOfWork, group: OpinionGroup) -> None:
     """Withdraw the unanswered remarks of a topic's promises if it is no longer accepted, and reopen them if it is."""
     promised = select(Effect.observation_id).filter_by(group_id=group.id)
-    statement = update(Observation).where(Observation.id.in_(promised), Observation.state != ObservationState.CLOSED)
+    statement = update(Observation).where(Observation.id.in_(promised), Observation.state != RemarkState.CLOSED)
     is_accepted = group.disposition in ACCEPTING_DISPOSITIONS
-    uow.session.execute(statement.values(state=ObservationState.OPEN if is_accepted else ObservationState.WITHDRAWN))
+    uow.session.execute(statement.values(state=RemarkState.OPEN if is_accepted else RemarkState.WITHDRAWN))
 
 
 def _record_of(

@@ -12,10 +12,10 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.participation.opinions.rounds import Round
 from saanphaen.workflows.plans.editions.required_files import ANSWER_OPINIONS_STEP, PUBLISH_ANSWERS_STEP
 from saanphaen.workflows.plans.models import SkippedPlanStep
-from saanphaen.workflows.plans.queries.skipped_decisions import CONSULT_STEP, LeftOutView, build_skip_view
+from saanphaen.workflows.plans.queries.skipped_decisions import CONSULT_STEP, SkippedDecisionView, build_skip_view
 
 
-def waiver_of(session: Session, round_: Round) -> LeftOutView | None:
+def waiver_of(session: Session, round_: Round) -> SkippedDecisionView | None:
     """Return the latest repair that let a round continue without all its answers, or without publishing them."""
     query = select(SkippedPlanStep).where(
         SkippedPlanStep.business_key == round_.document.plan_key,

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen import engine
 from saanphaen.engine import InstanceState, Prepared
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.plans.content.models import ContentAssignment
 from saanphaen.workflows.plans.content.ownership.assigned_parts import MAX_ASSIGNED, NO_POSITION, withdraw_parts
 from saanphaen.workflows.plans.models import Cycle, Document
@@ -49,7 +49,7 @@ def unassign_parts_on_stop(session: Session, event: object, now: dt.datetime) ->
         session.execute(update(ContentAssignment).where(is_affected).values(position=NO_POSITION))
 
 
-class PartsOfEndedPlans(TimedDuty):
+class PartsOfEndedPlans(ScheduledJob):
     """A scheduled job that is due as soon as an ended or stopped plan still has assigned parts or invitations.
 
     A separate job is needed because the work that ends a plan cannot end other process instances.

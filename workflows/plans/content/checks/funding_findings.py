@@ -17,7 +17,7 @@ from saanphaen.workflows.plans.content.objects.funders import funded_amounts, sa
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 from saanphaen.workflows.plans.content.objects.tree import Content, PlanFrame
-from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTS, Act, Requested, Side
+from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTIONS, Act, Requested, Side
 from saanphaen.workflows.plans.content.offers.funding import PlanRequests
 from saanphaen.workflows.plans.content.offers.record import (
     OpenDisagreement,
@@ -63,7 +63,7 @@ def requested_by_partner(session: Session, frame: PlanFrame) -> dict[str, Partne
             continue
         if proposal.is_settled and proposal.comparison.province and proposal.comparison.cluster:
             continue  # Each requests its agreed part.
-        copied = proposal.last(Side.RECEIVER, *ACCEPTING_ACTS)
+        copied = proposal.last(Side.RECEIVER, *ACCEPTING_ACTIONS)
         is_back = copied is not None and (proposal.position is Position.WITHDRAWN or proposal.acceptance is None)
         requested = proposal.requested_by(Side.SENDER if is_back else Side.RECEIVER)
         if requested not in {Requested.OWN, Requested.OTHER} or is_back == (side is Side.SENDER):

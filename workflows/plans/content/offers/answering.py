@@ -36,7 +36,7 @@ from saanphaen.workflows.plans.content.offers.errors import (
 )
 from saanphaen.workflows.plans.content.offers.events import (
     NO_POSITION,
-    POSITION_ACTS,
+    POSITION_ACTIONS,
     Act,
     Requested,
     Scope,
@@ -88,7 +88,7 @@ if TYPE_CHECKING:
 
 
 MAX_FUNDER_LENGTH: Final = 200
-_ACT_BY_OUTCOME: Final[Mapping[str, Act]] = {
+_ACTION_BY_OUTCOME: Final[Mapping[str, Act]] = {
     state: Act(act) for act, state in STATE_BY_ANSWER.items() if act != Act.DEFER
 }
 
@@ -186,7 +186,7 @@ def possible_outcomes(proposal: Proposal) -> list[str]:
         is_listed = proposal.is_with_cluster or proposal.requested_by(Side.RECEIVER) is not Requested.ABSENT
         return [OfferState.DECLINED] if proposal.acceptance or is_listed else []
     if proposal.current.is_admitted and not is_signed(proposal.holder):
-        return list(_ACT_BY_OUTCOME)
+        return list(_ACTION_BY_OUTCOME)
     return [OfferState.DECLINED] if proposal.current.is_deferred else [OfferState.RETURNED, OfferState.DECLINED]
 
 
@@ -202,7 +202,7 @@ def joint_outcomes(proposal: Proposal) -> list[str]:
 
 def _checked_reply(uow: UnitOfWork, plan: Document, reply: OfferReply) -> OfferReply:
     """Return the reply with cleaned texts, and without the values that belong to other outcomes."""
-    if reply.outcome not in _ACT_BY_OUTCOME:
+    if reply.outcome not in _ACTION_BY_OUTCOME:
         raise NoAnswerChosen(field="outcome")
     checked = replace(reply, reason=required_reason(reply.reason), due=None, funder="", to_cluster=False)
     if reply.outcome == OfferState.RETURNED:
@@ -389,7 +389,7 @@ def take_from_edition(uow: UnitOfWork, plan_key: str, origin: ObjectOrigin) -> t
         uow.session.flush()
         into = add_revision(uow.session, copy, row, origin, earlier_offers, into=None)
         (proposal,) = load_proposals(uow.session, copy.document, Offer.province == key[0], Offer.uid == key[1])
-        position = proposal.last(Side.SENDER, *POSITION_ACTS)
+        position = proposal.last(Side.SENDER, *POSITION_ACTIONS)
         basis = position.reference if position else NO_POSITION
         event = add_event(uow, row, Side.RECEIVER, Act.ACCEPT, target=into, target_name=row.name, basis=basis)
         if proposal.requested_by(Side.SENDER) is None and find_source_plan(uow.session, copy.document, row) is None:
@@ -417,7 +417,7 @@ def _record_answer(
         uow,
         row,
         Side.RECEIVER,
-        _ACT_BY_OUTCOME[reply.outcome],
+        _ACTION_BY_OUTCOME[reply.outcome],
         reason=reply.reason,
         due=reply.due,
         target=into or "",

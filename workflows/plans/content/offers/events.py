@@ -71,12 +71,12 @@ class Disagreement(StrEnum):
 
 RETIRED_DISAGREEMENTS: Final = ("withdrawn_but_accepted", "not_funded_by_cluster", "revised_after_acceptance")
 """Codes that stored acknowledgements and the files of release 1.0.0 can have."""
-POSITION_ACTS: Final = (Act.PROPOSE, Act.REVISE, Act.WITHDRAW)
-ACCEPTING_ACTS: Final = (Act.ACCEPT, Act.MERGE)
-ANSWER_ACTS: Final = (*ACCEPTING_ACTS, Act.RETURN, Act.REFER, Act.DECLINE, Act.DEFER)
-ACTS_OF: Final = {
-    Side.SENDER: frozenset({*POSITION_ACTS, Act.KEEP, Act.REPORT, Act.ACKNOWLEDGE}),
-    Side.RECEIVER: frozenset({*ANSWER_ACTS, Act.REPORT, Act.ACKNOWLEDGE}),
+POSITION_ACTIONS: Final = (Act.PROPOSE, Act.REVISE, Act.WITHDRAW)
+ACCEPTING_ACTIONS: Final = (Act.ACCEPT, Act.MERGE)
+ANSWER_ACTIONS: Final = (*ACCEPTING_ACTIONS, Act.RETURN, Act.REFER, Act.DECLINE, Act.DEFER)
+ACTIONS_OF: Final = {
+    Side.SENDER: frozenset({*POSITION_ACTIONS, Act.KEEP, Act.REPORT, Act.ACKNOWLEDGE}),
+    Side.RECEIVER: frozenset({*ANSWER_ACTIONS, Act.REPORT, Act.ACKNOWLEDGE}),
 }
 NO_POSITION: Final = "0" * 32
 """The basis of a copy from an edition if the cluster knew of no proposal."""

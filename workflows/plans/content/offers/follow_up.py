@@ -23,7 +23,7 @@ from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.handler_context import ActorContext
 from saanphaen.workflows.core.database.read_cache import once_per_reading
 from saanphaen.workflows.core.hooks import Hook
-from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.core.places.calendar_areas import proposed_due_day
 from saanphaen.workflows.organization.assignees import PROPOSAL_FOLLOW_UP
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
@@ -470,7 +470,7 @@ FOLLOW_UP_BINDING: Final[Binding[ProposalTask]] = Binding(
 _PLAN_HAS_MOVED: Final = (Document.plan_key == ProposalTask.plan_key, Document.state != ProposalTask.plan_state)
 
 
-class ProposalsOfMovedPlans(TimedDuty):
+class ProposalsOfMovedPlans(ScheduledJob):
     """A scheduled job that reconciles proposals after a plan was signed, returned or ended."""
 
     next_due = Prepared(select(func.min(Document.opened_at).label("due")).where(*_PLAN_HAS_MOVED))

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
-from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTS, Act, Scope, Side
+from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTIONS, Act, Scope, Side
 from saanphaen.workflows.plans.content.offers.follow_up import lock_holder, reconcile
 from saanphaen.workflows.plans.content.offers.queries import OfferState
 from saanphaen.workflows.plans.content.offers.record import Position, Proposal, load_proposals
@@ -56,9 +56,9 @@ def add_partner_events(
     news = [event for event in added if event not in restated]
     for event in news:
         row = uow.session.get_one(Offer, event.offer_id)
-        if event.act in (*ANSWER_ACTS, Act.WITHDRAW, Act.KEEP):
+        if event.act in (*ANSWER_ACTIONS, Act.WITHDRAW, Act.KEEP):
             row.turn += 1
-        if event.act in ANSWER_ACTS:
+        if event.act in ANSWER_ACTIONS:
             row.answered_at = uow.now
             row.answered_by = uow.actor.id
     reconcile(uow, holder)

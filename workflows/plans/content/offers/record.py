@@ -27,9 +27,9 @@ from saanphaen.workflows.plans.content.offers.earlier_reports import (
     reported_statement,
 )
 from saanphaen.workflows.plans.content.offers.events import (
-    ACCEPTING_ACTS,
-    ANSWER_ACTS,
-    POSITION_ACTS,
+    ACCEPTING_ACTIONS,
+    ANSWER_ACTIONS,
+    POSITION_ACTIONS,
     Act,
     Disagreement,
     Requested,
@@ -75,7 +75,7 @@ STATE_BY_ANSWER: Final[dict[str, OfferState]] = {
     Act.DECLINE: OfferState.DECLINED,
     Act.DEFER: OfferState.KEPT,
 }
-_POSITION_BY_ACT: Final[dict[str, Position]] = {
+_POSITION_BY_ACTION: Final[dict[str, Position]] = {
     Act.PROPOSE: Position.PROPOSED,
     Act.REVISE: Position.REVISED,
     Act.WITHDRAW: Position.WITHDRAWN,
@@ -163,7 +163,7 @@ class Proposal:
         inferred: dict[tuple[object, ...], ProposalEvent] = {}
         restated = {}
         for event in self.events:
-            if event.act not in (*POSITION_ACTS, *ANSWER_ACTS):
+            if event.act not in (*POSITION_ACTIONS, *ANSWER_ACTIONS):
                 continue
             facts = _version_1_facts(event)
             if not event.reference:
@@ -193,7 +193,7 @@ class Proposal:
     @cached_property
     def _last_position(self) -> ProposalEvent | None:
         """The sender's latest position, unless the receiver knew it and then copied the project from an edition."""
-        position = self.last(Side.SENDER, *POSITION_ACTS)
+        position = self.last(Side.SENDER, *POSITION_ACTIONS)
         for event in self.events_of(Side.RECEIVER):
             if position is None or event.act != Act.ACCEPT or self.revision_of(event).row.sent_by is not None:
                 continue
@@ -212,13 +212,13 @@ class Proposal:
     def position(self) -> Position:
         """The sender's position."""
         if self._last_position:
-            return _POSITION_BY_ACT[self._last_position.act]
+            return _POSITION_BY_ACTION[self._last_position.act]
         return Position.COPIED if self.current.row.sent_by is None else Position.PROPOSED
 
     @cached_property
     def answer(self) -> ProposalEvent | None:
         """The receiver's latest answer, which may concern an earlier revision."""
-        return self.last(Side.RECEIVER, *ANSWER_ACTS)
+        return self.last(Side.RECEIVER, *ANSWER_ACTIONS)
 
     @property
     def current_answer(self) -> ProposalEvent | None:
@@ -233,7 +233,7 @@ class Proposal:
     def acceptance(self) -> ProposalEvent | None:
         """The acceptance or merge that is in force. A return leaves it in force."""
         for event in reversed(self.events_of(Side.RECEIVER)):
-            if event.act in ACCEPTING_ACTS:
+            if event.act in ACCEPTING_ACTIONS:
                 return event
             if ends_acceptance(event):
                 break
@@ -242,7 +242,7 @@ class Proposal:
     @property
     def referral(self) -> ProposalEvent | None:
         """The referral of an office's proposal that is in force. A return leaves it in force."""
-        decision = self.last(Side.RECEIVER, *ACCEPTING_ACTS, Act.REFER, Act.DECLINE)
+        decision = self.last(Side.RECEIVER, *ACCEPTING_ACTIONS, Act.REFER, Act.DECLINE)
         return decision if decision and decision.act == Act.REFER and self.is_from_office else None
 
     @property
@@ -272,7 +272,7 @@ class Proposal:
     @property
     def declined_merge(self) -> ProposalEvent | None:
         """The merge that put an office's activities into another project, if the province has since declined them."""
-        listing = self.last(Side.RECEIVER, *ACCEPTING_ACTS, Act.REFER)
+        listing = self.last(Side.RECEIVER, *ACCEPTING_ACTIONS, Act.REFER)
         is_merge = listing is not None and (listing.act, listing.scope) == (Act.MERGE, Scope.WHOLE)
         return listing if is_merge and self.is_from_office and not self.listed_uid else None
 
@@ -408,7 +408,7 @@ class Proposal:
         return Terms(
             offered=by_year(self.offered_amounts, Funder.PROVINCE, Funder.CLUSTER) if is_standing else {},
             basis=basis_of(acceptance) if is_taken_on else "",
-            is_declined=acceptance is None and self.last(Side.RECEIVER, *ACCEPTING_ACTS) is not None,
+            is_declined=acceptance is None and self.last(Side.RECEIVER, *ACCEPTING_ACTIONS) is not None,
             is_pending=is_considered and self.state is not OfferState.KEPT,
         )
 
@@ -459,10 +459,10 @@ class Proposal:
     @property
     def is_awaiting_first_answer(self) -> bool:
         """Whether the receiver is still considering a project that it has never accepted."""
-        return self.is_undecided and self.last(Side.RECEIVER, *ACCEPTING_ACTS) is None
+        return self.is_undecided and self.last(Side.RECEIVER, *ACCEPTING_ACTIONS) is None
 
     @property
-    def latest_acts(self) -> tuple[ProposalEvent | None, ...]:
+    def latest_actions(self) -> tuple[ProposalEvent | None, ...]:
         """The latest position, answer and relayed answer."""
         return self._last_position, self.answer, self.relay
 
@@ -470,7 +470,7 @@ class Proposal:
     def basis(self) -> str:
         """A hash of the current facts. An acknowledgement lapses when they change."""
         figures = self.comparison.cluster, self.comparison.province, self.comparison.listed
-        facts = [basis_of(*self.latest_acts), *(sorted((yearly or {}).items()) for yearly in figures)]
+        facts = [basis_of(*self.latest_actions), *(sorted((yearly or {}).items()) for yearly in figures)]
         return hashlib.sha256(repr(facts).encode()).hexdigest()[:32]
 
     def open_disagreements(self, side: Side) -> list[Disagreement]:
@@ -497,7 +497,7 @@ def with_offered_amounts(session: Session, proposals: Sequence[Proposal]) -> lis
     hashes = {
         proposal.key: proposal.revision_of(accepted).row.sha256
         for proposal in proposals
-        if not proposal.is_from_office and (accepted := proposal.last(Side.RECEIVER, *ACCEPTING_ACTS))
+        if not proposal.is_from_office and (accepted := proposal.last(Side.RECEIVER, *ACCEPTING_ACTIONS))
     }
     amounts = revision_amounts(session, set(hashes.values()))
     return [replace(proposal, offered_amounts=amounts.get(hashes.get(proposal.key, ""), ())) for proposal in proposals]
@@ -511,14 +511,14 @@ def _is_still_explained(proposal: Proposal, acknowledgement: ProposalEvent) -> b
     if acknowledgement.basis == proposal.basis:
         return True
     earlier = replace(proposal, events=proposal.events[: proposal.events.index(acknowledgement)])
-    pairs = zip(earlier.latest_acts, proposal.latest_acts, strict=True)
-    has_same_acts = all(new is old or (new and proposal.restated.get(new, new) is old) for old, new in pairs)
-    if has_same_acts and acknowledgement.basis == earlier.basis:
+    pairs = zip(earlier.latest_actions, proposal.latest_actions, strict=True)
+    has_same_actions = all(new is old or (new and proposal.restated.get(new, new) is old) for old, new in pairs)
+    if has_same_actions and acknowledgement.basis == earlier.basis:
         return True
     if any(stated.changed_at for stated in proposal.statements.values()):
         return False
     return acknowledgement.basis == reported_basis(proposal) or (
-        has_same_acts
+        has_same_actions
         and acknowledgement.basis == reported_basis(earlier)
         and all(confirms_report(proposal, side, next(reversed(new_reports(earlier, side)), None)) for side in Side)
     )
@@ -526,7 +526,7 @@ def _is_still_explained(proposal: Proposal, acknowledgement: ProposalEvent) -> b
 
 def _version_1_facts(event: ProposalEvent) -> tuple[object, ...]:
     """Return what a file of version 1 tells about a position or an answer."""
-    if event.act in POSITION_ACTS:
+    if event.act in POSITION_ACTIONS:
         return event.offer_id, event.act == Act.WITHDRAW
     return event.offer_id, event.act, event.reason, event.target if event.act == Act.MERGE else ""
 

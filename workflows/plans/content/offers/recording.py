@@ -7,7 +7,14 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
-from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTS, ANSWER_ACTS, Act, Requested, Side, new_event
+from saanphaen.workflows.plans.content.offers.events import (
+    ACCEPTING_ACTIONS,
+    ANSWER_ACTIONS,
+    Act,
+    Requested,
+    Side,
+    new_event,
+)
 from saanphaen.workflows.plans.content.offers.queries import OfferState
 from saanphaen.workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal, ends_acceptance
 from saanphaen.workflows.plans.content.offers.statements import Stated, Statement
@@ -75,12 +82,12 @@ def update_revisions(proposal: Proposal) -> None:
         if answer is None:
             unanswered = OfferState.OPEN if revision is proposal.current else OfferState.REPLACED
             row.state = OfferState.WITHDRAWN if row.id in withdrawn_ids else unanswered
-        elif answer.act in ACCEPTING_ACTS and proposal.sender == proposal.holder.unit and proposal.is_removed:
+        elif answer.act in ACCEPTING_ACTIONS and proposal.sender == proposal.holder.unit and proposal.is_removed:
             row.state = OfferState.GONE
         else:
             row.state = STATE_BY_ANSWER[answer.act]
         row.reason = answer.reason if answer else ""
-        row.into = answer.target if answer and answer.act in ACCEPTING_ACTS and row.state != OfferState.GONE else ""
+        row.into = answer.target if answer and answer.act in ACCEPTING_ACTIONS and row.state != OfferState.GONE else ""
         row.into_name = answer.target_name if answer else ""
 
 
@@ -89,9 +96,9 @@ def _answers_by_revision(proposal: Proposal) -> dict[int, ProposalEvent]:
     stores_deferrals = proposal.sender == proposal.holder.unit and proposal.position is not Position.WITHDRAWN
     answers: dict[int, ProposalEvent] = {}
     for event in proposal.events_of(Side.RECEIVER):
-        if event.act not in ANSWER_ACTS or (event.act == Act.DEFER and not stores_deferrals):
+        if event.act not in ANSWER_ACTIONS or (event.act == Act.DEFER and not stores_deferrals):
             continue
-        accepted_ids = [offer_id for offer_id, answer in answers.items() if answer.act in ACCEPTING_ACTS]
+        accepted_ids = [offer_id for offer_id, answer in answers.items() if answer.act in ACCEPTING_ACTIONS]
         if ends_acceptance(event):
             answers |= dict.fromkeys(accepted_ids, event)
         if event.act != Act.RETURN or event.offer_id not in accepted_ids:

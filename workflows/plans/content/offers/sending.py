@@ -33,7 +33,7 @@ from saanphaen.workflows.plans.content.offers.errors import (
     OfferedProjectUnnamed,
     TooManyOffers,
 )
-from saanphaen.workflows.plans.content.offers.events import POSITION_ACTS, Act, Scope, Side
+from saanphaen.workflows.plans.content.offers.events import POSITION_ACTIONS, Act, Scope, Side
 from saanphaen.workflows.plans.content.offers.follow_up import get_locked_proposal, reconcile
 from saanphaen.workflows.plans.content.offers.permissions import acting_side, may_withdraw
 from saanphaen.workflows.plans.content.offers.queries import (
@@ -323,7 +323,7 @@ def _store_revisions(
     uow.session.flush()
     events = []
     for row in rows:
-        is_revision = row.uid in proposals and proposals[row.uid].last(Side.SENDER, *POSITION_ACTS)
+        is_revision = row.uid in proposals and proposals[row.uid].last(Side.SENDER, *POSITION_ACTIONS)
         issue_name = issue or (proposals[row.uid].issue_name if is_revision else "")
         act = Act.REVISE if is_revision else Act.PROPOSE
         events.append(add_event(uow, row, Side.SENDER, act, scope=scope, target_name=issue_name))

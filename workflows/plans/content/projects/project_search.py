@@ -21,7 +21,7 @@ from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE
 from saanphaen.workflows.core.places.geography import province_of, provinces_overlapping
 from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, classify_reader
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.content.errors import SealBroken
 from saanphaen.workflows.plans.content.models import ContentFile, SealedAmount, SealedProject
 from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
@@ -120,7 +120,7 @@ class SearchScope:
 
 
 def get_search_scope(
-    session: Session, visibility: Sight, capacity: str, *, cycle: str = "", only_submitted: bool = False
+    session: Session, visibility: Visibility, capacity: str, *, cycle: str = "", only_submitted: bool = False
 ) -> SearchScope:
     """Return each unit's newest edition that the user may read.
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import day_of
-from saanphaen.workflows.plans.commands import reissue_due
+from saanphaen.workflows.plans.commands import reschedule_due_date
 from saanphaen.workflows.plans.content.objects.kinds import Guideline, Issue
 from saanphaen.workflows.plans.content.objects.masking import mask_content
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
@@ -73,7 +73,7 @@ def adopt_dates(uow: UnitOfWork, province: Document, call: CallEntry, *, letter:
     """Move the province's cut-off, or its whole calendar, to the dates of a call. Open tasks move too."""
     for change in date_changes(uow.session, province, call):
         if whole_calendar or change.step == CUT_OFF_STEP:
-            reissue_due(
+            reschedule_due_date(
                 uow,
                 province.plan_key.partition("/")[0],
                 step=change.step,

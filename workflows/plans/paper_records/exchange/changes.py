@@ -15,7 +15,7 @@ from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.rows import read_file
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.offers.errors import TooManyOffers
-from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTS, POSITION_ACTS, Act, Side, new_event
+from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTIONS, POSITION_ACTIONS, Act, Side, new_event
 from saanphaen.workflows.plans.content.offers.partner_events import add_partner_events
 from saanphaen.workflows.plans.content.offers.queries import OfferState, OfferWithState, offered_content
 from saanphaen.workflows.plans.content.offers.record import Position, Proposal, with_offered_amounts
@@ -29,7 +29,7 @@ from saanphaen.workflows.plans.paper_records.exchange.forgotten import (
     forgotten_position,
     is_forgotten_copy,
     lapsed_events,
-    lists_every_act,
+    lists_every_action,
     positions_to_regain,
 )
 from saanphaen.workflows.plans.paper_records.exchange.package import (
@@ -107,10 +107,10 @@ class FileChanges:
     @property
     def needs_new_files(self) -> bool:
         """Whether a restore of either side leaves the two with shared projects to agree on again."""
-        return self.has_forgotten_acts or (self.delivery.shows_restore and bool(self._proposals))
+        return self.has_forgotten_actions or (self.delivery.shows_restore and bool(self._proposals))
 
     @property
-    def has_forgotten_acts(self) -> bool:
+    def has_forgotten_actions(self) -> bool:
         """Whether either side had forgotten acts of its own."""
         return any(change.forgotten or change.regained for change in self.changes)
 
@@ -186,14 +186,14 @@ class FileChanges:
 
     def _with_amounts(self, proposal: Proposal) -> Proposal:
         """Return the record with the amounts of its accepted revision, which may not be stored yet."""
-        accepted = proposal.last(Side.RECEIVER, *ACCEPTING_ACTS)
+        accepted = proposal.last(Side.RECEIVER, *ACCEPTING_ACTIONS)
         if accepted and (row := proposal.revision_of(accepted).row) in self._unsaved:
             return replace(proposal, offered_amounts=self._unsaved[row].map_projects(funded_amounts)[row.uid])
         return with_offered_amounts(self._session, [proposal])[0]
 
     def _forgotten_events(self, proposal: Proposal) -> tuple[list[ProposalEvent], list[ProposalEvent]]:
         """Return the partner's forgotten events: those that no longer count, and those that stand."""
-        if not lists_every_act(self._package):
+        if not lists_every_action(self._package):
             return [], []
         if self.side is Side.RECEIVER and is_forgotten_copy(proposal, self._package):
             return [], [proposal.acceptance] if proposal.acceptance and not proposal.is_removed else []
@@ -273,7 +273,7 @@ class FileChanges:
         known = {event.reference for event in proposal.events if event.side == self.side}
         for entry in self._entries.get(proposal.uid, ()):
             row = self._rows.get(entry.key)
-            if row is None and entry.act not in POSITION_ACTS:
+            if row is None and entry.act not in POSITION_ACTIONS:
                 row = proposal.current.row if entry.act is Act.REPORT else self._successors.get(entry.key)
             if row is not None and entry.reference not in known:
                 yield _event(row, self.side, entry)

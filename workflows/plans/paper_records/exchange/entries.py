@@ -13,7 +13,14 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.plans.content.models import Offer
 from saanphaen.workflows.plans.content.objects.masking import mask_content
-from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTS, ANSWER_ACTS, POSITION_ACTS, Act, Scope, Side
+from saanphaen.workflows.plans.content.offers.events import (
+    ACCEPTING_ACTIONS,
+    ANSWER_ACTIONS,
+    POSITION_ACTIONS,
+    Act,
+    Scope,
+    Side,
+)
 from saanphaen.workflows.plans.content.offers.queries import (
     ACCEPTED_OFFER_STATES,
     OfferState,
@@ -66,7 +73,7 @@ def offer_entries(session: Session, proposals: Sequence[Proposal]) -> tuple[Offe
 
     A revision that a restored province has regained without its event comes before those that it proposed itself.
     """
-    positions = (event for proposal in proposals for event in proposal.events if event.act in POSITION_ACTS)
+    positions = (event for proposal in proposals for event in proposal.events if event.act in POSITION_ACTIONS)
     proposed_ids = {event.offer_id for event in positions}
     rows = (revision.row for proposal in proposals for revision in proposal.revisions if revision.row.sent_by)
     return _offer_entries(session, sorted(rows, key=lambda row: (row.id in proposed_ids, row.id)))
@@ -118,7 +125,7 @@ def event_entries(proposals: Sequence[Proposal], side: Side) -> tuple[EventEntry
 
 def last_act(proposal: Proposal, side: Side) -> str:
     """Return the reference of a side's last position or answer, on which its statement rests."""
-    event = proposal.last(side, *POSITION_ACTS, *ANSWER_ACTS)
+    event = proposal.last(side, *POSITION_ACTIONS, *ANSWER_ACTIONS)
     return event.reference if event else ""
 
 
@@ -149,7 +156,7 @@ def answer_entries(session: Session, proposals: Sequence[Proposal]) -> tuple[Ans
     """Return each proposal's current answer, after the outcomes of its earlier revisions that were once accepted."""
     entries = []
     for proposal in proposals:
-        accepted_ids = {event.offer_id for event in proposal.events if event.act in ACCEPTING_ACTS}
+        accepted_ids = {event.offer_id for event in proposal.events if event.act in ACCEPTING_ACTIONS}
         earlier = {revision_key(item.row): item for item in proposal.revisions if item.row.id in accepted_ids}
         earlier.pop(revision_key(proposal.current.row), None)
         entries += [_answer_entry(session, proposal, revision) for revision in (*earlier.values(), proposal.current)]

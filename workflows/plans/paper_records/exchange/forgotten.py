@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from saanphaen.workflows.plans.content.models import ProposalEvent
-from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTS, POSITION_ACTS, Act, Side
+from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTIONS, POSITION_ACTIONS, Act, Side
 from saanphaen.workflows.plans.content.offers.record import Proposal
 from saanphaen.workflows.plans.paper_records.exchange.package import EventEntry, ExchangePackage
 
 
-def lists_every_act(package: ExchangePackage) -> bool:
+def lists_every_action(package: ExchangePackage) -> bool:
     """Return whether a file has all of its sender's events, so that a missing one is forgotten."""
     return package.version > 1 and not (package.edition or package.call)
 
@@ -37,8 +37,8 @@ def lapsed_events(
     An edition of version 2 carries reports too, so only the partner's latest file shows that one is forgotten.
     """
     listed = {entry.reference for entry in entries}
-    has_answer = any(entry.act in ANSWER_ACTS for entry in entries)
-    events = [event for event in proposal.events if event.side == side and event.act not in POSITION_ACTS]
+    has_answer = any(entry.act in ANSWER_ACTIONS for entry in entries)
+    events = [event for event in proposal.events if event.side == side and event.act not in POSITION_ACTIONS]
     forgotten = [
         event
         for event in events
@@ -51,7 +51,7 @@ def lapsed_events(
 
 def forgotten_position(proposal: Proposal, entries: Sequence[EventEntry]) -> ProposalEvent | None:
     """Return a province's last position in its cluster's record, if the province no longer lists it."""
-    position = proposal.last(Side.SENDER, *POSITION_ACTS)
+    position = proposal.last(Side.SENDER, *POSITION_ACTIONS)
     is_forgotten = position and position.reference and position.reference not in {entry.reference for entry in entries}
     return position if is_forgotten else None
 
@@ -61,7 +61,7 @@ def positions_to_regain(proposal: Proposal, held: Sequence[EventEntry]) -> Seque
 
     If the province has taken a position that the cluster does not know yet, that one stays its last.
     """
-    own = [event.reference for event in proposal.events_of(Side.SENDER) if event.act in POSITION_ACTS]
+    own = [event.reference for event in proposal.events_of(Side.SENDER) if event.act in POSITION_ACTIONS]
     references = [entry.reference for entry in held]
     if own and own[-1] not in references:
         return ()

@@ -26,7 +26,7 @@ from saanphaen.workflows.organization.structure.installation_scope import served
 from saanphaen.workflows.plans.access.edition_access import Reader
 from saanphaen.workflows.plans.content.models import Offer
 from saanphaen.workflows.plans.content.objects.rows import read_file
-from saanphaen.workflows.plans.content.offers.events import POSITION_ACTS, Side
+from saanphaen.workflows.plans.content.offers.events import POSITION_ACTIONS, Side
 from saanphaen.workflows.plans.content.offers.follow_up import reconcile, watch_editions
 from saanphaen.workflows.plans.documents.official_letters.context import signature_lines
 from saanphaen.workflows.plans.documents.signatures import online_signature
@@ -217,7 +217,7 @@ def _build_package(uow: UnitOfWork, document: Document, issued: IssuedFile) -> E
         package,
         answers=answer_entries(uow.session, proposals),
         held_offers=held_offer_entries(uow.session, proposals),
-        held_positions=tuple(entry for entry in event_entries(proposals, Side.SENDER) if entry.act in POSITION_ACTS),
+        held_positions=tuple(entry for entry in event_entries(proposals, Side.SENDER) if entry.act in POSITION_ACTIONS),
     )
 
 

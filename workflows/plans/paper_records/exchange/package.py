@@ -15,7 +15,7 @@ from typing import Annotated, Any, Final, NamedTuple
 import orjson
 
 from saanphaen.workflows.plans.content.objects.codec import dump_bytes, to_plain
-from saanphaen.workflows.plans.content.offers.events import POSITION_ACTS, Act, Requested, Scope
+from saanphaen.workflows.plans.content.offers.events import POSITION_ACTIONS, Act, Requested, Scope
 from saanphaen.workflows.plans.content.offers.statements import Statement, Yearly
 from saanphaen.workflows.plans.content.offers.texts import MAX_TEXT_LENGTH
 from saanphaen.workflows.plans.models import PackageKind
@@ -273,7 +273,7 @@ class ExchangePackage:
     @property
     def withdrawals(self) -> dict[str, EventEntry]:
         """The withdrawals that are in force, by the project's uid."""
-        positions = {event.uid: event for event in self.events if event.act in POSITION_ACTS}
+        positions = {event.uid: event for event in self.events if event.act in POSITION_ACTIONS}
         return {uid: event for uid, event in positions.items() if event.act is Act.WITHDRAW}
 
     @property

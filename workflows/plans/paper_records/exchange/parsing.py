@@ -25,8 +25,8 @@ from saanphaen.workflows.plans.content.objects.rows import MAX_OBJECTS, SCHEMA, 
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from saanphaen.workflows.plans.content.objects.values import AMOUNTS, YEARS
 from saanphaen.workflows.plans.content.offers.events import (
-    ACTS_OF,
-    POSITION_ACTS,
+    ACTIONS_OF,
+    POSITION_ACTIONS,
     RETIRED_DISAGREEMENTS,
     Act,
     Disagreement,
@@ -63,13 +63,13 @@ _IDENTIFIER: Final = re.compile(r"[A-Za-z0-9_-]{1,64}")
 _SHA256: Final = re.compile(r"[0-9a-f]{64}")
 _MAX_PLAN_YEARS: Final = 20
 _MAX_EVENTS: Final = 40 * MAX_OFFERS
-_ACTS_BY_KIND: Final[dict[PackageKind, frozenset[Act]]] = {
-    PackageKind.OFFERS: ACTS_OF[Side.SENDER],
-    PackageKind.ANSWERS: ACTS_OF[Side.RECEIVER],
+_ACTIONS_BY_KIND: Final[dict[PackageKind, frozenset[Act]]] = {
+    PackageKind.OFFERS: ACTIONS_OF[Side.SENDER],
+    PackageKind.ANSWERS: ACTIONS_OF[Side.RECEIVER],
     PackageKind.EDITION: frozenset({Act.REPORT}),
     PackageKind.CALL: frozenset(),
 }
-_TARGETS_BY_ACT: Final[dict[Act, frozenset[str]]] = {
+_TARGETS_BY_ACTION: Final[dict[Act, frozenset[str]]] = {
     Act.REPORT: frozenset(Requested),
     Act.ACKNOWLEDGE: frozenset({*Disagreement, *RETIRED_DISAGREEMENTS}),
 }
@@ -140,7 +140,7 @@ def _check_events(package: ExchangePackage) -> None:
     _require(len({event.reference for event in events}) == len(events) <= _MAX_EVENTS, "events")
     _require(not (events and package.edition) or package.sender in provinces(), "events")
     for event in events:
-        _require(event.act in _ACTS_BY_KIND[package.kind], "events.act")
+        _require(event.act in _ACTIONS_BY_KIND[package.kind], "events.act")
         _check_event(event)
     proposed = {event.key for event in events if event.act in {Act.PROPOSE, Act.REVISE}}
     offered = {offer.key for offer in package.offers}
@@ -186,7 +186,7 @@ def _check_held_record(package: ExchangePackage) -> None:
     _require(len({offer.reference for offer in offers}) == len(offers) <= MAX_OFFERS, "held_offers")
     _require(len({event.reference for event in positions}) == len(positions) <= _MAX_EVENTS, "held_positions")
     for event in positions:
-        _require(event.act in POSITION_ACTS, "held_positions.act")
+        _require(event.act in POSITION_ACTIONS, "held_positions.act")
         _check_event(event)
     revisions = {offer.key for offer in offers} | {answer.key for answer in package.answers}
     _require(all(event.key in revisions for event in positions if event.offer), "held_positions.offer")
@@ -195,7 +195,7 @@ def _check_held_record(package: ExchangePackage) -> None:
 def _check_event(event: EventEntry) -> None:
     identifiers = event.reference, event.uid, *filter(None, (event.offer, event.target, event.basis))
     _require(all(map(_IDENTIFIER.fullmatch, identifiers)), "events.reference")
-    _require(event.act not in _TARGETS_BY_ACT or event.target in _TARGETS_BY_ACT[event.act], "events.target")
+    _require(event.act not in _TARGETS_BY_ACTION or event.target in _TARGETS_BY_ACTION[event.act], "events.target")
     _require(len(event.reason) <= MAX_TEXT, "events.reason")
     _require(event.scope is not Scope.PAPER, "events.scope")
     _require(event.due.year in YEARS if event.due else event.act is not Act.RETURN, "events.due")

@@ -10,7 +10,7 @@ from typing import Final
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
 from saanphaen.workflows.plans.content.offers.events import (
     NO_POSITION,
-    POSITION_ACTS,
+    POSITION_ACTIONS,
     Act,
     Requested,
     Scope,
@@ -48,8 +48,8 @@ def infer_position(proposal: Proposal, listed: Offer | None, at: dt.datetime) ->
     A withdrawn proposal returns only with a new revision, because older installations list it again once it is
     answered. They also list an earlier revision again when the latest is withdrawn.
     """
-    position = proposal.last(Side.SENDER, *POSITION_ACTS)
-    sent_ids = {event.offer_id for event in proposal.events if event.act in POSITION_ACTS}
+    position = proposal.last(Side.SENDER, *POSITION_ACTIONS)
+    sent_ids = {event.offer_id for event in proposal.events if event.act in POSITION_ACTIONS}
     if listed and listed.id not in sent_ids:
         return [new_event(listed, Side.SENDER, Act.REVISE if position else Act.PROPOSE, at=at)]
     if position is None or position.act == Act.WITHDRAW or (listed and listed.id == position.offer_id):
@@ -90,7 +90,7 @@ def infer_answer(
 
 def _basis_of_copy(proposal: Proposal, copied: Offer, listed: Sequence[Offer]) -> str:
     """Return the position that a copy from an edition replaces. A withdrawal or an unseen revision always stands."""
-    position = proposal.last(Side.SENDER, *POSITION_ACTS)
+    position = proposal.last(Side.SENDER, *POSITION_ACTIONS)
     if position is None or position.act == Act.WITHDRAW:
         return NO_POSITION
     offer = proposal.revision_of(position).row

@@ -16,7 +16,7 @@ from saanphaen.workflows.notifications.kinds import RequestChange
 from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, require_valid
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
 from saanphaen.workflows.organization.approvals.queries import get_request
-from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+from saanphaen.workflows.organization.safeguards.two_person_rule import ApprovalNeeded
 from saanphaen.workflows.plans.process.correction_notes.errors import ApprovalIsOpen
 from saanphaen.workflows.plans.process.correction_notes.originals import (
     PAPER_CORRECTION,
@@ -42,13 +42,13 @@ def add_correction(uow: UnitOfWork, kind: str, key: str, text: str, *, letter_nu
 
     Raises:
         OriginalNotFound: The actor's position has made no such record.
-        SecondPersonNeeded: The original is a paper record, which needs `CorrectPaperRecord`.
+        ApprovalNeeded: The original is a paper record, which needs `CorrectPaperRecord`.
         ApprovalIsOpen: The record is a request that is being approved, so it must be asked back instead.
         InvalidChange: The text or the number is not valid.
     """
     original = correctable_original(uow, uow.actor, kind, key)
     if original.kind is OriginalKind.PAPER_RECORD:
-        raise SecondPersonNeeded(act=PAPER_CORRECTION)
+        raise ApprovalNeeded(act=PAPER_CORRECTION)
     _validate(original, text, letter_number)
     is_added = _store(uow, original, text, letter_number)
     if letter_number and original.kind is OriginalKind.TASK:

@@ -47,8 +47,8 @@ from saanphaen.workflows.plans.queries.review.changes_since import (
 from saanphaen.workflows.plans.queries.review.custom_step_results import CustomStepResult
 from saanphaen.workflows.plans.queries.rounds import ANSWER_COUNTS
 from saanphaen.workflows.plans.queries.skipped_decisions import (
-    LeftOutView,
     RoundSkips,
+    SkippedDecisionView,
     find_skipped_consultations,
     group_skips_by_key,
     skips_of_rounds,
@@ -136,7 +136,7 @@ class Dossier:
     unseen_files: tuple[LaterFile, ...]  # plan-level files that some bodies have not seen
     edition_notes: tuple[SubmissionNote, ...]  # notes on this edition and on others since the body last decided
     consultation_results: tuple[ConsultationResult, ...]
-    skipped_consultations: tuple[LeftOutView, ...]  # consultations that were skipped before any round had begun
+    skipped_consultations: tuple[SkippedDecisionView, ...]  # consultations that were skipped before any round had begun
     competing_book_names: tuple[str, ...]  # names of plan books of which one may have been meant to replace another
     find_missing: Callable[[], tuple[FileRole, ...]] = field(compare=False)
     no_consultation_reason: Unconsulted  # meaningful only if the plan has no consultation round
@@ -357,7 +357,7 @@ def _decisions_by_plan(session: Session, ids: Sequence[int]) -> dict[int | None,
 
 
 def _valid_decision_views(
-    decisions: Sequence[Decision], skips: tuple[LeftOutView, ...] = ()
+    decisions: Sequence[Decision], skips: tuple[SkippedDecisionView, ...] = ()
 ) -> tuple[DecisionView, ...]:
     """Return the views of the decisions that were neither corrected nor withdrawn."""
     return tuple(decision for decision in decision_views(decisions, skips) if decision.stands)
@@ -365,7 +365,7 @@ def _valid_decision_views(
 
 def _skips_by_plan(
     session: Session, documents: Sequence[Document], decisions: Mapping[int | None, Sequence[Decision]]
-) -> dict[int, tuple[LeftOutView, ...]]:
+) -> dict[int, tuple[SkippedDecisionView, ...]]:
     """Return the skipped steps of the plan and of its cycle, for each plan with a skipped decision."""
     plans_with_skips = [
         plan for plan in documents if any(row.outcome == DecisionOutcome.SKIPPED for row in decisions[plan.id])

@@ -18,7 +18,7 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.core.typed_values.meeting_numbers import meeting_number
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
 from saanphaen.workflows.organization.roles import split_group
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Cycle, CycleUnit, Decision, Document
 from saanphaen.workflows.plans.queries.registers import DecisionView, decision_views
 from saanphaen.workflows.plans.states import CycleState, DecisionSubject
@@ -83,7 +83,7 @@ def plan_titles_by_meeting(session: Session, position: str, plan_keys: Collectio
 
 
 def decided_in_cycle(
-    session: Session, cycle: Cycle, visibility: Sight, *, body: DecisionBody | None, before: int | None, limit: int
+    session: Session, cycle: Cycle, visibility: Visibility, *, body: DecisionBody | None, before: int | None, limit: int
 ) -> list[ListedDecision]:
     """Return a page of a cycle's decisions that are visible to the user, most recently recorded first."""
     conditions: list[ColumnElement[bool]] = [Decision.cycle_id == cycle.id, _IS_VALID]

@@ -12,15 +12,15 @@ from collections.abc import Collection
 from sqlalchemy import exists, or_, select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.access.visibility import Visibility
 from saanphaen.workflows.plans.models import Carrying, Cycle, CycleUnit, Document, Observation
 from saanphaen.workflows.plans.queries.remarks import RemarkStatus
 from saanphaen.workflows.plans.rules.plan_types import remarks_in_family
-from saanphaen.workflows.plans.states import CarriedBy, ObservationState
+from saanphaen.workflows.plans.states import CarriedBy, RemarkState
 
 
 def plans_with_open_remarks(
-    session: Session, cycle: Cycle, visibility: Sight, *, after: str, limit: int
+    session: Session, cycle: Cycle, visibility: Visibility, *, after: str, limit: int
 ) -> list[Document]:
     """Return a page of the visible plans with an open remark that was made on them or is due in them."""
     concerns_plan = or_(
@@ -31,7 +31,7 @@ def plans_with_open_remarks(
         .correlate_except(Carrying),
     )
     has_open_remark = exists().where(
-        Observation.unit == Document.unit, Observation.state == ObservationState.OPEN, concerns_plan
+        Observation.unit == Document.unit, Observation.state == RemarkState.OPEN, concerns_plan
     )
     has_open_remark = has_open_remark.where(remarks_in_family(cycle.kind))
     query = (
@@ -53,5 +53,5 @@ def remark_statuses_by_decision(
         query.where(Observation.unit.in_(units), Observation.decision_id.in_(decisions))
     ):
         unanswered = RemarkStatus.CARRIED if is_carried else RemarkStatus.OPEN
-        statuses[decision][text] = unanswered if state == ObservationState.OPEN else RemarkStatus.ANSWERED
+        statuses[decision][text] = unanswered if state == RemarkState.OPEN else RemarkStatus.ANSWERED
     return statuses
