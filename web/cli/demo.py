@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Final
 import click
 
 from saanphaen.web.cli.output import print_line, progress
+from saanphaen.workflows.core.files.layout import uploads_root
 
 if TYPE_CHECKING:
     from saanphaen.web.core.config.settings import Settings
@@ -206,7 +207,7 @@ def _load(settings: Settings, url: str) -> None:
     from saanphaen.workflows.simulation.demo import build
     from saanphaen.workflows.simulation.demo.english import translate_text
 
-    store = DirectoryStore(settings.data_dir / "files")
+    store = DirectoryStore(uploads_root(settings.data_dir))
     gc.freeze()  # the collector need not scan the imported modules again, here or in a forked process
     with demo_processes.renderers() as pool, progress("Loading demo data", in_pipe=True) as report_progress:
         now = SystemClock().now()

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 import click
 
 from saanphaen.web.cli.output import ProgressCallback, print_as_json, print_line, print_table, progress
+from saanphaen.workflows.core.files.layout import uploads_root
 
 if TYPE_CHECKING:
     from saanphaen.workflows.simulation.replay import ReplayResult, StepLine
@@ -40,7 +41,7 @@ def command(ctx: click.Context, *, year: str, as_json: bool, database_url: str) 
 
     replay = lifecycle.replay if year == "lifecycle" else fy2570.replay
     create_sqlite_folder(database_url)
-    files = read_environment().data_dir / "files" if is_persistent(database_url) else None
+    files = uploads_root(read_environment().data_dir) if is_persistent(database_url) else None
     with progress(year.upper()) as report_progress:
         result = _run_with_progress(replay(database_url, files=files), report_progress)
     if as_json:

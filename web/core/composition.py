@@ -24,6 +24,7 @@ from saanphaen.web.core.task_panels.registry import Panels
 from saanphaen.web.core.users.current_user import SignedIn
 from saanphaen.web.core.users.directory_port import Directory
 from saanphaen.workflows.core.files.kinds import chosen_kinds
+from saanphaen.workflows.core.files.layout import uploads_root
 from saanphaen.workflows.core.files.limits import Limits
 from saanphaen.workflows.core.files.store import DirectoryStore
 from saanphaen.workflows.core.files.virus_scan import scanner_at
@@ -64,7 +65,7 @@ def compose(app: Flask, settings: Settings, engine: ProcessEngine, people: Direc
 def file_store(settings: Settings) -> DirectoryStore:
     """Return the store for uploaded files, which is outside all served directories."""
     return DirectoryStore(
-        settings.data_dir / "files",
+        uploads_root(settings.data_dir),
         limits=Limits(file_bytes=settings.largest_file),
         kinds=chosen_kinds(settings.upload_types),
         scanner=scanner_at(settings.virus_scanner),

@@ -9,7 +9,6 @@ from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.structure.offices import add_office
 from saanphaen.workflows.plans.data_requests import grid
 from saanphaen.workflows.plans.data_requests.models import DataRequest
-from saanphaen.workflows.plans.data_requests.selection import default_choice
 from tests.support.data.catalogue import record_values
 from tests.support.plans.data_requests import PLANNER, UNIT, Province, texts_at_xpath
 from tests.support.product import Product
@@ -125,8 +124,7 @@ def test_an_unknown_place_in_a_table_of_provinces_is_not_requested(province):
 def test_a_province_is_never_asked_for_national_figures(province):
     province.add("คนจน", {"2023": 5}, owner=province.office, area="TH")
     assert province.expiry_tasks() == []
-    with province.engine.reading() as read:
-        assert default_choice(read.session, UNIT, read.now) == {}
+    assert province.preselected() == {}
 
 
 @pytest.mark.both_databases

@@ -2,8 +2,8 @@
 
 from saanphaen.workflows.budget.action_plans.process.opening import open_action_plans
 from saanphaen.workflows.budget.action_plans.screening.imports import ScreeningReader
-from saanphaen.workflows.budget.action_plans.screening.results import submission_results
-from saanphaen.workflows.budget.action_plans.screening.submission import get_submission
+from saanphaen.workflows.budget.action_plans.screening.results import edition_results
+from saanphaen.workflows.budget.action_plans.screening.submission import find_submission, get_submission
 from saanphaen.workflows.budget.ledger.models import YearActivity
 from saanphaen.workflows.imports.models import ImportKind
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
@@ -46,7 +46,8 @@ def submit_projects(office, until="record_letter"):
 def screened(office):
     """Return each activity's outcome and satang, after checking that the budget year agrees."""
     with office.engine.reading() as read:
-        results = submission_results(read.session, read.session.get_one(Document, office.document_id))
+        submission = find_submission(read.session, read.session.get_one(Document, office.document_id))
+        results = edition_results(read.session, submission.edition) if submission else {}
     outcomes = {uid: (result.outcome, result.satang) for uid, result in results.items()}
     assert outcomes == {
         activity.uid: (activity.outcome, activity.supported)

@@ -8,7 +8,7 @@ from sqlalchemy import select
 from saanphaen.engine import SYSTEM
 from saanphaen.workflows.data.measures import description_of, edit_measure
 from saanphaen.workflows.data.models import Measure
-from saanphaen.workflows.plans.data_requests.selection import asked_offices, default_choice
+from saanphaen.workflows.plans.data_requests.selection import asked_offices, suggest_measures
 from tests.support.data.catalogue import current_numbers, record_values
 
 UNIT = "TH-51"
@@ -49,10 +49,13 @@ class Province:
         self.key = f"{self.product.open_cycle([UNIT], fiscal_year=year)}/{UNIT}"
         return self.product.task(self.key, "work_plan")
 
-    def ask(self):
+    def preselected(self):
         with self.engine.reading() as read:
-            choice = default_choice(read.session, UNIT, read.now)
-        self.product.act(self.key, "work_plan", {**WORK, "requested_measures": choice})
+            suggestions = suggest_measures(read.session, UNIT, asked_offices(read.session, UNIT, read.now))
+            return {str(each.measure.id): each.office for each in suggestions if each.is_chosen}
+
+    def ask(self):
+        self.product.act(self.key, "work_plan", {**WORK, "requested_measures": self.preselected()})
         return self.reply_task()
 
     def reply_task(self):

@@ -29,7 +29,7 @@ from saanphaen.web.administration.backups.manifest import (
     Member,
 )
 from saanphaen.web.administration.backups.postgresql_versions import read_dump_version
-from saanphaen.web.administration.backups.upload_folder import SHA256, sync_directory
+from saanphaen.workflows.core.files.layout import SHA256, sync_directory
 
 ProgressCallback = Callable[[str, int, int], None]
 """A callback that receives the current activity, the amount done and the total.

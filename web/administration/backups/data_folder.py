@@ -19,8 +19,9 @@ from saanphaen.engine import open_database
 from saanphaen.web.administration.backups.file_ownership import copy_ownership
 from saanphaen.web.administration.backups.models import Installation
 from saanphaen.web.administration.backups.stores import referenced_upload_hashes
-from saanphaen.web.administration.backups.upload_folder import UploadFolder, sync_directory
+from saanphaen.web.administration.backups.upload_folder import UploadFolder
 from saanphaen.web.core.runtime.prebuilt import write_atomically
+from saanphaen.workflows.core.files.layout import sync_directory
 
 DEMO_IDENTITY: Final = "demo"
 """The identity of every demo, so that a fresh one continues in the folder of the last."""

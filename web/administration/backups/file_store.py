@@ -23,7 +23,8 @@ from saanphaen.web.administration.backups.archive import ProgressCallback
 from saanphaen.web.administration.backups.disk_space import refuse_if_disk_full
 from saanphaen.web.administration.backups.errors import FileStoreBusy
 from saanphaen.web.administration.backups.nightly_folder import ensure_backup_folder
-from saanphaen.web.administration.backups.upload_folder import UploadFolder, sync_directory
+from saanphaen.web.administration.backups.upload_folder import UploadFolder
+from saanphaen.workflows.core.files.layout import INCOMING_PREFIX, sync_directory
 
 FOLDER_NAME: Final = "file-store"
 CHECK_CYCLE_DAYS: Final = 32
@@ -173,7 +174,7 @@ class FileStore:
                     fcntl.flock(lock, fcntl.LOCK_EX if wait else fcntl.LOCK_EX | fcntl.LOCK_NB)
                 except BlockingIOError as error:
                     raise FileStoreBusy from error
-                for abandoned in root.glob("incoming-*"):
+                for abandoned in self.files.unfinished_uploads():
                     abandoned.unlink()
                 yield
 
@@ -191,7 +192,7 @@ class FileStore:
             return {}
 
     def _write_unused(self, unused: Mapping[str, dt.datetime]) -> None:
-        temporary_path = self.files.root / "incoming-list"
+        temporary_path = self.files.root / f"{INCOMING_PREFIX}list"
         with temporary_path.open("w", encoding="ascii") as file:
             json.dump({name: since.isoformat() for name, since in unused.items()}, file, indent=1)
             file.flush()

@@ -1,50 +1,27 @@
-"""Lists, checks and adds the files of a folder in which each file is named by its SHA-256.
-
-The data folder's uploads and the backups' file store both have this layout.
-"""
+"""Checks, copies and removes the files of the data folder's uploads and of the backups' file store."""
 
 from __future__ import annotations
 
 import hashlib
 import os
-import re
-from collections.abc import Generator, Iterator
+from collections.abc import Generator
 from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
 from saanphaen.web.administration.backups.file_ownership import copy_ownership
+from saanphaen.workflows.core.files.layout import INCOMING_PREFIX, HashFolder, sync_directory, uploads_root
 
-SHA256: Final = re.compile(r"[0-9a-f]{64}\Z")
-_PREFIX: Final = re.compile(r"[0-9a-f]{2}\Z")
 _CHUNK: Final = 1024 * 1024
 
 
-class UploadFolder:
-    """A folder with files such as `ab/cd/abcd…`. It need not exist yet."""
-
-    def __init__(self, root: Path) -> None:
-        self.root = root
+class UploadFolder(HashFolder):
+    """A folder of uploads, as a backup or a restore reads and writes it."""
 
     @classmethod
     def of_installation(cls, data_dir: Path) -> UploadFolder:
         """Return the folder of an installation's uploads."""
-        return cls(data_dir / "files")
-
-    def path_of(self, sha256: str) -> Path:
-        """Return the path of the file with this hash."""
-        return self.root / sha256[:2] / sha256[2:4] / sha256
-
-    def hashes(self) -> Iterator[str]:
-        """Yield the names of all files in order. Unfinished files have other names and are skipped.
-
-        Raises:
-            OSError: A folder cannot be read. It is not skipped, because its files would then count as deleted.
-        """
-        for first in _names_in(self.root, _PREFIX):
-            for second in _names_in(f"{self.root}/{first}", _PREFIX):
-                names = _names_in(f"{self.root}/{first}/{second}", SHA256)
-                yield from (name for name in names if name.startswith(first + second))
+        return cls(uploads_root(data_dir))
 
     def is_intact(self, sha256: str) -> bool:
         """Return whether the file exists and has the content that its name promises."""
@@ -61,7 +38,7 @@ class UploadFolder:
         """Add or replace a file atomically and durably. Return False, without a change, if the hash does not match."""
         target = self.path_of(sha256)
         self._make_folder(self.root)
-        temporary_path = self.root / f"incoming-{os.getpid()}"
+        temporary_path = self.root / f"{INCOMING_PREFIX}{os.getpid()}"
         digest = hashlib.sha256()
         try:
             with open(temporary_path, "wb", opener=lambda name, flags: os.open(name, flags, 0o600)) as file:
@@ -101,19 +78,3 @@ def sha256_of(path: Path) -> str:
     """Hash a file."""
     with path.open("rb") as file:
         return hashlib.file_digest(file, "sha256").hexdigest()
-
-
-def sync_directory(folder: Path) -> None:
-    """Flush a directory to disk, so that a rename in it survives a power loss."""
-    descriptor = os.open(folder, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)
-
-
-def _names_in(folder: Path | str, pattern: re.Pattern[str]) -> list[str]:
-    try:
-        return sorted(filter(pattern.match, os.listdir(folder)))  # noqa: PTH208 (a `Path` for each name is slow)
-    except FileNotFoundError:
-        return []

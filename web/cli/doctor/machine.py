@@ -29,6 +29,7 @@ from saanphaen.web.core.config.settings_file import SettingsFile
 from saanphaen.web.core.config.system_user import can_access, effective_user_name, permission_fix_command
 from saanphaen.web.core.http.assets import AssetsMissing, manifest
 from saanphaen.web.notifications.delivery.web_push import PushNotInstalled, PushNotReady, signer
+from saanphaen.workflows.core.files.layout import INCOMING_PREFIX, uploads_root
 
 _MEGABYTE: Final = 1_000_000
 _LOW_DISK_SHARE: Final = 0.10
@@ -59,11 +60,11 @@ def pages(settings: Settings) -> DoctorFinding:
 
 def data_dir(settings: Settings) -> DoctorFinding:
     """Check that uploads can be stored, with a test file or, if the folder does not exist yet, by permissions."""
-    folder = settings.data_dir / "files"
+    folder = uploads_root(settings.data_dir)
     placeholders = {"folder": str(folder)}
     try:
         if folder.exists():
-            with tempfile.NamedTemporaryFile(dir=folder, prefix="incoming-") as file:
+            with tempfile.NamedTemporaryFile(dir=folder, prefix=INCOMING_PREFIX) as file:
                 file.write(b"x")
                 file.flush()
         elif not can_access(_nearest_existing(folder), os.W_OK | os.X_OK):

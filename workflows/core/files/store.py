@@ -19,12 +19,12 @@ from typing_extensions import override
 
 from saanphaen.workflows.core.files.errors import FileGone, FileRefused, StoreFull
 from saanphaen.workflows.core.files.kinds import DEFAULT_KINDS, FileKind, chosen_kinds
+from saanphaen.workflows.core.files.layout import INCOMING_PREFIX, HashFolder, sync_directory
 from saanphaen.workflows.core.files.limits import CHUNK, Limits
 from saanphaen.workflows.core.files.type_detection import recognise_file_kind
 from saanphaen.workflows.core.files.virus_scan import NoScanner, Scanner
 
 OPAQUE: Final = "application/octet-stream"
-_INCOMING: Final = "incoming-"
 _DISK_FULL_ERRORS: Final = frozenset({errno.ENOSPC, errno.EDQUOT, errno.EFBIG})
 
 
@@ -76,7 +76,7 @@ class FileStore(Protocol):
         ...
 
 
-class DirectoryStore:
+class DirectoryStore(HashFolder):
     """Stores files atomically in a directory that no web server serves."""
 
     def __init__(
@@ -87,7 +87,7 @@ class DirectoryStore:
         kinds: Sequence[FileKind] = chosen_kinds(DEFAULT_KINDS),
         scanner: Scanner | None = None,
     ) -> None:
-        self.root = root
+        super().__init__(root)
         self._limits = limits or Limits()
         self._kinds = kinds
         self._scanner = scanner or NoScanner()
@@ -183,19 +183,6 @@ class DirectoryStore:
         except FileNotFoundError as error:
             raise FileGone(f"Expected the stored bytes {sha256}, but they are gone.") from error
 
-    def path_of(self, sha256: str) -> Path:
-        """Return the path of the file with this hash."""
-        return self.root / sha256[:2] / sha256[2:4] / sha256
-
-    def stored_paths(self) -> Iterator[Path]:
-        """Yield the paths of all stored files, ordered by hash."""
-        for folder in sorted(self.root.glob("[0-9a-f][0-9a-f]/[0-9a-f][0-9a-f]")):
-            yield from sorted(folder.iterdir())
-
-    def unfinished_uploads(self) -> Iterator[Path]:
-        """Yield the temporary files of uploads in progress, including those left behind by a crash."""
-        yield from self.root.glob(f"{_INCOMING}*")
-
     def remove_unused(self, paths: Collection[Path], *, before: float) -> list[Path]:
         """Remove those of the given unreferenced files that were last uploaded before a Unix timestamp.
 
@@ -262,7 +249,7 @@ class _Incoming(IncomingFile):
             else:
                 self._path.replace(final)
                 os.utime(final)
-                _sync(final.parent)
+                sync_directory(final.parent)
                 self._added_mtime_ns = final.stat().st_mtime_ns
         self._path = None
 
@@ -283,14 +270,5 @@ class _Incoming(IncomingFile):
 @contextmanager
 def _open_temporary_file(root: Path) -> Iterator[IO[bytes]]:
     root.mkdir(parents=True, exist_ok=True)
-    with tempfile.NamedTemporaryFile(dir=root, prefix=_INCOMING, delete=False) as target:
+    with tempfile.NamedTemporaryFile(dir=root, prefix=INCOMING_PREFIX, delete=False) as target:
         yield target
-
-
-def _sync(folder: Path) -> None:
-    """Flush a directory to disk, so that its entries survive a power failure."""
-    descriptor = os.open(folder, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)

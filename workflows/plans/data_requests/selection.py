@@ -65,12 +65,6 @@ def suggest_measures(session: Session, catalogue: str, offices: Collection[str])
     return sorted(suggested, key=lambda suggestion: not suggestion.was_chosen)
 
 
-def default_choice(session: Session, catalogue: str, now: dt.datetime) -> dict[str, str]:
-    """Return the value of `VARIABLE` that the form proposes."""
-    suggested = suggest_measures(session, catalogue, asked_offices(session, catalogue, now))
-    return {str(suggestion.measure.id): suggestion.office for suggestion in suggested if suggestion.is_chosen}
-
-
 def requested_names(session: Session, catalogue: str, choice: object) -> list[str]:
     """Return a line for the request letter about each measure in a value of `VARIABLE`, grouped by office."""
     if not isinstance(choice, Mapping):

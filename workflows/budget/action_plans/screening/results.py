@@ -18,7 +18,6 @@ from saanphaen.workflows.budget.action_plans.screening.models import ScreeningEn
 from saanphaen.workflows.budget.action_plans.screening.submission import (
     RequestedActivity,
     SubmittedActionPlan,
-    find_submission,
 )
 from saanphaen.workflows.budget.ledger.states import ScreeningOutcome
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
@@ -64,12 +63,6 @@ def find_result_problem(activity: RequestedActivity | None, result: ScreeningRes
         ScreeningProblem.REASON: len(result.reason) > MAX_REASON_LENGTH,
     }
     return next((problem for problem, is_broken in rules.items() if is_broken), None)
-
-
-def submission_results(session: Session, document: Document) -> dict[str, ScreeningResult]:
-    """Return the results for a plan's last submission, by activity."""
-    submission = find_submission(session, document)
-    return edition_results(session, submission.edition) if submission else {}
 
 
 def edition_results(session: Session, edition: Edition, revision: int | None = None) -> dict[str, ScreeningResult]:
