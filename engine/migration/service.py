@@ -218,9 +218,9 @@ class Migrations:
     def why_not_undo(self, instance_id: str, *, batch_id: int | None = None) -> StateConflict | None:
         """Return the error with which `undo` would refuse an instance in its present state, or None.
 
-        Unless it is `VersionGetsStuck`, its `facts["reason"]` is `ended`, `never_migrated`, `undone`,
-        `other_migration` or `moved_on`. An instance has moved on if its tokens or variables have changed, or a failed
-        call was retried.
+        Unless it is `VersionGetsStuck`, its `facts["reason"]` is `ended`, `never_migrated`, `undone`, `other_migration`
+        or `moved_on`. An instance has moved on if its tokens or variables have changed, or a failed call was retried.
+        It does not check permission.
 
         Raises:
             InstanceNotFound: The instance does not exist.

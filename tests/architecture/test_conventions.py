@@ -145,3 +145,17 @@ def test_no_file_outside_the_engine_fetches_an_engine_table_by_its_name():
 def test_every_reason_has_the_same_maximum_length():
     assert product_lines(r"reason = (?:Long)?Text\([^=]*limit=(?!MAX_REASON_LENGTH)\w+") == []
     assert product_lines(r"MAX_REASON\w*: Final") == ["workflows/core/form_values.py: MAX_REASON_LENGTH: Final"]
+
+
+def test_every_why_not_function_says_whether_it_checks_permission(sources: dict[str, str]) -> None:
+    silent = [
+        f"{path}: {node.name}"
+        for path, text in sources.items()
+        if "def why_not_" in text
+        for node in ast.walk(ast.parse(text))
+        if isinstance(node, ast.FunctionDef)
+        and node.name.startswith("why_not_")
+        and not re.search(r"(checks|does\snot\scheck)\spermission", ast.get_docstring(node) or "")
+    ]
+
+    assert silent == []

@@ -97,7 +97,7 @@ def why_not_start(session: Session, process: Process, variables: Mapping[str, ob
     """Refuse a `unit` or an `office` at which the roles of an office's own process do not exist.
 
     Their tasks would go to positions that nobody can hold. A variable that no role reads may have any value, and one
-    that is missing may be set by a later step.
+    that is missing may be set by a later step. It does not check permission.
     """
     if process.id in SHIPPED:
         return None

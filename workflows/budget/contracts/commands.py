@@ -52,21 +52,21 @@ from saanphaen.workflows.core.errors import N_, DomainError
 def why_not_record_contract(
     access: BudgetAccess, unit: str, project: YearProject, position: YearPosition
 ) -> DomainError | NotAuthorized | None:
-    """Return why a user cannot record a contract of a project."""
+    """Return why a user cannot record a contract of a project. It checks permission."""
     if refusal := access.why_not_report(unit, project.owner):
         return refusal
     return None if accepts_reports(project, position.projects.get(project.id, BudgetPosition())) else ProjectNotFunded()
 
 
 def why_not_change_contract(access: BudgetAccess, unit: str, contract: Contract) -> DomainError | NotAuthorized | None:
-    """Return why a user cannot amend or cancel a contract."""
+    """Return why a user cannot amend or cancel a contract. It checks permission."""
     return access.why_not_report(unit, contract.owner) or (ContractCancelled() if contract.cancelled_on else None)
 
 
 def why_not_withdraw_version(
     access: BudgetAccess, unit: str, contract: Contract, version_id: int
 ) -> DomainError | NotAuthorized | None:
-    """Return why a user cannot withdraw a contract, one of its amendments or its cancellation."""
+    """Return why a user cannot withdraw a contract, one of its amendments or its cancellation. It checks permission."""
     if refusal := access.why_not_report(unit, contract.owner):
         return refusal
     if version_id in contract.withdrawals:

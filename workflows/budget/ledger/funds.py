@@ -156,7 +156,7 @@ def _event_of(move: Move, names: Mapping[int | None, str]) -> tuple[LedgerAction
 def why_not_give(
     position: YearPosition, needed: Mapping[int | None, int], *, may_use_reserved: bool = False
 ) -> InsufficientFunds | FallUnexplained | None:
-    """Return the refusal for the first giver that does not have its amount free."""
+    """Return the refusal for the first giver that does not have its amount free. It does not check permission."""
     for activity_id, amount in needed.items():
         if activity_id is not None and activity_id not in position.activities:
             raise BudgetNotFound(activity_id=activity_id)

@@ -32,14 +32,17 @@ class BudgetAccess(PlanningOfficeAccess):
             raise refusal
 
     def why_not_write(self, unit: str) -> NotAuthorized | None:
-        """Return the refusal for a user who may not write to a unit's ledger."""
+        """Return the refusal for a user who may not write to a unit's ledger. It checks permission."""
         if self.may_write(unit):
             return None
         message = f"Only the planning office of {unit} may change its budget records."
         return NotAuthorized(message, act="keep_budget", unit=unit)
 
     def why_not_report(self, unit: str, owner: str | None) -> NotAuthorized | None:
-        """Return the refusal for a user who is neither a planner nor works in the office that owns a project."""
+        """Return the refusal for a user who is neither a planner nor works in the office that owns a project.
+
+        It checks permission.
+        """
         if self.may_write(unit) or owner in self.offices:
             return None
         message = "Only a project's owner and the planning office may report on it."

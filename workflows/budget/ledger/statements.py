@@ -214,7 +214,7 @@ def replacing_letter(session: Session, statement_id: int) -> LedgerStatement | N
 def why_not_withdraw_statement(
     session: Session, access: BudgetAccess, year: BudgetYear, position: YearPosition, statement_id: int
 ) -> DomainError | NotAuthorized | None:
-    """Return why a user cannot withdraw a statement. `position` is the year as it is now."""
+    """Return why a user cannot withdraw a statement. `position` is the year as it is now. It checks permission."""
     if refusal := access.why_not_write(year.unit):
         return refusal
     if session.scalar(select(Withdrawal.id).where(Withdrawal.statement_id == statement_id)):

@@ -43,14 +43,17 @@ from saanphaen.workflows.organization.structure.installation_scope import is_ext
 def why_not_withdraw_change(
     access: BudgetAccess, year: BudgetYear, change: ProjectChange
 ) -> DomainError | NotAuthorized | None:
-    """Return why a user cannot withdraw a change."""
+    """Return why a user cannot withdraw a change. It checks permission."""
     return _why_not_manage(access, year, change) or (None if change.state == ChangeState.PENDING else ChangeClosed())
 
 
 def why_not_send_again(
     access: BudgetAccess, year: BudgetYear, change: ProjectChange
 ) -> DomainError | NotAuthorized | None:
-    """Return why a user cannot correct a change and send it again. Only an unsuccessful one can be."""
+    """Return why a user cannot correct a change and send it again. Only an unsuccessful one can be.
+
+    It checks permission.
+    """
     is_unsuccessful = change.state not in {ChangeState.PENDING, ChangeState.APPLIED}
     return _why_not_manage(access, year, change) or (None if is_unsuccessful else ChangeClosed())
 

@@ -51,7 +51,8 @@ def why_year_is_over(position: YearPosition, proposal: ProjectChangeProposal) ->
 def why_not_move_money(session: Session, change: ProjectChange, decided_on: dt.date) -> DomainError | None:
     """Return why a pending change cannot be approved or transferred.
 
-    Reservations do not count. Otherwise two requests would block each other when the money suffices for one.
+    Reservations do not count. Otherwise two requests would block each other when the money suffices for one. It does
+    not check permission.
     """
     proposal = change.proposal
     if not proposal.moved:

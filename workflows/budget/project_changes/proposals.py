@@ -87,7 +87,10 @@ def requesting_position(year: BudgetYear, access: BudgetAccess) -> str:
 def why_not_request_change(
     access: BudgetAccess, year: BudgetYear, pending_id: int | None = None
 ) -> DomainError | NotAuthorized | None:
-    """Return why a user cannot request a change. `pending_id` is the pending change of the project in question."""
+    """Return why a user cannot request a change. `pending_id` is the pending change of the project in question.
+
+    It checks permission.
+    """
     if not requesting_position(year, access):
         return NotAuthorized(
             "Only the planning office or a project's owner may request a change.", act="change_project"

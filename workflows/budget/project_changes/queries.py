@@ -93,7 +93,10 @@ def pending_changes(session: Session, year_id: int) -> dict[str, int]:
 
 
 def why_not_change_project(pending_id: int | None) -> ChangePending | None:
-    """Refuse to change a project that has a pending change, so that no body decides on values that another replaces."""
+    """Refuse to change a project that has a pending change, so that no body decides on values that another replaces.
+
+    It does not check permission.
+    """
     return ChangePending(change_id=pending_id) if pending_id else None
 
 

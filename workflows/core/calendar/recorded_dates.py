@@ -57,7 +57,10 @@ class DateAfterLaterEvent(DomainError):
 def why_not_record_date(
     day: dt.date, today: dt.date, *after: EventDay, field: str, stored: dt.date | None = None
 ) -> DomainError | None:
-    """Return why something cannot have happened on a day. The `stored` date of a record that is edited stays valid."""
+    """Return why something cannot have happened on a day. The `stored` date of a record that is edited stays valid.
+
+    It does not check permission.
+    """
     if day == stored:
         return None
     if day > today:

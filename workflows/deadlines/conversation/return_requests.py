@@ -52,7 +52,10 @@ GIVEN_BACK_REASON: Final = "ผู้รับงานส่งเรื่อ�
 
 
 def why_not_ask_approvers(read: UnitOfWork, request: Task, actor: Actor) -> DomainError | None:
-    """Return why a person cannot ask the approvers of a completed request to give it back, or None if they can."""
+    """Return why a person cannot ask the approvers of a completed request to give it back, or None if they can.
+
+    It checks permission.
+    """
     try:
         correctable_original(read, actor, OriginalKind.TASK, request.id)
     except OriginalNotFound as refusal:
@@ -121,7 +124,8 @@ def why_not_give_back(
 ) -> EngineError | DomainError | None:
     """Return why the holder of a task cannot give the work back as requested, or None if they can.
 
-    Reopening needs the asker's present permissions, so it does only what they could do after a release.
+    Reopening needs the asker's present permissions, so it does only what they could do after a release. It checks
+    permission.
     """
     if takes_return_path(read, task, request.author):
         return why_not_complete(read, task, holder)

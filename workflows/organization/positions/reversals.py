@@ -107,7 +107,10 @@ def direct_predecessor(session: Session, appointment: PositionAppointment) -> Po
 
 
 def why_not_resume(session: Session, appointment: PositionAppointment, now: dt.datetime) -> DomainError | None:
-    """Return why an ended appointment cannot continue, for example because somebody else now holds the position."""
+    """Return why an ended appointment cannot continue, for example because somebody else now holds the position.
+
+    It does not check permission.
+    """
     resumed = ProposedAppointment(
         appointment.person_id, appointment.position, appointment.valid_from, appointment.was_until
     )

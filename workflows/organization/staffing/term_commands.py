@@ -70,14 +70,20 @@ def term_changed_by(session: Session, appointment: PositionAppointment, name: st
 def why_not_undo_appointment(
     session: Session, rules: StaffingRules, appointment: PositionAppointment
 ) -> DomainError | None:
-    """Return why somebody who may change an appointment cannot withdraw it. A transfer concerns both offices."""
+    """Return why somebody who may change an appointment cannot withdraw it. A transfer concerns both offices.
+
+    It checks permission only at the office that the person came from.
+    """
     return None if all(map(rules.may_change, transfer_origins(session, appointment))) else StaffingRefused()
 
 
 def why_not_undo_end(
     session: Session, rules: StaffingRules, appointment: PositionAppointment, now: dt.datetime
 ) -> DomainError | None:
-    """Return why somebody who may change an ended appointment cannot withdraw its end."""
+    """Return why somebody who may change an ended appointment cannot withdraw its end.
+
+    It checks permission only at the office that the person moved to.
+    """
     if not all(map(rules.may_change, transfer_destinations(session, appointment))):
         return StaffingRefused()
     return why_not_resume(session, appointment, now) if appointment.ended_by else None

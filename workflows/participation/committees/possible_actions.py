@@ -18,22 +18,28 @@ MAX_ITEMS: Final = 100
 
 
 def why_not_edit(meeting: Meeting) -> DomainError | None:
-    """Refuse every change once the minutes are submitted or the meeting is cancelled."""
+    """Refuse every change once the minutes are submitted or the meeting is cancelled. It does not check permission."""
     return None if meeting.stage in OPEN_STAGES else errors.WrongStage()
 
 
 def why_not_rearrange(meeting: Meeting) -> DomainError | None:
-    """Refuse to postpone or cancel a meeting, or to make its pack again, after its first resolution."""
+    """Refuse to postpone or cancel a meeting, or to make its pack again, after its first resolution.
+
+    It does not check permission.
+    """
     return why_not_edit(meeting) or (errors.AlreadyResolved() if meeting.has_resolved else None)
 
 
 def why_not_add_item(meeting: Meeting) -> DomainError | None:
-    """Refuse an item for a full agenda."""
+    """Refuse an item for a full agenda. It does not check permission."""
     return why_not_edit(meeting) or (errors.InvalidAgenda() if len(meeting.items) >= MAX_ITEMS else None)
 
 
 def why_not_remove_item(meeting: Meeting, item: AgendaItem) -> DomainError | None:
-    """Refuse to remove an item whose resolution has completed a task, or the only item of an issued notice."""
+    """Refuse to remove an item whose resolution has completed a task, or the only item of an issued notice.
+
+    It does not check permission.
+    """
     if item.outcome and not item.source.startswith(FREE_ITEM_PREFIX):
         return errors.WrongStage()
     if meeting.stage == MeetingStage.CALLED and len(meeting.items) == 1:
@@ -42,14 +48,14 @@ def why_not_remove_item(meeting: Meeting, item: AgendaItem) -> DomainError | Non
 
 
 def why_not_issue_notice(meeting: Meeting, today: dt.date) -> DomainError | None:
-    """Refuse a notice that has no agenda or comes too late."""
+    """Refuse a notice that has no agenda or comes too late. It does not check permission."""
     if not meeting.items:
         return errors.EmptyAgenda()
     return errors.ShortNotice(field="reason") if _lacks_reason_for_short_notice(meeting, today) else None
 
 
 def why_not_schedule(meeting: Meeting, today: dt.date) -> DomainError | None:
-    """Refuse a newly entered schedule that gives short notice without a reason."""
+    """Refuse a newly entered schedule that gives short notice without a reason. It does not check permission."""
     lacks_reason = _lacks_reason_for_short_notice(meeting, meeting.called_on or today)
     return errors.ShortNoticeUnexplained(field="reason") if lacks_reason else None
 
@@ -59,21 +65,25 @@ def _lacks_reason_for_short_notice(meeting: Meeting, called_on: dt.date) -> bool
 
 
 def why_not_record_attendance(meeting: Meeting, today: dt.date, *, is_in_session: bool) -> DomainError | None:
-    """Refuse attendance before the meeting's day. It is in session while its process waits for the minutes."""
+    """Refuse attendance before the meeting's day. It is in session while its process waits for the minutes.
+
+    It does not check permission.
+    """
     if meeting.stage not in OPEN_STAGES or not is_in_session:
         return errors.WrongStage()
     return errors.NotHeld() if meeting.day > today else None
 
 
 def why_not_submit_minutes(meeting: Meeting) -> DomainError | None:
-    """Refuse minutes without attendance, which is recorded together with the chair."""
+    """Refuse minutes without attendance, which is recorded together with the chair. It does not check permission."""
     return None if meeting.chair else errors.NotHeld()
 
 
 def why_not_resolve(meeting: Meeting, item: AgendaItem, current_version: str | None) -> DomainError | None:
     """Refuse a resolution without a quorum, or on anything but the documents that the committee was given.
 
-    `current_version` is the version of the item's documents, or None if the item no longer awaits a resolution.
+    `current_version` is the version of the item's documents, or None if the item no longer awaits a resolution. It does
+    not check permission.
     """
     if item.outcome:
         return errors.WrongStage()

@@ -63,7 +63,10 @@ def lock_meeting_at_step(uow: UnitOfWork, meeting_id: int, action: Action) -> Me
 
 
 def why_not_complete(meeting: Meeting, action: Action | None, today: dt.date) -> DomainError | None:
-    """Return why the task of one of the meeting's actions cannot be completed yet, or None if it can."""
+    """Return why the task of one of the meeting's actions cannot be completed yet, or None if it can.
+
+    It does not check permission.
+    """
     if action is CALL:
         return why_not_issue_notice(meeting, today)
     return why_not_submit_minutes(meeting) if action is HOLD else None

@@ -73,7 +73,10 @@ def create(
 
 
 def why_not_edit(partnership: Partnership) -> DomainError | None:
-    """Return why the terms of an agreement can be neither proposed again nor corrected."""
+    """Return why the terms of an agreement can be neither proposed again nor corrected.
+
+    It does not check permission.
+    """
     return None if partnership.state in {*UNSIGNED_STATES, State.ACTIVE} else PartnershipChanged()
 
 
@@ -164,7 +167,7 @@ def reopen(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
 
 
 def why_not_withdraw(partnership: Partnership) -> DomainError | None:
-    """Return why a planner cannot withdraw a partnership."""
+    """Return why a planner cannot withdraw a partnership. It does not check permission."""
     if refusal := why_not_edit(partnership):
         return refusal
     deliveries = (delivery for commitment in partnership.commitments for delivery in commitment.deliveries)

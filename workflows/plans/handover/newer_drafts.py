@@ -80,7 +80,7 @@ def newer_draft_for_task(
 def why_not_decide_on(
     session: Session, task: Task, decided: Sequence[ShownEdition], token: str, capacity: str
 ) -> NewerDraftNotShown | None:
-    """Refuse a decision from a page that did not warn of the newest draft."""
+    """Refuse a decision from a page that did not warn of the newest draft. It does not check permission."""
     newer = newer_draft_for_task(session, task, decided, capacity)
     return NewerDraftNotShown(newer, is_choice=False) if newer and newer.mark not in token.split() else None
 
@@ -88,7 +88,10 @@ def why_not_decide_on(
 def why_not_choose(
     session: Session, plan_key: str, number: int, token: str, capacity: str
 ) -> NewerDraftNotShown | None:
-    """Refuse the choice of an older edition, whatever its reason, unless the page showed the newer draft as it is."""
+    """Refuse the choice of an older edition, whatever its reason, unless the page showed the newer draft as it is.
+
+    It does not check permission.
+    """
     newer = find_newer_draft(session, plan_key, number, capacity)
     if newer is None:
         return None

@@ -77,7 +77,7 @@ def validate_or_seal_ranked_list(
 
 
 def why_not_send_list(document: Document, *, has_projects: bool) -> NoProjects | None:
-    """Refuse to send an action plan without projects to the committee."""
+    """Refuse to send an action plan without projects to the committee. It does not check permission."""
     return None if has_projects else NoProjects(plan=document.plan_key, document_id=document.id)
 
 

@@ -48,14 +48,17 @@ HAS_OBJECTIONS: Final = Hook[Callable[[Session, Collection[int]], bool]]("plans_
 
 
 def why_not_cancel_cycle(read: UnitOfWork, cycle: Cycle) -> DomainError | None:
-    """Return why a cycle cannot be cancelled now, or None if it can."""
+    """Return why a cycle cannot be cancelled now, or None if it can. It does not check permission."""
     if not _is_under_way(read, cycle.process_instance_id):
         return NotCancellable()
     return _why_too_late(read, Document.cycle_id == cycle.id, PlanStep.cycle_id == cycle.id)
 
 
 def why_not_cancel_plan(read: UnitOfWork, plan: Document) -> DomainError | None:
-    """Return why a plan cannot be cancelled now, or None if it can. A cycle's only plan is cancelled with the cycle."""
+    """Return why a plan cannot be cancelled now, or None if it can. A cycle's only plan is cancelled with the cycle.
+
+    It does not check permission.
+    """
     cycle = read.session.get_one(Cycle, plan.cycle_id)
     if is_only_plan(read.session, plan):
         return why_not_cancel_cycle(read, cycle)

@@ -83,7 +83,10 @@ class Completion:
 def why_not_complete(
     read: UnitOfWork, task: Task, actor: Actor, submission: Submission | None = None
 ) -> EngineError | DomainError | None:
-    """Return why a person cannot complete a task now, or None. A submission must also have seen the right editions."""
+    """Return why a person cannot complete a task now, or None. A submission must also have seen the right editions.
+
+    It checks permission.
+    """
     if refusal := why_not_work_on(read, task, actor):
         return refusal
     return next(_unseen_changes(read, task, actor, submission), None) if submission else None

@@ -77,7 +77,7 @@ def proposed_dates(session: Session, cycle: Cycle, now: dt.datetime) -> list[dic
 
 
 def why_not_join(read: UnitOfWork, cycle: Cycle) -> CycleRefused | CycleOutdated | None:
-    """Return why no unit can join a cycle now, or None if one can."""
+    """Return why no unit can join a cycle now, or None if one can. It does not check permission."""
     if refusal := why_not_start_plans(read, cycle):
         return refusal
     return None if missing_units(read.session, cycle, read.now) else NoUnitMissing(cycle=cycle.code)
@@ -93,7 +93,10 @@ def missing_units(session: Session, cycle: Cycle, now: dt.datetime) -> set[str]:
 
 
 def why_not_start_plans(read: UnitOfWork, cycle: Cycle) -> CycleRefused | CycleOutdated | None:
-    """Return why a cycle cannot start further plans, or None if it can. A closed one can restart cancelled plans."""
+    """Return why a cycle cannot start further plans, or None if it can. A closed one can restart cancelled plans.
+
+    It does not check permission.
+    """
     if cycle.process_instance_id is None:
         return CycleNotJoinable(cycle=cycle.code)
     instance_id = str(cycle.process_instance_id)

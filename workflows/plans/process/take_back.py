@@ -44,7 +44,7 @@ def why_not_withdraw_answer(
     """Return why a person cannot withdraw a task, or None. The fact `kind` of a `TaskFollowed` names the obstacle.
 
     With `ignore_claims`, return the refusal that would remain if the following tasks were released. A feature can still
-    refuse to undo its own records, which only `try_withdrawal` finds out.
+    refuse to undo its own records, which only `try_withdrawal` finds out. It checks permission.
     """
     refusal = read.reopenings.refusal(task.id, actor, ignore_claims=ignore_claims)
     if isinstance(refusal, NotAuthorized) or task.state is not TaskState.COMPLETED:

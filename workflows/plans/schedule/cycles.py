@@ -130,7 +130,7 @@ def why_not_open(session: Session, new: NewCycle) -> CycleRefused | None:
     """Return why a cycle with these years cannot be opened now, or None if it can.
 
     A cancelled cycle can start again. Plans that were submitted before its cancellation fix its period, and do not
-    start again.
+    start again. It does not check permission.
     """
     if new.plan_to < new.plan_from:
         return PeriodReversed()

@@ -80,12 +80,15 @@ DATE_RESCHEDULED: Final = Hook[Callable[[Session, RescheduledDate, dt.datetime],
 
 
 def why_not_reschedule(cycle: Cycle) -> CalendarNotBinding | None:
-    """Return why the dates of a cycle cannot be rescheduled now, or None if they can."""
+    """Return why the dates of a cycle cannot be rescheduled now, or None if they can. It does not check permission."""
     return None if cycle.state == CycleState.ISSUED else CalendarNotBinding(cycle=cycle.code)
 
 
 def why_not_reschedule_plan(plan_state: str | None) -> CancelledPlanRescheduled | None:
-    """Return why a unit whose plan has this state cannot get a date of its own, or None if it can."""
+    """Return why a unit whose plan has this state cannot get a date of its own, or None if it can.
+
+    It does not check permission.
+    """
     return CancelledPlanRescheduled() if plan_state == DocumentState.CANCELLED else None
 
 

@@ -53,7 +53,7 @@ def comments_of(read: UnitOfWork, draft_id: int) -> Sequence[DraftComment]:
 
 
 def why_not_comment(draft: Draft) -> DomainError | None:
-    """Return why a draft takes no comments and answers, or None if it does."""
+    """Return why a draft takes no comments and answers, or None if it does. It does not check permission."""
     return None if draft.state in {DraftState.EDITING, DraftState.PROPOSED} else DraftClosedToComments()
 
 

@@ -22,7 +22,7 @@ class CannotDoTask(DomainError):
 
 
 def why_not_work_on(read: UnitOfWork, task: Task, actor: Actor) -> EngineError | None:
-    """Return why a person can neither claim a task nor fill in its form, or None if they can."""
+    """Return why a person can neither claim a task nor fill in its form, or None if they can. It checks permission."""
     if task.ended_at is not None:
         return TaskNotActive(task_id=task.id)
     action = "complete" if task.assignee == actor.id else "claim"
@@ -30,7 +30,10 @@ def why_not_work_on(read: UnitOfWork, task: Task, actor: Actor) -> EngineError |
 
 
 def why_not_release(read: UnitOfWork, task: Task, actor: Actor) -> EngineError | DomainError | None:
-    """Return why a person cannot hand a claimed task back to its candidates, or None if they can."""
+    """Return why a person cannot hand a claimed task back to its candidates, or None if they can.
+
+    It checks permission.
+    """
     if refusal := read.tasks.refusal("release", task, actor):
         return refusal
     return None if task.candidate_groups or task.candidate_users else NobodyToReleaseTo()
@@ -44,7 +47,7 @@ def release_task(uow: UnitOfWork, task_id: str) -> None:
 
 
 def why_not_reassign(read: UnitOfWork, task: Task, actor: Actor) -> EngineError | None:
-    """Return why a person cannot give their task to a colleague, or None if they can."""
+    """Return why a person cannot give their task to a colleague, or None if they can. It checks permission."""
     if task.ended_at is not None:
         return TaskNotActive(task_id=task.id)
     return read.tasks.refusal("release", task, actor) or _why_paused(task)

@@ -26,7 +26,8 @@ class ScenariosChanged(DomainError):
 def why_not_propose(read: UnitOfWork, draft_id: int) -> DomainError | None:
     """Refuse a draft whose present files have given a scenario another result.
 
-    A draft that restores an earlier version is not refused, because it undoes what later scenarios expect.
+    A draft that restores an earlier version is not refused, because it undoes what later scenarios expect. It does not
+    check permission.
     """
     changed = {scenario.played_with for scenario in scenarios_of(read.session, draft_id) if scenario.differences}
     if changed and hash_files(read.drafts.files(draft_id)) in changed and read.proposals.goes_back_to(draft_id) is None:
@@ -35,7 +36,10 @@ def why_not_propose(read: UnitOfWork, draft_id: int) -> DomainError | None:
 
 
 def why_not_approve(read: UnitOfWork, draft_id: int) -> DomainError | None:
-    """Refuse a proposal whose scenarios have changed, or that has an unanswered comment."""
+    """Refuse a proposal whose scenarios have changed, or that has an unanswered comment.
+
+    It does not check permission.
+    """
     return why_not_propose(read, draft_id) or why_comments_block(read, draft_id)
 
 

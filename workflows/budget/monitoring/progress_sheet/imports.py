@@ -155,7 +155,10 @@ def lock_scope(uow: UnitOfWork, scope: str) -> None:
 
 
 def why_not_import_sheet(preview: SheetPreview, today: dt.date) -> DomainError | None:
-    """Return why a sheet cannot be imported with the date that the planner has given it."""
+    """Return why a sheet cannot be imported with the date that the planner has given it.
+
+    It does not check permission.
+    """
     after = [start_of_fiscal_year(preview.fiscal_year)] if preview.has_figures else []
     day = preview.answers.as_of
     return why_not_record_date(day, today, *after, field="as_of") if day else None

@@ -31,7 +31,7 @@ from saanphaen.workflows.core.errors import DomainError
 def why_not_publish(
     access: BudgetAccess, year: BudgetYear, snapshot: ReleaseSnapshot, outdated_lapses: int
 ) -> DomainError | NotAuthorized | None:
-    """Return why a user cannot release a snapshot."""
+    """Return why a user cannot release a snapshot. It checks permission."""
     if refusal := access.why_not_write(year.unit):
         return refusal
     if not snapshot.projects:

@@ -32,7 +32,7 @@ class AssignmentStarted(DomainError):
 def why_not_withdraw_decision(
     access: BudgetAccess, person_id: str, unit: str, decision: SignalDecision, open_tasks: Sequence[Task]
 ) -> DomainError | NotAuthorized | None:
-    """Return why a person cannot take back a decision, whose case waits at `open_tasks`."""
+    """Return why a person cannot take back a decision, whose case waits at `open_tasks`. It checks permission."""
     if not (is_planner_or_leader(access, unit) and _is_own_decision(access, person_id, decision)):
         return NotAuthorized("Only the position that assigned a warning may take that back.", act="keep_budget")
     if decision.cancelled:

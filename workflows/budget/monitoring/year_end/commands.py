@@ -55,21 +55,24 @@ from saanphaen.workflows.core.errors import DomainError, NothingToChange
 def why_not_settle_year(
     access: BudgetAccess, year: BudgetYear, position: YearPosition
 ) -> DomainError | NotAuthorized | None:
-    """Return why a user cannot record the year-end list."""
+    """Return why a user cannot record the year-end list. It checks permission."""
     return access.why_not_write(year.unit) or (None if position.basis else NoBudget())
 
 
 def why_not_extend_carry_over(
     access: BudgetAccess, year: BudgetYear, today: dt.date
 ) -> DomainError | NotAuthorized | None:
-    """Return why a user cannot record an extension of the carry-over."""
+    """Return why a user cannot record an extension of the carry-over. It checks permission."""
     return access.why_not_write(year.unit) or (None if today > follow_up.last_day(year) else YearNotEnded())
 
 
 def why_not_withdraw_year_end(
     session: Session, access: BudgetAccess, year: BudgetYear, position: YearPosition
 ) -> DomainError | NotAuthorized | None:
-    """Return why a user cannot withdraw the year end. That would revive the lapsed money of every activity."""
+    """Return why a user cannot withdraw the year end. That would revive the lapsed money of every activity.
+
+    It checks permission.
+    """
     if refusal := access.why_not_write(year.unit):
         return refusal
     if not position.has_year_end:

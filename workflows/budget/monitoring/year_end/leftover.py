@@ -33,7 +33,7 @@ class LeftoverRules:
         self._position = position
 
     def why_not_change(self, project: YearProject) -> DomainError | NotAuthorized | None:
-        """Return why the user can neither raise nor lower what a project has released."""
+        """Return why the user can neither raise nor lower what a project has released. It checks permission."""
         if refusal := self._access.why_not_report(self._year.unit, project.owner):
             return refusal
         position = self._position
@@ -49,11 +49,14 @@ class LeftoverRules:
         return why_not_change_project(self._pending_changes.get(project.uid))
 
     def why_not_release(self, project: YearProject) -> DomainError | NotAuthorized | None:
-        """Return why the user cannot release money. A project that is short can only recover what it has released."""
+        """Return why the user cannot release money. A project that is short can only recover what it has released.
+
+        It checks permission.
+        """
         return self.why_not_change(project) or (ProjectIsShort() if missing_money(self._money(project)) else None)
 
     def why_not_withdraw(self, project: YearProject) -> DomainError | NotAuthorized | None:
-        """Return why the user cannot take back all that a project has released."""
+        """Return why the user cannot take back all that a project has released. It checks permission."""
         refusal = self.why_not_change(project)
         released = self._money(project).released
         if not released and not isinstance(refusal, NotAuthorized):

@@ -53,7 +53,7 @@ class Draft:
 
 
 def why_not_send(draft: Draft, rights: SendingRights) -> CallClosed | None:
-    """Return why an office cannot send a draft now."""
+    """Return why an office cannot send a draft now. It checks permission only as far as `rights` states it."""
     proposal = draft.proposal
     is_withdrawn = proposal is not None and (proposal.sender, proposal.state) == (draft.office, OfferState.WITHDRAWN)
     return None if rights.may_add or draft.is_proposed or (rights.may_resend and is_withdrawn) else CallClosed()

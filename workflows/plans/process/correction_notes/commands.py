@@ -33,7 +33,10 @@ MAX_NUMBER_LENGTH: Final = 100
 
 
 def why_not_correct(read: UnitOfWork, original: Original) -> ApprovalIsOpen | None:
-    """Return why a record that the actor made cannot get a note now, or None if it can."""
+    """Return why a record that the actor made cannot get a note now, or None if it can.
+
+    It does not check permission.
+    """
     return ApprovalIsOpen() if isinstance(original.record, Task) and is_with_approvers(read, original.record) else None
 
 
