@@ -193,7 +193,9 @@ def _run_forms(kind: str, engine: ProcessEngine, count: int) -> list[Form]:
             engine.suspend(one, reason="ทดสอบ")
     done = {"suspend": "instance_suspended", "resume": "instance_resumed", "cancel": "instance_cancelled"}[kind]
     return [
-        Form(kind, ADMINISTRATORS[0], f"/processes/runs/{one}/{kind}", {"reason": "ทดสอบ"}, _of_run(done), int(one))
+        Form(
+            kind, ADMINISTRATORS[0], f"/processes/instances/{one}/{kind}", {"reason": "ทดสอบ"}, _of_run(done), int(one)
+        )
         for one in runs
     ]
 

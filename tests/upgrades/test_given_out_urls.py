@@ -18,7 +18,7 @@ IN_EMAILS = {
     "/notifications/settings": ("notification_settings.show", {}),
     "/sign-in": ("accounts.sign_in", {}),
     "/begin": ("beginning.show", {}),  # followed by `#` and a token, and also printed on slips
-    "/cycles/FY2570/calendar/reissue": ("cycles.reissue", {"code": "FY2570"}),
+    "/cycles/FY2570/calendar/reissue": ("cycles.reschedule", {"code": "FY2570"}),
     "/p/TH-52/FY2570/1/report": ("public.report", ROUND),
     "/p/TH-52/FY2570/1/report/2": ("public.answer", ROUND | {"group_id": 2}),
 }
@@ -27,8 +27,8 @@ IN_CALENDARS = {
     "/tasks/345": ("tasks.show", {"task_id": "345"}),
 }
 ON_PAPER = {
-    "/check/": ("papers.ask_code", {}),
-    "/check/7K2M-9QXD": ("papers.check", {"mark": "7K2M-9QXD"}),
+    "/check/": ("documents.ask_code", {}),
+    "/check/7K2M-9QXD": ("documents.check", {"mark": "7K2M-9QXD"}),
     "/p/": ("public.index", {}),
     "/p/TH-52": ("public.status", {"unit": "TH-52"}),
     "/p/TH-52/FY2570": ("public.year", PLAN),

@@ -16,7 +16,9 @@ SUBPAGES: Final = (
             title=_l("Backups"),
             arguments={"_anchor": "backup-title"},
         ),
-        Subpage("operations.asked_acts", "pending approvals รออนุมัติ", template="operations/asked_acts.html"),
+        Subpage(
+            "operations.approval_requests", "pending approvals รออนุมัติ", template="operations/approval_requests.html"
+        ),
         Subpage("audit.files", "downloads log ประวัติการดาวน์โหลด"),
         Subpage("audit.accounts", "audit log sign-ins logins"),
         Subpage("audit.authority", "appointments log ประวัติการแต่งตั้ง"),

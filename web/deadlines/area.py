@@ -47,7 +47,7 @@ AREA: Final = WebArea(
             keywords="delays behind schedule map country regions กำหนดส่ง ไม่ทันกำหนด แผนที่ ทั้งประเทศ จังหวัดที่ล่าช้า",
             tab_label=_l("Overview"),
             shared_filters=("region", "cluster"),
-            blueprints=("clocks",),
+            blueprints=("due_dates",),
             template="deadlines/index.html",
         ),
         NavigationPage(
@@ -101,7 +101,7 @@ AREA: Final = WebArea(
             template="holidays/index.html",
         ),
         NavigationPage(
-            endpoint="ladders.index",
+            endpoint="escalation.index",
             label=_l("Escalation policy"),
             icon="megaphone",
             key="KeyE",
@@ -111,7 +111,7 @@ AREA: Final = WebArea(
             keywords="reminders overdue alerts เตือนงาน ทวงงาน",
             is_setting=True,
             is_rare=True,
-            template="ladders/index.html",
+            template="escalation/index.html",
         ),
     ),
 )

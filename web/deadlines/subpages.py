@@ -21,7 +21,7 @@ SUBPAGES: Final = (
             template="holidays/hours.html",
         ),
         Subpage("holidays.changes", "history ประวัติวันหยุด", template="holidays/changes.html"),
-        Subpage("ladders.ahead", "escalation reminders", template="ladders/ahead.html"),
+        Subpage("escalation.ahead", "escalation reminders", template="escalation/ahead.html"),
         *(view("analytics.index", title, _TAB_KEYWORDS.get(tab, ""), tab=tab) for tab, title in TABS.items()),
     ),
 )

@@ -169,7 +169,7 @@ def _own_message(read: Reading, message_id: int) -> NotificationMessage | None:
 def _tab_of(message: NotificationMessage) -> str:
     """Return the tab of the plan's page that a message concerns, or "" for the whole plan."""
     if message.facts.get("next") == NextAction.NEXT_MEETING and message.facts.get("remarks"):
-        return "observations"
+        return "remarks"
     return "consultations" if message.kind is MessageKind.OPINION_ANSWERED or "round" in message.facts else ""
 
 
@@ -330,7 +330,7 @@ def _approval_url(facts: Mapping[str, object]) -> str:
     if "confirmation" in facts:
         return url_for("confirmations.show", number=facts["confirmation"])
     if "act" in facts:
-        return url_for("operations.asked_act", number=facts["act"])
+        return url_for("operations.approval_request_page", number=facts["act"])
     if "request" in facts:
         return url_for("processes.repair_request", request_id=facts["request"])
     return url_for("processes.draft", draft_id=facts["draft"], _anchor="comments" if "step" in facts else None)

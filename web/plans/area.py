@@ -150,7 +150,7 @@ AREA: Final = WebArea(
             template="references/import.html",
         ),
         NavigationPage(
-            endpoint="enclosures.index",
+            endpoint="required_files.index",
             label=_l("File requirements"),
             icon="file-earmark-text",
             key="KeyQ",
@@ -159,10 +159,10 @@ AREA: Final = WebArea(
             order=170,
             keywords="required attachments documents เอกสารแนบ สิ่งที่ส่งมาด้วย",
             redirects_to=("findings.rules",),
-            template="enclosures/index.html",
+            template="required_files/index.html",
         ),
         NavigationPage(
-            endpoint="papers.index",
+            endpoint="documents.index",
             label=_l("Forms and letters"),
             icon="file-earmark-text",
             key="KeyJ",
@@ -170,7 +170,7 @@ AREA: Final = WebArea(
             section=SETUP,
             order=180,
             keywords="document templates แม่แบบเอกสาร หนังสือราชการ",
-            template="papers/index.html",
+            template="documents/index.html",
         ),
         NavigationPage(
             endpoint="seals.index",

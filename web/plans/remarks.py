@@ -29,7 +29,7 @@ from saanphaen.workflows.plans.review.answering_editions import find_answering_e
 from saanphaen.workflows.plans.rules.plan_types import remark_concerns_plan
 from saanphaen.workflows.plans.schedule.cycles import plan_key
 
-remarks = Blueprint("observations", __name__)
+remarks = Blueprint("remarks", __name__)
 
 
 @remarks.app_template_global()
@@ -65,7 +65,7 @@ class RemarkCarryingForm(Form):
     )
 
 
-@remarks.post("/<cycle>/<unit>/observations/<int:observation_id>/close")
+@remarks.post("/<cycle>/<unit>/remarks/<int:observation_id>/close")
 @signed_in
 @describe_route(_l("Close a remark with evidence"), expect.REMARK_EDITORS)
 def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
@@ -87,10 +87,10 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
         flash(_("Someone has already closed this remark. Their evidence is kept."), "due")
     else:
         return _refused_page(key, form)
-    return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="observations", _anchor="parts"), code=303)
+    return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="remarks", _anchor="parts"), code=303)
 
 
-@remarks.post("/<cycle>/<unit>/observations/<int:observation_id>/carry")
+@remarks.post("/<cycle>/<unit>/remarks/<int:observation_id>/carry")
 @signed_in
 @describe_route(_l("Carry a remark over with a reason"), expect.REMARK_EDITORS)
 def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
@@ -102,7 +102,7 @@ def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     if not form.submit(lambda uow: commands.carry_remark(uow, observation_id, plan_key=key, reason=form.reason)):
         return _refused_page(key, form)
     flash(_("The remark is carried over to the next edition; decision makers read your reason."), "done")
-    return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="observations", _anchor="parts"), code=303)
+    return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="remarks", _anchor="parts"), code=303)
 
 
 def _plan_for_remark(read: Reading, key: str, observation_id: int) -> Document:
@@ -124,7 +124,5 @@ def _stored_proof(observation_id: int) -> str | None:
 def _refused_page(key: str, form: Form) -> AnyResponse:
     with reading() as read:
         document = visible_document(read, current_user, key)
-        page = render_page(
-            read, document, PlanView(read, current_user, document), tab="observations", refused_form=form
-        )
+        page = render_page(read, document, PlanView(read, current_user, document), tab="remarks", refused_form=form)
     return make_response(page, form.status)

@@ -321,7 +321,7 @@ def _escalation_policy_uses(read: Reading, code: str) -> Iterator[RoleUsage]:
         if policy.name in role_policy_names or any(
             ROLE + code in (*level.tells, *(action.value for action in level.acts)) for level in policy.levels
         ):
-            yield RoleUsage(translated(policy.title), url_for("ladders.show", name=policy.name))
+            yield RoleUsage(translated(policy.title), url_for("escalation.show", name=policy.name))
 
 
 def _substitute_rule_uses(read: Reading, code: str) -> Iterator[RoleUsage]:

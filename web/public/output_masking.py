@@ -39,7 +39,7 @@ PUBLIC_ON_PURPOSE: Final = {
 """The fields whose personal data is not masked, each with the reason."""
 _WITH_CITIZEN_NUMBERS: Final = frozenset({"own_words", "reference"})
 """In all other fields, a valid citizen number is masked even so."""
-OTHER_PUBLIC_PAGES: Final = frozenset({"papers.ask_code", "papers.check", "papers.check_seal"})
+OTHER_PUBLIC_PAGES: Final = frozenset({"documents.ask_code", "documents.check", "documents.check_seal"})
 """Public pages outside the public site. They are listed here because their packages may not import this module."""
 PRIVATE_PAGES: Final = frozenset({"public.invitation", "public.answer_invitation"})
 """Pages behind a personal link, which name the invitee and the meeting's coordinator."""

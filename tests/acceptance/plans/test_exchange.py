@@ -235,7 +235,7 @@ def test_a_province_learns_what_became_of_a_withdrawn_a_removed_and_a_deferred_o
     ):
         copy.remove(copy.content().every(Project)[-1].uid)
     cluster.office.do("planner", "close_gathering")
-    (consequences,) = texts(lampang.planner.get("/take-back/cluster_offer/1"), "//*[@data-consequences]")
+    (consequences,) = texts(lampang.planner.get("/withdraw/cluster_offer/1"), "//*[@data-consequences]")
     assert ("your next sealed file" in consequences, "is notified" in consequences) == (True, False)
     lampang.withdraw_offer("/offers/1")
     lampang.submit("/offers", "/offers", uid=deferred, note=NOTE)

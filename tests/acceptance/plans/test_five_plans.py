@@ -174,7 +174,7 @@ def _draft(year: Year, unit: str) -> None:
 
 def _answer_remarks(year: Year) -> None:
     office = drafters(RETURNED)
-    page = year.clerks.send(office, year.page(RETURNED, "observations"), "/close", {"answer": "หน้า 42"})
+    page = year.clerks.send(office, year.page(RETURNED, "remarks"), "/close", {"answer": "หน้า 42"})
     year.seen["no reason"] = page = year.clerks.send(office, page, "/carry")
     year.clerks.send(office, page, "/carry", {"reason": "โครงการยังไม่แล้วเสร็จ"})
 
@@ -227,7 +227,7 @@ def _those_on_their_own_way(year: Year) -> None:
 def _to_the_announcement(year: Year, unit: str, *bodies: str, remark: str = "") -> None:
     for body in bodies:
         year.meets(body, {unit: {"decision": "agree"}})
-    said = {"decision": "approve_with_observations", "observations": remark} if remark else {"decision": "approve"}
+    said = {"decision": "approve_with_observations", "remarks": remark} if remark else {"decision": "approve"}
     year.meets("cabinet_resolution", {unit: said})
     year.nation("circulate", unit, **year.letter)
     year.unit(unit, "announce", announced_on=year.clerks.product.day(), url="https://example.go.th/plan", notified=True)
@@ -280,7 +280,7 @@ def test_the_announcement_names_the_remarks_that_stay_open_and_the_next_year_has
 
 def test_no_change_carries_the_remarks_on_with_the_reason_of_the_committee(year: Year) -> None:
     assert OPEN in text_at_xpath(year.seen[f"{UNCHANGED} decide_review"], REMARKS)
-    register = text_at_xpath(year.page(UNCHANGED, "observations"))
+    register = text_at_xpath(year.page(UNCHANGED, "remarks"))
     assert "ตอบในฉบับทบทวน ปีงบประมาณ 2570" in register
     assert "เนื่องจากไม่ทบทวนแผน" in register
     assert "เป้าหมายยังเหมาะสม" in register

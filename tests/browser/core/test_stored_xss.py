@@ -44,10 +44,10 @@ PLANNER = "province_strategy@TH-52"
 BY_ORDER = "demo-th52-deputy"  # a person who acts for the governor: the number of the order stands beside the name
 MORE_PAGES = rounds(2, 6)  # found by links, beside those that are named
 PLAN = f"/plans/{CYCLE}/TH-52"
-TABS = ("documents", "history", "observations", "consultations", "data", "diagram", "dates")
+TABS = ("documents", "history", "remarks", "consultations", "data", "diagram", "dates")
 # In short, a part that both kinds of plans have alike is opened at one of them.
 OF_A_PROVINCE = [tab for tab in TABS if IN_FULL or tab != "diagram"]
-OF_A_CLUSTER = [tab for tab in TABS if IN_FULL or tab not in {"documents", "observations", "dates"}]
+OF_A_CLUSTER = [tab for tab in TABS if IN_FULL or tab not in {"documents", "remarks", "dates"}]
 NAMED = {
     "province_strategy@TH-52": (
         "/tasks",
@@ -254,7 +254,7 @@ def _inside(app: Flask, office: str) -> Iterator[str]:
     if office == "system_admin@TH":
         for key in ("provincial-plan", "consultation", "planning-cycle"):
             (run, *_others) = engine.instances(process_id=key, limit=1)
-            version, running = f"/processes/{run.definition_id}", f"/processes/runs/{run.id}"
+            version, running = f"/processes/{run.definition_id}", f"/processes/instances/{run.id}"
             # In short each diagram is drawn once.
             drawn = f"{version}?view=diagram"
             yield from [drawn, running] if IN_FULL else [drawn if key == "provincial-plan" else running]
@@ -264,7 +264,7 @@ def _inside(app: Flask, office: str) -> Iterator[str]:
                 yield f"{version}?call="  # By default, the page draws the consultation that its current stage calls.
         (incident, *_others) = engine.incidents(limit=1)
         yield f"/operations/{incident.id}"
-        yield f"/processes/runs/{incident.instance_id}"
+        yield f"/processes/instances/{incident.instance_id}"
 
 
 def _kinds(page: Page, site: str) -> dict[str, str]:

@@ -21,7 +21,7 @@ __all__ = ["product", "site"]
 pytestmark = pytest.mark.browser
 
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
-TABS = ("documents", "history", "observations", "consultations", "data", "diagram", "dates")
+TABS = ("documents", "history", "remarks", "consultations", "data", "diagram", "dates")
 
 
 def choose(page: Page, file: tuple[str, bytes] | Path) -> None:

@@ -64,7 +64,7 @@ def test_every_page_is_accessible_quiet_and_within_its_width(
     findings: dict[str, list[str]] = {}
     for path in (
         "/processes",
-        f"/processes/runs/{task.instance_id}",
+        f"/processes/instances/{task.instance_id}",
         "/operations/health",
     ):
         phone.goto(f"{address}{path}")
@@ -97,7 +97,7 @@ def test_every_page_is_accessible_quiet_and_within_its_width(
 def test_a_run_is_paused_for_a_reason_in_its_dialog(office: Office, address: str, desk: Page) -> None:
     run = office.start().instance_id
     sign_in(desk, address, "ผู้ดูแล ระบบ")
-    desk.goto(f"{address}/processes/runs/{run}")
+    desk.goto(f"{address}/processes/instances/{run}")
 
     choose_action(desk, "หยุดชั่วคราว")
     dialog = desk.get_by_role("dialog")

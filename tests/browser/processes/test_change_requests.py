@@ -18,7 +18,7 @@ def test_a_long_import_and_an_outdated_request(product, address, desk, phone):
     second.post(request_import(first, GOOD[0]) + "/approved")
     staff = request_import(first, *officers(109), HEAD, SECRETARY, (*GOOD[0][:6], "30/9/2570"))
     outdated, other = (
-        send_edit_form(first, "/ladders/default", {**LEVEL, "v:title": title}).location for title in "กข"
+        send_edit_form(first, "/escalation-policies/default", {**LEVEL, "v:title": title}).location for title in "กข"
     )
     second.post(f"{other}/approved")
 

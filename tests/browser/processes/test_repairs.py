@@ -33,7 +33,7 @@ def test_a_step_is_done_again_when_a_second_administrator_has_approved_it(
     expect(desk.get_by_text("บันทึกแล้ว")).to_be_visible()
     assert_accessible(desk, "rule-of-repairs")
 
-    desk.goto(f"{address}/processes/runs/{run.id}")
+    desk.goto(f"{address}/processes/instances/{run.id}")
     desk.get_by_role("link", name="แก้ไขขั้นตอนของเรื่อง").click()
     desk.get_by_label("ทำขั้นตอนเดิมใหม่").check()
     whole = desk.locator("#token .form-check").filter(has_not_text="ส่วนหนึ่งของ")
@@ -64,7 +64,7 @@ def test_a_step_is_done_again_when_a_second_administrator_has_approved_it(
     expect(phone.get_by_text("อนุมัติและดำเนินการแล้ว").first).to_be_visible()
 
     assert product.open(plan) == ["work_plan"]
-    desk.goto(f"{address}/processes/runs/{run.id}#history")
+    desk.goto(f"{address}/processes/instances/{run.id}#history")
     expect(desk.locator("#history")).to_contain_text("ผู้ดูแลระบบแก้ไขขั้นตอน")
     expect(desk.locator("#history")).to_contain_text("นางสาวณิชาภัทร รอบคอบ")
     desk.goto(f"{address}/notifications")
@@ -77,7 +77,7 @@ def test_only_the_steps_that_are_skipped_ask_what_they_would_have_said(
 ) -> None:
     (run,) = product.engine.instances(business_key=f"FY2571-NEW/{LAMPANG}", state="active")[-1:]
     sign_in(desk, address, "นายก้องภพ ระบบดี")
-    desk.goto(f"{address}/processes/runs/{run.id}/repair")
+    desk.goto(f"{address}/processes/instances/{run.id}/repair")
     desk.get_by_label("ข้ามขั้นตอน").check()
     place = desk.locator(".repair-place").filter(has=desk.locator(".repair-answers")).first
 

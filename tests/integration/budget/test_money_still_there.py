@@ -200,7 +200,7 @@ def test_a_compensation_rises_again_when_the_payment_is_withdrawn(office, compen
     pay_one_million(office)
     record_signed_order(office, compensation)
     assert lower(office, compensation)
-    planner, url = office.browser("planner"), f"/take-back/statement/{last_statement(office)}"
+    planner, url = office.browser("planner"), f"/withdraw/statement/{last_statement(office)}"
     assert any("ชดเชย" in text and "หนี้" in text for text in texts_at_xpath(planner.get(url), "//*[@data-dependent]"))
 
     assert planner.post(url, {"reason": REASON}).status_code == 303

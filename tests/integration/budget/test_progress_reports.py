@@ -124,7 +124,7 @@ def test_sheets_add_to_reports_and_can_be_withdrawn(office):
     assert office.report("road", percent=100, source="sheet") == []
     assert (office.status().finished_on, office.status().obstacles) == (dt.date(2027, 4, 1), "ฝน")
     assert "agency" not in office.asked()
-    office.browser("planner").post(f"/take-back/report/{imported}", {"reason": "บันทึกผิด"})
+    office.browser("planner").post(f"/withdraw/report/{imported}", {"reason": "บันทึกผิด"})
     assert (office.status().milestone, office.status().finished_on) == ("contracted", None)
     assert "agency" in office.asked()
 

@@ -214,7 +214,7 @@ def test_a_withdrawal_takes_back_amounts_that_a_later_report_only_repeated(offic
     (wrong,) = report_paving(office, 5, 4)
     (later,) = report_paving(office, 5, 4, obstacles="ฝน")
     answers = {"reason": "บันทึกผิด", f"repeat_{later}_1paid": "no", f"repeat_{later}_1total": "no"}
-    response = office.browser("planner").post(f"/take-back/report/{wrong}", answers)
+    response = office.browser("planner").post(f"/withdraw/report/{wrong}", answers)
     assert (response.location, millions(office)[:2]) == ("/budget/1/projects/1", (1, 4))
 
 

@@ -208,7 +208,7 @@ def test_only_readers_find_the_word_on_any_route(office):
     ]
     assert leaks == []
     assert found[PLANNER, _FILES] == READERS.keys() - {"unsent"}
-    assert "escalated" in found[ADMIN, "/processes/runs/<instance_id>"]
+    assert "escalated" in found[ADMIN, "/processes/instances/<instance_id>"]
     assert {
         "/start",
         "/requests/<int:request_id>",

@@ -51,7 +51,7 @@ def _flows() -> Iterator[Flow]:
             "close another's remark",
             PLANNER,
             lambda permission_site, plan=plan, part=part: (
-                f"/plans/{plan}/observations/{permission_site.remarks[part]}/close"
+                f"/plans/{plan}/remarks/{permission_site.remarks[part]}/close"
             ),
             {"edition": "1", "answer": "x"},
         )
@@ -75,7 +75,7 @@ def _flows() -> Iterator[Flow]:
             yield (
                 f"{act} a run",
                 who,
-                lambda permission_site, act=act: f"/processes/runs/{permission_site.run}/{act}",
+                lambda permission_site, act=act: f"/processes/instances/{permission_site.run}/{act}",
                 {"reason": "x"},
             )
         for act in ("retry", "resolve", "repair"):

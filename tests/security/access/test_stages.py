@@ -145,7 +145,7 @@ def explains(permission_site: PermissionSite, role: str, plan: str) -> bool:
 def reads_rules(permission_site: PermissionSite, role: str, _plan: str) -> bool:
     found = {
         permission_site.ask(f"home-{role}", "GET", page).status_code
-        for page in ("/processes", "/processes/repairs", "/ladders")
+        for page in ("/processes", "/processes/repairs", "/escalation-policies")
     }
     assert found in ({HTTPStatus.OK}, {HTTPStatus.FORBIDDEN})
     return found == {HTTPStatus.OK}

@@ -46,8 +46,8 @@ LEFT_BY: Final = {
     "proposals.evidence_file": LEFT_BY_DOWNLOADING,
     "findings.summary": LEFT_BY_DOWNLOADING,
     "findings.compare": LEFT_BY_DOWNLOADING,
-    "papers.download": LEFT_BY_DOWNLOADING,
-    "papers.letter": LEFT_BY_DOWNLOADING,  # of a draft; that of a finished task is kept, too
+    "documents.download": LEFT_BY_DOWNLOADING,
+    "documents.letter": LEFT_BY_DOWNLOADING,  # of a draft; that of a finished task is kept, too
     "plan_exchange.download_file": LEFT_BY_DOWNLOADING,
     "plans.content.show": LEFT_BY_DOWNLOADING,
     "plans.files.download": LEFT_BY_DOWNLOADING,

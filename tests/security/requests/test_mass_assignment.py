@@ -201,7 +201,7 @@ def unchanged(permission_site: PermissionSite) -> dict[str, Any]:
 OWN_NAMES: Final[dict[str, set[str]]] = {
     # What a form asks beside what the honest one of the table fills in.
     "accounts.demo_switch": {"capacity"},
-    "papers.save_letterhead": {"owner"},
+    "documents.save_letterhead": {"owner"},
     "staffing.change_person": {"v:reason"},
     "users.end_sessions": {"session"},
 }

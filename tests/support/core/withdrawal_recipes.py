@@ -345,7 +345,7 @@ def completed_task(office):
     _start_request(office)
     task_id = office.task("ask").id
     run(office, lambda uow: uow.tasks.claim(task_id), by="agency")
-    yield Scene(f"/tasks/{task_id}", by="agency", link="/tasks/{}/take-back")
+    yield Scene(f"/tasks/{task_id}", by="agency", link="/tasks/{}/withdraw")
     assert OpenForm(office.browser("agency"), f"/tasks/{task_id}", "v:note").send().status_code == 303
     yield task_id
 

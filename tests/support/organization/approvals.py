@@ -46,7 +46,7 @@ def send_text(browser: Browser, body: str) -> str:
 def ask_for(browser: Browser, demand: str) -> int:
     """Ask for the plan book at the draft of a province as a page says that was opened before anything was changed."""
     name = "ask:provincial-plan/draft:plan"
-    return browser.post("/enclosures", {name: demand, f"was:{name}": "required", "reason": "ตามมติ"}).status_code
+    return browser.post("/required-files", {name: demand, f"was:{name}": "required", "reason": "ตามมติ"}).status_code
 
 
 def day_off(browser: Browser, area: str) -> str:

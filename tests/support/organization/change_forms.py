@@ -43,12 +43,14 @@ def send_all(browser):
     level = {"v:rungs:row": "n0", "v:rungs:n0:days": "9", "v:rungs:n0:tells": "second_superior"}
     text = {"subject": "Your work", "body": "Dear {{person}}", "act": "save"}
     answers = {
-        "enclosures": browser.post("/enclosures", {book: "free", f"was:{book}": "required", **why}),
+        "enclosures": browser.post("/required-files", {book: "free", f"was:{book}": "required", **why}),
         "findings": changed("/finding-rules", {"ask:open_comment": "free", "everywhere": "1", **why}),
         "assignment": send_edit_form(
-            browser, "/ladders", {"v:step": "provincial-plan", "v:ladder": "invited", "v:reason": REASON}
+            browser, "/escalation-policies", {"v:step": "provincial-plan", "v:ladder": "invited", "v:reason": REASON}
         ),
-        "policy": send_edit_form(browser, "/ladders/default", {**level, "v:title": "Late", "v:reason": REASON}),
+        "policy": send_edit_form(
+            browser, "/escalation-policies/default", {**level, "v:title": "Late", "v:reason": REASON}
+        ),
         "holiday": confirmed("/holidays/new", holiday),
         "correction": confirmed("/holidays/1", holiday | _day("date", 2570)),
         "withdrawal": confirmed("/holidays/2/withdraw", note),

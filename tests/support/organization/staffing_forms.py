@@ -50,7 +50,7 @@ def send_staffing_form(browser, address, entries):
 
 def undoing(appointment_id, reason="บันทึกผิดคน"):
     """Return the URL and the entries of the form that withdraws an appointment."""
-    return f"/take-back/appointment/{appointment_id}", {"reason": reason}
+    return f"/withdraw/appointment/{appointment_id}", {"reason": reason}
 
 
 def _day(name, day):

@@ -34,7 +34,7 @@ INPUT_ERRORS = frozenset(
     }
 )
 _TOKEN = re.compile(r'name="csrf[-_]token" (?:content|value)="([^"]+)"')
-_VARIANT = re.compile(r"(?:tab|do|act|kind|view)=\w+|(?<=take-back/)[a-z_-]+")
+_VARIANT = re.compile(r"(?:tab|do|act|kind|view)=\w+|(?<=withdraw/)[a-z_-]+")
 _ATTEMPTS = 4
 _REDIRECTS = 5
 
@@ -146,7 +146,7 @@ class RandomOffice:
         """Name a button by its route and label. Those of a task or a withdrawal also differ by the page's heading."""
         route = self._route(button.url, "POST")
         heading = "".join(page.main.xpath("(.//h1)[1]//text()")).split()[:4]
-        return " ".join([route, f"“{button.label}”", *(heading if re.search("/complete$|^/take-back", route) else ())])
+        return " ".join([route, f"“{button.label}”", *(heading if re.search("/complete$|^/withdraw", route) else ())])
 
     def _route(self, url, method="GET"):
         try:

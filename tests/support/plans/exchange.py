@@ -58,7 +58,7 @@ class Installation:
         return response.location
 
     def withdraw_offer(self, path):
-        (link,) = texts(self.page(path), "//a[contains(@href, '/take-back/')]/@href")
+        (link,) = texts(self.page(path), "//a[contains(@href, '/withdraw/')]/@href")
         assert texts(self.planner.get(link), "//*[@data-consequences]")
         assert self.planner.post(link, {"reason": "เสนอผิดโครงการ"}).status_code == 303
         assert "เสนอผิดโครงการ" in texts(self.page(path), "//*[@data-history]")[0]

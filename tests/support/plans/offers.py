@@ -67,7 +67,7 @@ class PlanDrafters:
         return self.send(address, shown | {"outcome": outcome, "reason": reason, **typed})
 
     def withdraw(self, offer: int, reason: str = "ส่งผิด") -> tuple[int, str]:
-        return self.send(f"/take-back/cluster_offer/{offer}", {"reason": reason})
+        return self.send(f"/withdraw/cluster_offer/{offer}", {"reason": reason})
 
     def send(self, address: str, form: dict) -> tuple[int, str]:
         """Return the status, and the page of a refusal."""

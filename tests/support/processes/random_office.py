@@ -218,7 +218,7 @@ class Office:
             return False
         task = completed[-1 - index % len(completed)]
         self.pages.send(
-            _person(who, task), task, f"/tasks/{task.id}/take-back", {"reason": f"แก้ไข {next(self._numbers)}"}
+            _person(who, task), task, f"/tasks/{task.id}/withdraw", {"reason": f"แก้ไข {next(self._numbers)}"}
         )
         return self.engine.task(task.id).ended_at is None
 
@@ -321,7 +321,7 @@ class Office:
                 self.pages.task_page(person, task) for person in people if self.pages.has_position_for(person, task)
             )
             can_be_done = any(form_in(page, "v:comment") for page in pages)
-            is_reported = can_be_done or f'/runs/{task.instance_id}"' in self.pages.incidents()
+            is_reported = can_be_done or f'/instances/{task.instance_id}"' in self.pages.incidents()
             assert is_reported, f"Nobody can do a task: {task.element_id} with {task.assignee}"
 
     def _check_email(self, parcel):

@@ -24,7 +24,7 @@ def repair_form(office: Office, run: str, act: str, **more: str) -> dict[str, An
 
 def preview_and_repair(browser: Browser, office: Office, run: str, act: str, **more: str) -> Any:
     """Preview a repair, then submit it with a reason."""
-    address = f"/processes/runs/{run}/repair"
+    address = f"/processes/instances/{run}/repair"
     form = repair_form(office, run, act, **more)
     seen = browser.post(address, {**form, "do": "preview"})
     assert seen.status_code == 200, seen.text

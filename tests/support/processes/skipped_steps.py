@@ -47,7 +47,7 @@ def token_at(product: Product, run: str, element: str) -> str:
 def skip_step(product: Product, run: str, element: str, **more: str) -> str:
     """Skip a step by two administrators; return the preview."""
     admin, second = product.browser(FIRST), product.browser(SECOND)
-    address = f"/processes/runs/{run}/repair"
+    address = f"/processes/instances/{run}/repair"
     form = {"act": "skip", "token": token_at(product, run, element), "do": "preview", **more}
     seen = admin.post(address, form)
     assert seen.status_code == 200, words(seen.text)

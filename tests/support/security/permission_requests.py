@@ -198,7 +198,7 @@ def _url_replacements(
         yield "/sheets/<int:import_id>", f"/sheets/{world.sheet_import}"
     yield "<int:year_id>/import/<int:import_id>", f"<int:year_id>/import/{world.budget_import}"
     yield "/spending/import/<int:import_id>", f"/spending/import/{world.spending_import if known else UNKNOWN_ID}"
-    yield "/take-back/<entry_kind>/<int:entry_id>", f"/take-back/statement/{1 if known else UNKNOWN_ID}"
+    yield "/withdraw/<entry_kind>/<int:entry_id>", f"/withdraw/statement/{1 if known else UNKNOWN_ID}"
     yield "<int:line_id>", 1
     yield "/meetings/<int:meeting_id>", f"/meetings/{1 if known else UNKNOWN_ID}"
     yield "/items/<int:item_id>", "/items/1"
@@ -298,7 +298,7 @@ def form_of(world: PermissionSite, who: Identity, endpoint: str, thing: str) -> 
         "public.send": {"text": "ขอฝายที่บ้านป่าตาล"},
         "confirmations.refuse": {"note": "เหตุผล"},
         "cycles.create": NEW_CYCLE,
-        "cycles.reissue_submit": ANOTHER_DATE,
+        "cycles.reschedule_submit": ANOTHER_DATE,
         "deadlines.give_cause": {"cause": "quorum", "note": "x"},  # in time, so that there is no cause
         "notifications.read_all": {"upto": UNKNOWN_ID},
         "budget.schedule": {"reason": "x"},  # which removes the planned end
@@ -308,8 +308,8 @@ def form_of(world: PermissionSite, who: Identity, endpoint: str, thing: str) -> 
         "writing.baseline": {"version:*": digest(version_digest(None))},
         "opinions.change_reasons": {"text": "x"},
         "opinions.remove": {"revision": "1"},
-        "ladders.assign": {"v:ladder": "invited", "v:role": "agency", "v:reason": "x"},
-        "ladders.save": A_LADDER,
+        "escalation.assign": {"v:ladder": "invited", "v:role": "agency", "v:reason": "x"},
+        "escalation.save": A_LADDER,
         "service_accounts.add": {
             "v:name": "x",
             "v:responsible": "x",
@@ -328,19 +328,19 @@ def form_of(world: PermissionSite, who: Identity, endpoint: str, thing: str) -> 
         "staffing.follow": {"v:reason": "x", **A_NEW_PERSON},
         "staffing.go": {"v:reason": "x"},
         "operations.repair": {"name": "budget", "kind": "number", "value": "1", "reason": "เหตุผล"},
-        "papers.save_letterhead": {"address": "x"},
+        "documents.save_letterhead": {"address": "x"},
         "plans.files.upload": {"file": (io.BytesIO(PDF), "a.pdf"), "role": "plan"},
-        "plans.observations.carry": {"reason": "รอผลสำรวจ"},
-        "plans.observations.close": {"edition": "1", "answer": "หน้า 3"},
+        "plans.remarks.carry": {"reason": "รอผลสำรวจ"},
+        "plans.remarks.close": {"edition": "1", "answer": "หน้า 3"},
         "plans.withholding.change": {"reason": "มีรายชื่อประชาชน"},
         "privacy.file": {"reason": "x"},
         "privacy.take_out": {"reason": "x", "sure": "1"},
         "preferences.language": {"language": "th"},
-        "processes.act_on_instance": {"reason": "เหตุผล"},
+        "processes.instance_action": {"reason": "เหตุผล"},
         "processes.carry_out_repair": {"act": "set", "name": "budget", "kind": "number", "value": "1"},
         "processes.save_repair_rule": {"act": "repair", "reason": "เหตุผล"},
         "processes.answer_repair_request": {"note": "เหตุผล"},
-        "operations.answer_act": {"note": "เหตุผล"},
+        "operations.answer_approval_request": {"note": "เหตุผล"},
         "processes.choose": {"ad_hoc": "x", "element": "y"},
         "processes.deploy_submit": a_version(),
         "processes.begin_draft": {"title": "x"},

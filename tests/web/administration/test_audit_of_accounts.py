@@ -71,7 +71,7 @@ def test_a_slip_an_unsigned_edition_and_a_late_file_are_told_and_hashed(story: R
     with product.engine.unit_of_work() as uow:
         disable_account(uow.session, uow.session.get_one(Account, other), now=uow.now)
     run = story.task("sign_submission", LAMPANG).instance_id
-    hint = words_at(product.browser(FIRST).get(f"/processes/runs/{run}/repair"), "//*[@id='basis-hint']")
+    hint = words_at(product.browser(FIRST).get(f"/processes/instances/{run}/repair"), "//*[@id='basis-hint']")
     assert ("ท่านดำเนินการคนเดียว" in hint, "อีกคนต้องอนุมัติ" in hint) == (True, False)
     skip(product, story.key(LAMPANG), "sign_submission")
     product.engine.work()

@@ -174,7 +174,11 @@ def test_the_verdict_names_the_last_anchor_and_the_lines_behind_it(drafting: Pro
 
 def test_a_dash_is_neither_a_basis_nor_a_reason(drafting: Product) -> None:
     run = to_invitation(drafting)
-    admin, address, token = drafting.browser(FIRST), f"/processes/runs/{run}/repair", token_at(drafting, run, "consult")
+    admin, address, token = (
+        drafting.browser(FIRST),
+        f"/processes/instances/{run}/repair",
+        token_at(drafting, run, "consult"),
+    )
     form = {"act": "skip", "token": token, "do": "preview"}
 
     assert 'id="basis-error"' in admin.post(address, {**form, "basis": "-"}).text

@@ -44,11 +44,11 @@ def test_pages_stay_small_and_link_to_the_complete_data(sqlite_url, tmp_path, sh
             uow.deployments.deploy({"readings.bpmn": DIAGRAM})
             instance = uow.instances.start("readings", LARGE[shape])
 
-        audit, page = auditor.get("/audit"), auditor.get(f"/processes/runs/{instance.id}")
+        audit, page = auditor.get("/audit"), auditor.get(f"/processes/instances/{instance.id}")
 
         assert len(audit.data) - before < 50_000
         assert len(page.data) < 700_000
-        of_instance = f"/processes/runs/{instance.id}/data"
+        of_instance = f"/processes/instances/{instance.id}/data"
         of_entry = html.fromstring(audit.text).xpath(f"//a[starts-with(@href, '{of_instance}?entry=')]/@href")[-1]
         assert read_variables(auditor.get(of_entry).data)["variables"] == LARGE[shape]
         assert f'href="{of_instance}"' in page.text
@@ -89,7 +89,7 @@ def test_a_long_reason_stays_whole_on_pages_and_in_the_export(sqlite_url, tmp_pa
         sheet = load_workbook(io.BytesIO(auditor.get("/audit?sheet=1").data)).active
 
         assert any(reason in row for row in sheet.iter_rows(values_only=True))
-        for path in ("/audit", f"/audit/plans/{office.key}", f"/processes/runs/{instance_id}"):
+        for path in ("/audit", f"/audit/plans/{office.key}", f"/processes/instances/{instance_id}"):
             assert reason in auditor.get(path).text, path
 
 

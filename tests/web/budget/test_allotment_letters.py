@@ -73,7 +73,7 @@ def test_a_number_is_free_again_once_its_letter_is_withdrawn_or_renumbered(offic
     assert send(planner, url=correction(second)).location == second  # Nothing has changed.
 
     assert send(planner, url=correction(second), reference="นร 0716/5001").status_code == 303
-    planner.post(f"/take-back/statement/{first.rpartition('/')[2]}", {"reason": "บันทึกผิด"})
+    planner.post(f"/withdraw/statement/{first.rpartition('/')[2]}", {"reason": "บันทึกผิด"})
 
     assert [send(planner, "20", reference=number).status_code for number in (ARABIC, OTHER)] == [303, 303]
     assert total(office).allotted == 540_00
@@ -84,7 +84,7 @@ def test_the_doctor_reports_a_repeated_letter_until_it_is_withdrawn(office):
     repeated = [record(office, number, 1000) for number in ("-", "-", ARABIC, THAI)][-1]
     assert reported(office) == [(THAI, 1000_00)]
 
-    planner.post(f"/take-back/statement/{repeated}", {"reason": "บันทึกซ้ำ"})
+    planner.post(f"/withdraw/statement/{repeated}", {"reason": "บันทึกซ้ำ"})
 
     assert reported(office) == []
 

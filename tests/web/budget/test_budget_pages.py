@@ -42,7 +42,7 @@ def test_letters_add_up_and_can_be_corrected_or_withdrawn(office):
     assert send(planner, "800", url=f"{ENTRY}?letter=2", reference="9").status_code == 409
     last = send(planner, reference="3", in_full="1").location
     assert total(office).allotted == 12 * MILLION
-    planner.post(f"/take-back/statement/{last.rpartition('/')[2]}", {"reason": "ผิดปี"})
+    planner.post(f"/withdraw/statement/{last.rpartition('/')[2]}", {"reason": "ผิดปี"})
     assert total(office).allotted == 1300_00
     assert "ผิดปี" in planner.get(last).text
     send(planner, "13,000,000", reference="4")

@@ -180,7 +180,7 @@ def test_a_warning_is_reopened_once(sqlite_url, tmp_path):
 def test_a_withdrawal_that_a_colleague_has_made_is_not_confirmed_again(office):
     (report_id,) = office.report("road", percent=40)
     planner = office.browser("planner")
-    first, same, other = (OpenForm(planner, f"/take-back/report/{report_id}", "reason") for _tab in range(3))
+    first, same, other = (OpenForm(planner, f"/withdraw/report/{report_id}", "reason") for _tab in range(3))
 
     assert [tone(planner, form.send({"reason": "บันทึกผิด"})) for form in (first, same)] == DONE_THEN_NOT
     refused = other.send({"reason": REASON})

@@ -170,8 +170,8 @@ def test_a_contract_above_the_budget_continues_next_year(office, budgets):
     assert "<strong>9,000,000" not in agency.get(PAGE).text
     assert f"/budget/{later.id}/projects/2#contracts" in agency.get(f"{PAGE}/contracts/1?came_from=2").text
 
-    assert "9,000,000" in agency.get("/take-back/contract/1").text
-    assert agency.post("/take-back/contract/1", {"reason": REASON}).status_code == 303
+    assert "9,000,000" in agency.get("/withdraw/contract/1").text
+    assert agency.post("/withdraw/contract/1", {"reason": REASON}).status_code == 303
     assert millions(office) == millions(office, later.id) == (0, 0, 0)
     assert office.status().days_late
     assert REASON in agency.get(PAGE).text

@@ -99,7 +99,7 @@ def office(database_url, tmp_path):
 @pytest.mark.both_databases
 @pytest.mark.parametrize(("answer", "paid"), [("yes", MILLION), ("no", None)])
 def test_the_page_asks_whether_a_repeated_payment_stands(office, answer, paid):
-    url = f"/take-back/report/{office.report(percent=80, paid=MILLION)}"
+    url = f"/withdraw/report/{office.report(percent=80, paid=MILLION)}"
     office.report(percent=20, paid=MILLION)
     assert office.client.post(url, {"reason": REASON}).status_code == 422
 
@@ -119,7 +119,7 @@ def test_repeated_progress_is_withdrawn_without_the_later_payment(office, answer
     wrong = office.report(percent=80, paid=MILLION)
     office.report(percent=80, paid=2 * MILLION)
 
-    office.take_back(f"/take-back/report/{wrong}", answer)
+    office.take_back(f"/withdraw/report/{wrong}", answer)
 
     assert (office.percents(), office.ledger().projects[WATER].paid) == ([percent], 2 * MILLION)
     office.report(percent=30)
@@ -148,7 +148,7 @@ def test_a_repeated_amount_is_withdrawn_without_the_other_one(office, later, ans
     office.client = office.browser("planner")
     repeating = office.report(percent=20, paid=int(later[0] * MILLION), total=later[1] * MILLION)
 
-    office.take_back(f"/take-back/report/{wrong}", *answers)
+    office.take_back(f"/withdraw/report/{wrong}", *answers)
 
     history = office.page(f"/budget/1/projects/{WATER}").xpath("string(//*[@id='history'])")
     assert paid_and_used() == expected
@@ -161,7 +161,7 @@ def test_a_total_that_only_repeats_a_wrong_contract_can_go_with_it(office):
     contract = office.run(record_contract, WATER, Terms(3 * MILLION, SIGNED))
     office.report(paid=0, total=3 * MILLION)
 
-    office.take_back(f"/take-back/contract/{contract}", "no")
+    office.take_back(f"/withdraw/contract/{contract}", "no")
 
     assert office.ledger().projects[WATER].committed is None
 
@@ -191,7 +191,7 @@ def test_a_sheet_is_withdrawn_with_its_progress(office, way):
         office.run(lambda uow: uow.session.execute(delete(StoredImport)))
 
     statement = max(row.id for row in office.rows(LedgerStatement))
-    office.take_back(f"{url}/undo" if way == "import" else f"/take-back/statement/{statement}")
+    office.take_back(f"{url}/undo" if way == "import" else f"/withdraw/statement/{statement}")
 
     assert (office.ledger(2).projects, office.percents(2)) == before
 
@@ -208,7 +208,7 @@ def test_a_release_of_leftover_money_goes_with_the_entry_that_it_rests_on(office
         "report": lambda: f"report/{office.report(paid=MILLION)}",
         "cancellation": lambda: f"contract/{office.run(cancel_contract, WATER, contract, MILLION, REASON, on=SIGNED)}",
     }
-    url = f"/take-back/{entries[kind]()}"
+    url = f"/withdraw/{entries[kind]()}"
     stale_page = office.page(url)
     office.run(release_leftover, 1, {WEIR: 3 * MILLION}, "เหลือจ่าย")
     assert office.confirm_on(stale_page).status_code == 422
@@ -224,7 +224,7 @@ def test_a_release_stays_if_another_entry_supports_it(office):
     office.run(record_contract, WATER, Terms(3 * MILLION, SIGNED))
     office.run(release_leftover, 1, {WEIR: MILLION}, "เหลือจ่าย")
 
-    assert office.take_back(f"/take-back/report/{wrong}") == []
+    assert office.take_back(f"/withdraw/report/{wrong}") == []
     assert office.ledger().leftover == MILLION
 
 
@@ -239,7 +239,7 @@ def test_a_request_or_a_transfer_that_rests_on_an_entry_is_named(office, through
         edits.append(ProjectEdit("water", budgets={"weir": 3 * MILLION}))
     change = office.send(*edits)
 
-    assert "1/2570" in office.page(f"/take-back/contract/{wrong}").xpath("string(//*[@data-refusal])")
+    assert "1/2570" in office.page(f"/withdraw/contract/{wrong}").xpath("string(//*[@data-refusal])")
     with pytest.raises(errors.RequestRestsOnEntry):
         office.run(withdraw_contract_version, WATER, wrong, REASON)
     office.approve(change)
@@ -263,7 +263,7 @@ def test_a_regular_year_end_follows_and_an_exception_refuses(office):
     office.client = office.browser("planner")
     office.run(settle_year, 1, {WEIR: SettlementDecision(2 * MILLION, 0, "ได้รับอนุมัติ")}, unknown_is_zero=True)
 
-    assert len(office.take_back(f"/take-back/report/{regular}")) == 1
+    assert len(office.take_back(f"/withdraw/report/{regular}")) == 1
     assert (office.money("carried"), office.money("lapsed")["paving"]) == ({"weir": 2 * MILLION}, 6 * MILLION)
     with pytest.raises(errors.YearEndRestsOnEntry):
         office.run(withdraw_report, excepted, REASON)
@@ -283,7 +283,7 @@ def test_the_public_figures_end_with_an_entry_that_they_show(office):
         office.run(withdraw_report, published, REASON, by="agency")
     assert [release.ended_at for release in office.rows(DeliveryRelease)] == [None]
 
-    assert len(office.take_back(f"/take-back/report/{published}")) == 1
+    assert len(office.take_back(f"/withdraw/report/{published}")) == 1
     assert all(release.ended_at for release in office.rows(DeliveryRelease))
     assert office.rows(Notification, Notification.kind == "release_outdated")
 

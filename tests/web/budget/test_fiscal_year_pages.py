@@ -197,6 +197,6 @@ def test_unknown_payments_are_confirmed_as_zero_and_the_year_end_is_withdrawn(of
     assert send_drawn_form(planner, refused, "/year-end", unknown_is_zero=True).status_code == 303
     assert office.money("lapsed")["lights"] == office.money()["lights"]
 
-    (withdrawal,) = page(office, url).xpath("//@href[contains(., '/take-back/year-end/')]")
+    (withdrawal,) = page(office, url).xpath("//@href[contains(., '/withdraw/year-end/')]")
     assert send_drawn_form(planner, withdrawal, withdrawal, reason="บันทึกผิดปี").status_code == 303
     assert office.money("lapsed") == {}

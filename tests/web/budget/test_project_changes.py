@@ -205,7 +205,7 @@ def test_the_letter_number_of_a_transfer_is_corrected_by_a_note(office):
 def test_a_request_is_withdrawn_from_its_page(office):
     change, planner = office.send(CUT), office.browser("planner")
     page = planner.get(f"/project-changes/{change.id}")
-    (url,) = texts_at_xpath(page, "//@href[contains(., '/take-back/')]")
+    (url,) = texts_at_xpath(page, "//@href[contains(., '/withdraw/')]")
 
     assert send_drawn_form(planner, url, url, reason="ไม่จำเป็นแล้ว").status_code == 303
     assert (office.state(change), office.money("reserved")) == ("withdrawn", {})

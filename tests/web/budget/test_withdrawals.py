@@ -41,7 +41,7 @@ def run(office, command, *arguments, by="planner", **options):
 
 def withdraw(browser, page, entry, *, trace_at=None):
     """Follow a page's link, confirm with a reason, check the trace, and return the preview."""
-    url = f"/take-back/{entry}"
+    url = f"/withdraw/{entry}"
     assert f'href="{url}"' in browser.get(page).text
     preview = browser.get(url).text
     assert browser.post(url, {"reason": REASON}).status_code == 303
@@ -51,7 +51,7 @@ def withdraw(browser, page, entry, *, trace_at=None):
 
 def is_refused(browser, entry, page):
     """Return whether a page has no link to a withdrawal, and the withdrawal's own page and command refuse it."""
-    url = f"/take-back/{entry}"
+    url = f"/withdraw/{entry}"
     is_offered = f'href="{url}"' in browser.get(page).text or "data-refusal" not in browser.get(url).text
     return not is_offered and browser.post(url, {"reason": REASON}).status_code == 422
 
@@ -62,7 +62,7 @@ def test_a_withdrawal_shows_its_figures_and_tasks_and_needs_a_reason(office):
     assert "agency" not in office.asked()
     agency = office.browser("agency")
 
-    refused = agency.post(f"/take-back/report/{report_id}", {"reason": " "})
+    refused = agency.post(f"/withdraw/report/{report_id}", {"reason": " "})
 
     assert (refused.status_code, office.status().percent, office.rows(EntryNote)) == (422, 40, [])
     assert "1,000,000" in refused.text
@@ -86,14 +86,14 @@ def test_an_officer_cannot_withdraw_what_others_wrote_or_built_on(office):
     run(office, release_leftover, 1, {1: MILLION}, "เหลือจ่าย")
     assert is_refused(agency, f"report/{own}", "/budget/1/projects/1")
     withdraw(office.browser("planner"), "/budget/1/projects/1", "leftover/1", trace_at="/budget/1/history")
-    assert "data-refusal" not in agency.get(f"/take-back/report/{own}").text
+    assert "data-refusal" not in agency.get(f"/withdraw/report/{own}").text
 
     (planners,) = office.report("road", percent=50)
     (foreign,) = office.report("water", percent=50)
 
     assert is_refused(agency, f"report/{own}", "/budget/1/projects/1")
     for entry, status in ((f"report/{planners}", 403), (f"report/{foreign}", 404), ("statement/1", 404), ("x/1", 404)):
-        assert agency.post(f"/take-back/{entry}", {"reason": REASON}).status_code == status
+        assert agency.post(f"/withdraw/{entry}", {"reason": REASON}).status_code == status
 
 
 def test_a_mistaken_day_of_completion_is_no_deadline(office):
@@ -124,7 +124,7 @@ def test_the_act_the_year_end_and_the_evaluation_are_requested_again(office):
         if kind != "statement":
             run(office, record)
         preview = withdraw(planner, f"/budget/1/{page}", f"{kind}/1")
-        planner.post(f"/take-back/{kind}/1", {"reason": REASON})
+        planner.post(f"/withdraw/{kind}/1", {"reason": REASON})
 
         tasks = office.engine.tasks(process_id="budget-reentry")
         task = max(tasks, key=lambda task: int(task.id))
@@ -155,7 +155,7 @@ def test_only_its_author_withdraws_an_assignment_and_only_before_work_begins(off
     planner = office.browser("planner")
     governor = office.browser("governor")
     run(office, assign_signal_items, 1, signal, "", due, by="governor")
-    assert planner.post("/take-back/warning-decision/1", {"reason": REASON}).status_code == 403
+    assert planner.post("/withdraw/warning-decision/1", {"reason": REASON}).status_code == 403
 
     withdraw(governor, page, "warning-decision/1")
     run(office, assign_signal_items, 1, signal, OWNERS, due, by="governor")
@@ -186,7 +186,7 @@ def test_an_office_withdraws_its_submission_while_the_collection_is_open(office)
 
     office.employ("colleague", office.positions["agency"])
     first = submit("colleague")
-    assert entry in agency.get(f"/tasks/{first.id}/take-back").text
+    assert entry in agency.get(f"/tasks/{first.id}/withdraw").text
     withdraw(agency, page, entry)
     assert is_refused(agency, entry, page)
     assert submit("agency").due_at == first.due_at

@@ -228,7 +228,7 @@ def test_an_odd_search_gets_a_message(site, query, message):
         (ADMIN, "add a user", "staffing.new_member"),
         (ADMIN, "SMTP", "deliveries.index"),
         (ADMIN, "Kongphop", "staffing.person"),
-        (PLANNER, "หัวหนังสือ", "papers.letterhead"),
+        (PLANNER, "หัวหนังสือ", "documents.letterhead"),
         (PLANNER, "merge offices", "stakeholders.merge"),
         (PLANNER, "chapter editor", "writing.index"),
         (PLANNER, "out of office", "staffing.away"),

@@ -65,21 +65,21 @@ def test_handing_over_to_another_after_it_was_given_away_is_refused(office: Offi
 def test_a_run_is_paused_or_ended_once(office: Office, admin: Browser, act: str) -> None:
     run = office.start().instance_id
 
-    admin.post(f"/processes/runs/{run}/{act}", {"reason": "รอคำสั่งศาล"})
+    admin.post(f"/processes/instances/{run}/{act}", {"reason": "รอคำสั่งศาล"})
     assert times(office, run, "instance_suspended") + times(office, run, "instance_cancelled") == 0, "it is asked first"
-    assert admin.confirm(f"/processes/runs/{run}/{act}", TOKEN | {"reason": "รอคำสั่งศาล"}).status_code == 303
-    assert admin.post(f"/processes/runs/{run}/{act}", TOKEN | {"reason": "รอคำสั่งศาล"}).status_code == 303
+    assert admin.confirm(f"/processes/instances/{run}/{act}", TOKEN | {"reason": "รอคำสั่งศาล"}).status_code == 303
+    assert admin.post(f"/processes/instances/{run}/{act}", TOKEN | {"reason": "รอคำสั่งศาล"}).status_code == 303
 
     done = {"suspend": "instance_suspended", "cancel": "instance_cancelled"}[act]
     assert times(office, run, done) == 1
-    assert admin.post(f"/processes/runs/{run}/{act}", TOKEN | {"reason": "เหตุอื่น"}).status_code == 409
+    assert admin.post(f"/processes/instances/{run}/{act}", TOKEN | {"reason": "เหตุอื่น"}).status_code == 409
 
 
 def test_a_run_goes_on_once(office: Office, admin: Browser) -> None:
     run = office.start().instance_id
-    admin.confirm(f"/processes/runs/{run}/suspend", {"reason": "รอคำสั่งศาล"})
+    admin.confirm(f"/processes/instances/{run}/suspend", {"reason": "รอคำสั่งศาล"})
 
-    twice(admin, f"/processes/runs/{run}/resume")
+    twice(admin, f"/processes/instances/{run}/resume")
 
     assert times(office, run, "instance_resumed") == 1
     assert office.engine.instance(run).state is InstanceState.ACTIVE

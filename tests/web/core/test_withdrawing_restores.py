@@ -48,7 +48,7 @@ def test_withdrawing_restores_what_was_there(name, sqlite_url, tmp_path):
         deciders = {task.completed_by for task in completed_tasks(office) if task not in completed}
         informed = read_notifications(office) | (deciders & set(office.positions))
         entry_page = scene.entry_page.format(entry_id) or scene.page
-        url = f"/take-back/{kind}/{entry_id}"
+        url = f"/withdraw/{kind}/{entry_id}"
         assert scene.inputs or (scene.link.format(entry_id) or url) in links(browser, entry_page), "It is not offered."
         office.clock.advance(minutes=1)
         withdraw(browser, url, scene.inputs)

@@ -74,7 +74,7 @@ def test_only_what_the_owner_previewed_is_public_until_it_is_withdrawn(product):
 
     release(product, provisional=True)
     assert rows(product, "value", "status")[2:4] == [("1250", "final"), ("1300", "provisional")]
-    owner.post("/take-back/open_data/1", {"reason": "ตัวเลขคลาดเคลื่อน"})
+    owner.post("/withdraw/open_data/1", {"reason": "ตัวเลขคลาดเคลื่อน"})
     assert {fetch(product, url).status_code for url in FORMATS} == {404}
     assert NAME not in fetch(product, "/p/data").text + fetch(product, CATALOGUE).text
     log = product.browser(product.holder("auditor@TH").actor.id).get("/audit/open-data").text
@@ -276,7 +276,7 @@ def test_an_older_preview_does_not_publish_withdrawn_data_again(product):
     release(product)
     planner = product.browser(product.holder("province_strategy@TH-52").actor.id)
     preview = OpenForm(planner, FORM, "v:name").send({"v:notes": "คำอธิบายใหม่"})
-    assert planner.post("/take-back/open_data/1", {"reason": "ตัวเลขผิด"}).status_code == 303
+    assert planner.post("/withdraw/open_data/1", {"reason": "ตัวเลขผิด"}).status_code == 303
 
     refused = planner.post(FORM, fields_of(preview))
 

@@ -141,7 +141,7 @@ def test_a_withdrawn_series_takes_its_release_with_it(product):
     planner = product.browser(PLANNER)
     imported(planner, "ปี,ผลผลิตข้าว (ตัน)\n2566,100\n2567,110\n")
     release(product, 1)
-    url = f"/take-back/{SERIES_ENTRY}/1"
+    url = f"/withdraw/{SERIES_ENTRY}/1"
 
     (named,) = texts_at_xpath(planner.get(url), "//*[@data-dependent]")
     assert planner.post(url, {"reason": "ผิดตาราง"}).status_code == 303

@@ -336,7 +336,7 @@ def test_a_cycle_date_says_why_it_needs_an_order_which_starts_with_the_requested
 
 
 def test_an_escalation_policy_folds_the_roles_that_are_not_chosen(product):
-    page = html.fromstring(browser_of(product, "system_admin@TH").get("/ladders/default").text)
+    page = html.fromstring(browser_of(product, "system_admin@TH").get("/escalation-policies/default").text)
     roles = page.xpath("//input[starts-with(@value, 'role:')]")
 
     assert "role:deputy_governor" in {role.get("value") for role in roles}

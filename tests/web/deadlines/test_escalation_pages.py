@@ -38,13 +38,13 @@ def test_a_ladder_is_changed_on_its_page_and_the_dry_run_follows(product: Produc
     row = {"v:rungs:row": "n0", "v:rungs:n0:days": "0", "v:rungs:n0:tells": "role:governor"}
 
     refused = send_edit_form(
-        admin, "/ladders/default", {**row, "v:title": "บันได", "v:rungs:n0:tells": "", "v:reason": "ทดลอง"}
+        admin, "/escalation-policies/default", {**row, "v:title": "บันได", "v:rungs:n0:tells": "", "v:reason": "ทดลอง"}
     )
-    saved = send_edit_form(admin, "/ladders/default", {**row, "v:title": "บันไดใหม่", "v:reason": "ทดลอง"})
-    page = admin.get("/ladders/default").text
+    saved = send_edit_form(admin, "/escalation-policies/default", {**row, "v:title": "บันไดใหม่", "v:reason": "ทดลอง"})
+    page = admin.get("/escalation-policies/default").text
     (due,) = (task.due_at for task in product.engine.tasks(limit=50) if STRATEGY in task.candidate_groups)
     assert due is not None
-    ahead = admin.get(f"/ladders/ahead?day={day_of(due)}&unit=NORTH").text
+    ahead = admin.get(f"/escalation-policies/ahead?day={day_of(due)}&unit=NORTH").text
 
     assert refused.status_code == 422
     assert "ขั้นที่ 1 ไม่ได้แจ้งใคร" in refused.text
@@ -130,19 +130,19 @@ def test_who_is_away_names_a_colleague_and_comes_back(product: Product) -> None:
 def test_a_new_policy_is_saved_from_its_page(drafting: Product) -> None:
     admin = drafting.browser(drafting.holder(ADMIN).actor.id)
     level = {"v:rungs:row": "n0", "v:rungs:n0:days": "0", "v:rungs:n0:tells": "role:governor"}
-    form = OpenForm(admin, "/ladders/new", "v:name")
+    form = OpenForm(admin, "/escalation-policies/new", "v:name")
 
     saved = form.send(level | {"v:name": "urgent", "v:title": "งานด่วน", "v:reason": "ทดลอง"})
 
-    assert (saved.status_code, saved.location) == (303, "/ladders/urgent")
+    assert (saved.status_code, saved.location) == (303, "/escalation-policies/urgent")
     assert "งานด่วน" in admin.get(saved.location).text
 
 
 def test_a_policy_does_not_replace_the_version_that_a_colleague_saved(drafting: Product) -> None:
     admin = drafting.browser(drafting.holder(ADMIN).actor.id)
     reason = {"v:reason": "ทดลอง"}
-    assert_keeps_a_colleagues_value(admin, "/ladders/default", "v:title", "ของเขา", "ของฉัน", also=reason)
-    theirs, mine = (OpenForm(admin, "/ladders/default", "v:title") for _copy in range(2))
+    assert_keeps_a_colleagues_value(admin, "/escalation-policies/default", "v:title", "ของเขา", "ของฉัน", also=reason)
+    theirs, mine = (OpenForm(admin, "/escalation-policies/default", "v:title") for _copy in range(2))
     first_level = f"v:rungs:{theirs['v:rungs:row']}"
     assert theirs.send(reason | {f"{first_level}:priority": "77"}).status_code == 303
 
@@ -150,12 +150,12 @@ def test_a_policy_does_not_replace_the_version_that_a_colleague_saved(drafting: 
 
     assert refused.status_code == 409
     assert "77" in fromstring(refused.text).xpath("string(//*[@data-error-summary])")
-    assert OpenForm(admin, "/ladders/default", "v:title")[f"{first_level}:priority"] == "77"
+    assert OpenForm(admin, "/escalation-policies/default", "v:title")[f"{first_level}:priority"] == "77"
 
 
 def test_an_assignment_from_an_older_table_is_shown_again(drafting: Product) -> None:
     admin = drafting.browser(drafting.holder(ADMIN).actor.id)
-    theirs, mine = (OpenForm(admin, "/ladders", "v:ladder") for _copy in range(2))
+    theirs, mine = (OpenForm(admin, "/escalation-policies", "v:ladder") for _copy in range(2))
     use = {"v:role": "governor", "v:reason": "ทดลอง"}
     assert theirs.send(use | {"v:ladder": "default"}).status_code == 303
 
@@ -190,9 +190,13 @@ def test_steps_are_offered_when_there_are_more_than_fifty_processes(product: Pro
 
 def test_a_policy_offers_every_role_and_is_assigned_to_a_unit(drafting):
     admin = drafting.browser(drafting.holder(ADMIN).actor.id)
-    offered = fromstring(admin.get("/ladders/default").text).xpath("//input[contains(@name, ':tells')]/@value")
+    offered = fromstring(admin.get("/escalation-policies/default").text).xpath(
+        "//input[contains(@name, ':tells')]/@value"
+    )
 
-    saved = OpenForm(admin, "/ladders", "v:ladder").send({"v:ladder": "local", "v:unit": "TH-52", "v:reason": "ทดลอง"})
+    saved = OpenForm(admin, "/escalation-policies", "v:ladder").send(
+        {"v:ladder": "local", "v:unit": "TH-52", "v:reason": "ทดลอง"}
+    )
 
     assert {f"role:{role}" for role in ROLES} <= set(offered)
     assert saved.status_code == 303

@@ -47,7 +47,7 @@ def test_the_plan_links_to_the_repair_of_its_letter_whose_preview_says_what_foll
     nan.receive(decided("central_team", "approve"))
     nan.employ("second", "system_admin@TH")
     admin, second, run = nan.browser("admin"), nan.browser("second"), nan.task("record_letter").instance_id
-    address = f"/processes/runs/{run}/repair"
+    address = f"/processes/instances/{run}/repair"
     assert address in read(admin, f"/plans/{nan.key}").xpath("//a/@href")
 
     form = {"act": "skip", "token": nan.engine.tokens(run)[0].id, "basis": "ระเบียบ"}
@@ -85,7 +85,7 @@ def test_the_call_of_the_review_by_letter_cannot_be_skipped(nan, act, more, code
     assert [one.code for one in refused.value.verdict.obstacles] == [code]
     assert nan.open() == ["record_letter"]
     form = {"act": str(act), "token": list(tokens), "do": "preview", **more}
-    assert nan.browser("admin").post(f"/processes/runs/{run}/repair", form).status_code == 422
+    assert nan.browser("admin").post(f"/processes/instances/{run}/repair", form).status_code == 422
 
 
 def test_the_public_page_names_the_plan_in_force_and_outlasts_a_change_of_scope(nan):

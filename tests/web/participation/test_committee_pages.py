@@ -188,7 +188,7 @@ def test_the_notice_is_a_letter_on_the_letterhead(office):
     notice = docx_text(browser.get(url).data)
     for expected in ("ที่ นน ๐๐๑๗.๒/ว", "ถนนน่าน-พะเยา", "วันอังคารที่ ๒๔ พฤศจิกายน ๒๕๖๙", "นายวิชัย คำปัน", "งานประจำปี"):
         assert expected in notice
-    cancel = f"/take-back/meeting/{sitting.id}"
+    cancel = f"/withdraw/meeting/{sitting.id}"
     schedule = browser.get(f"/meetings/{sitting.id}/schedule")
     assert cancel in schedule.text
     assert not fields(schedule).get("v:reason")
@@ -363,7 +363,7 @@ def test_a_notice_needs_an_agenda_and_is_withdrawn_until_the_meeting_begins(offi
     assert issued.xpath("//button[@value='remove']") == []
     assert browser.post(url, removal).status_code == 409
     (undo,) = issued.xpath("//a[@data-undo]/@href")
-    assert "/take-back" in browser.get(f"/tasks/{task.id}").text
+    assert "/withdraw" in browser.get(f"/tasks/{task.id}").text
     assert OpenForm(browser, undo, "reason").send({"reason": "ออกเร็วไป"}).status_code == 303
     assert [(meeting.stage, meeting.called_on) for meeting in office.rows(Meeting)] == [("draft", None)]
 
@@ -378,7 +378,7 @@ def test_a_notice_needs_an_agenda_and_is_withdrawn_until_the_meeting_begins(offi
     with office.engine.unit_of_work(office.actor("secretary")) as uow:
         record_attendance(uow, meeting.id, Attendance([1, 2, 3, 4], {}))
     browser = english_browser(office, "secretary")
-    assert browser.post(f"/take-back/task/{undo.split('/')[2]}", {"reason": "ออกเร็วไป"}).status_code == 409
+    assert browser.post(f"/withdraw/task/{undo.split('/')[2]}", {"reason": "ออกเร็วไป"}).status_code == 409
     submitted = browser.post(url, {"act": "close"}, follow_redirects=True).text
     assert "The minutes are submitted. Items without a resolution: 1." in submitted
     assert "data-undo" in submitted

@@ -111,7 +111,7 @@ def test_an_item_that_was_typed_again_waits_once_until_it_is_withdrawn(office):
         second_id = meetings.plan_meeting(uow, office.unit, "2/2569", TODAY).id
         agenda.add_free_item(uow, second_id, ITEM, "ขอความร่วมมือ")
     assert first.waiting == []
-    browser.post(f"/take-back/meeting/{second_id}", {"reason": "น้ำท่วม"})
+    browser.post(f"/withdraw/meeting/{second_id}", {"reason": "น้ำท่วม"})
     index = f"/participation/{office.unit}/meetings"
     (link,) = html.fromstring(browser.get(index).text).xpath("//*[@data-waiting]//a/@href")
 

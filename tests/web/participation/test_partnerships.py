@@ -216,8 +216,8 @@ def test_an_agreement_is_withdrawn_only_after_its_delivery(office):
         made = recorded(uow, "TH-55", pledge(uow))
         deliver(uow, made, 300_00)
     planner, url = office.browser("planner"), f"/partnerships/{made.id}"
-    agreement = f"/take-back/partnership/{made.id}"
-    (delivery,) = html.fromstring(planner.get(url).text).xpath("//@href[contains(., '/take-back/')]")
+    agreement = f"/withdraw/partnership/{made.id}"
+    (delivery,) = html.fromstring(planner.get(url).text).xpath("//@href[contains(., '/withdraw/')]")
     assert "data-refusal" in planner.get(agreement).text
 
     for page, reason in ((delivery, "ยังไม่ได้รับเงิน"), (agreement, "บันทึกซ้ำ")):

@@ -24,7 +24,7 @@ def test_an_action_plan_for_the_wrong_year_is_cancelled_and_started_later(databa
         office.play_to("committee_resolution")
         planner = office.browser("planner")
         plan = f"/plans/{office.key}"
-        cancel = link(planner.get(plan), "contains(@href, '/take-back/plan/')")
+        cancel = link(planner.get(plan), "contains(@href, '/withdraw/plan/')")
         assert "data-consequences" in planner.get(cancel).text
         for person in ("governor", "admin"):
             assert office.browser(person).post(cancel, {"reason": REASON}).status_code == 403
@@ -43,7 +43,7 @@ def test_an_action_plan_for_the_wrong_year_is_cancelled_and_started_later(databa
         office.play_to("record_letter")
         assert "data-refusal" in planner.get(cancel).text
         board = planner.get(f"/cycles/{office.cycle}").text
-        assert ("/take-back/cycle/" in board, "menu-refusal" in board) == (False, True)
+        assert ("/withdraw/cycle/" in board, "menu-refusal" in board) == (False, True)
 
 
 def test_a_cancelled_five_year_plan_leaves_the_public_site_and_frees_its_year(database_url, tmp_path):
@@ -52,7 +52,7 @@ def test_a_cancelled_five_year_plan_leaves_the_public_site_and_frees_its_year(da
         plan = f"/plans/{office.key}"
         public = link(planner.get(plan), "@data-public-page")
         assert planner.get(public).status_code == 200
-        cancel = link(planner.get(f"/cycles/{office.cycle}"), "contains(@href, '/take-back/cycle/')")
+        cancel = link(planner.get(f"/cycles/{office.cycle}"), "contains(@href, '/withdraw/cycle/')")
         assert planner.post(cancel, {"reason": REASON}).status_code == 303
 
         assert planner.get(public).status_code == 404

@@ -85,7 +85,7 @@ def test_an_intake_is_not_closed_as_if_a_plan_were_missing_that_is_just_passed(s
     assert story.post(task, "/complete", fields_of(again)).status_code == 303
     assert [row["unit"] for row in story.task("regional_review").variables["plans"]] == [LAMPANG]
     desk = story.browser(NESDC)
-    assert desk.post(f"/take-back/task/{task.id}", {"reason": "ปิดเร็วไป"}).status_code == 303
+    assert desk.post(f"/withdraw/task/{task.id}", {"reason": "ปิดเร็วไป"}).status_code == 303
     assert story.open() == ["close_intake"]
 
 
@@ -96,7 +96,7 @@ def test_a_date_is_not_taken_back_under_somebody_who_is_just_keeping_it(story: R
         later = {"due": story.product.day(200), "reason": "น้ำท่วม", "order_ref": "ว 1"}
         number = commands.reschedule_due_date(uow, story.cycle, step="draft", **later).id
     story.clock.advance(minutes=1)
-    desk, address = story.browser(NESDC), f"/take-back/rescheduling/{number}"
+    desk, address = story.browser(NESDC), f"/withdraw/rescheduling/{number}"
     typed = {"reason": "ประกาศผิดวัน"}
     asked = desk.post(address, typed).text
     assert "งานที่ยังไม่เสร็จ 1 งานจะเปลี่ยนวันครบกำหนด" in asked

@@ -49,7 +49,7 @@ def test_a_note_follows_a_signature_and_is_masked_in_public(office):
     for url in (f"/tasks/{task.id}", f"{plan}?tab=documents", f"{plan}?tab=history"):
         assert NOTE in governor.get(url).text, url
     auditor = office.browser("auditor")
-    for url in ("/audit", f"/processes/runs/{task.instance_id}"):
+    for url in ("/audit", f"/processes/instances/{task.instance_id}"):
         assert NOTE in auditor.get(url).text, url
     public = citizen.get("/p/TH-55", headers={"If-None-Match": etag}).text
     assert (NOTE in public, PHONE in public, NAMES["governor"] in public) == (True, False, False)
@@ -68,7 +68,7 @@ def test_a_note_on_a_paper_record_needs_the_second_person(office):
         add_correction(uow, "completed_task", task.id, NOTE)
 
     link = f"/corrections/paper_record/{paper.request_id}"
-    assert link in secretary.get(f"/tasks/{task.id}/take-back").text
+    assert link in secretary.get(f"/tasks/{task.id}/withdraw").text
     waiting = secretary.post(link, {"correction": NOTE, "letter_number": "นน 0017.2/901"}).location
     assert f"/confirmations/{paper.request_id}/files/" in planner.get(waiting).text
     assert secretary.post(f"{waiting}/confirm", {}).status_code == 403
@@ -156,7 +156,7 @@ def test_a_note_reaches_the_planner_the_slip_and_only_later_letters(database_url
             add_correction(uow, "completed_task", resolution.task_id, NOTE)
             task = uow.tasks.get(resolution.task_id)
         page = story.page(task).text
-        assert ("data-recorded" in page, f"/tasks/{task.id}/take-back" in page) == (True, False)
+        assert ("data-recorded" in page, f"/tasks/{task.id}/withdraw" in page) == (True, False)
         notices = product.browser(product.holder("province_strategy@TH-52").actor.id).get("/notifications").text
         assert "มีหมายเหตุแก้ไขมติของคณะกรรมการ" in notices
         assert NOTE in notices

@@ -286,7 +286,7 @@ def test_the_planner_learns_which_office_has_reopened_the_last_reply(province, t
     confirm(agency, task, send(agency, task, {"v:summary": "ข้าว"} | SOURCE))
     analysis = product.task(province.key, "analysis")
 
-    assert agency.post(f"/take-back/task/{task.id}", {"reason": "พิมพ์ผิด"}).status_code == 303
+    assert agency.post(f"/withdraw/task/{task.id}", {"reason": "พิมพ์ผิด"}).status_code == 303
 
     page = province.browser(PLANNER).get(f"/tasks/{analysis.id}").text
     assert f"{product.holder(province.agency).name} ถอนงาน" in page
@@ -296,10 +296,10 @@ def test_an_office_corrects_its_reply_until_the_collection_closes(province, task
     agency = province.browser(province.agency)
     reason = {"reason": "พิมพ์ผิด"}
     confirm(agency, task, send(agency, task, {A24: "1100", B24: "51"} | SOURCE))
-    assert province.browser(PLANNER).post(f"/take-back/task/{task.id}", reason).status_code in {403, 404}
+    assert province.browser(PLANNER).post(f"/withdraw/task/{task.id}", reason).status_code in {403, 404}
 
     for number in (1010, 1020):
-        statuses = [agency.post(f"/take-back/task/{task.id}", reason).status_code for _attempt in range(2)]
+        statuses = [agency.post(f"/withdraw/task/{task.id}", reason).status_code for _attempt in range(2)]
         assert statuses == [303, 409]
         task = province.reply_task()
         assert fields_of(agency.get(f"/tasks/{task.id}")).items() >= ({B24: "51"} | SOURCE).items()
@@ -307,7 +307,7 @@ def test_an_office_corrects_its_reply_until_the_collection_closes(province, task
         assert province.numbers(1)["2024"] == number
 
     province.product.act(province.key, "close_collection", {"comment": "ปิดรับ"})
-    refused = agency.post(f"/take-back/task/{task.id}", reason)
+    refused = agency.post(f"/withdraw/task/{task.id}", reason)
     assert (refused.status_code, "/corrections/" in refused.text) == (409, True)
 
     agency.post(f"/corrections/completed_task/{task.id}", {"correction": "ที่ถูกคือสองร้อย"})

@@ -53,10 +53,10 @@ def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(produ
     assert "ปิดก่อนกำหนด" in planner.get(f"/plans/{key}?tab=history").text
     following = product.task(key, "analysis").id
 
-    assert f"/tasks/{task}/take-back" in planner.get(f"/tasks/{task}").text
-    back = html.fromstring(planner.get(f"/tasks/{task}/take-back").text)
+    assert f"/tasks/{task}/withdraw" in planner.get(f"/tasks/{task}").text
+    back = html.fromstring(planner.get(f"/tasks/{task}/withdraw").text)
     assert len(back.xpath("//*[@data-consequences]/li[contains(., ' · ')]")) == len(asked), "her own next task ends"
-    assert planner.post(f"/take-back/task/{task}", {"reason": "บันทึกผิด"}).status_code == 303
+    assert planner.post(f"/withdraw/task/{task}", {"reason": "บันทึกผิด"}).status_code == 303
     assert answered.id not in {one.id for one in product.engine.tasks(business_key=key)}
     assert len(product.open(key)) == len(asked) - 1
     with product.engine.reading() as read:
@@ -107,11 +107,11 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     )
 
     answering = html.fromstring(planner.get(f"/tasks/{old}").text)
-    assert answering.xpath("//*[@data-correct-minutes]/a/@href") == [f"/tasks/{task}/take-back"]
-    back = html.fromstring(planner.get(f"/tasks/{task}/take-back").text).xpath("string(//*[@data-consequences])")
+    assert answering.xpath("//*[@data-correct-minutes]/a/@href") == [f"/tasks/{task}/withdraw"]
+    back = html.fromstring(planner.get(f"/tasks/{task}/withdraw").text).xpath("string(//*[@data-consequences])")
     assert "แถวที่ไม่ได้แก้ไข" in back
     assert "มีข้อความที่พิมพ์ค้างไว้" in back
-    planner.post(f"/take-back/task/{task}", {"reason": "ชื่อผิด"})
+    planner.post(f"/withdraw/task/{task}", {"reason": "ชื่อผิด"})
     assert product.open(key) == before
     assert "ชื่อผิด" in planner.get(f"/plans/{key}?tab=all").text
     assert "สรุปการประชุม" not in planner.get(f"/plans/{key}?tab=consultations").text
@@ -236,10 +236,10 @@ def test_a_consultation_that_was_ended_without_opinions_is_taken_back(product: P
         assert product.open(key) == ["committee_resolution"]
 
     end()
-    assert "/take-back" in planner.get(f"/tasks/{task}").text
+    assert "/withdraw" in planner.get(f"/tasks/{task}").text
     following = product.task(key, "committee_resolution")
     seat = following.candidate_groups[0]
-    assert planner.post(f"/take-back/task/{task}", {"reason": "ปิดเร็วไป"}).status_code == 303
+    assert planner.post(f"/withdraw/task/{task}", {"reason": "ปิดเร็วไป"}).status_code == 303
     secretary = product.browser(product.holder(seat).actor.id, seat)
     told = html.fromstring(secretary.get(f"/tasks/{following.id}").text).xpath("normalize-space(//*[@data-withdrawn])")
     step = product.engine.task(task).name

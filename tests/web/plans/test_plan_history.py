@@ -81,10 +81,10 @@ def test_a_returned_plan_shows_every_reason_its_circular_and_what_can_answer_a_r
     with bodies.engine.reading() as reading:
         remarks = observations(reading.session, "TH-52")
     assert [one.text for one in remarks] == ["๑. เพิ่ม ค่าฐาน", "๒. ลดงบ"]
-    assert read(bodies, PLANNER, f"{plan}?tab=observations", '//select[@name="edition"]') == ""
+    assert read(bodies, PLANNER, f"{plan}?tab=remarks", '//select[@name="edition"]') == ""
     for edition in (1, 2):
         sent = {"edition": str(edition), "answer": "หน้า 42"}
-        refused = bodies.browser(PLANNER).post(f"{plan}/observations/{remarks[0].id}/close", sent)
+        refused = bodies.browser(PLANNER).post(f"{plan}/remarks/{remarks[0].id}/close", sent)
         assert (refused.status_code, ">หน้า 42</textarea>" in refused.text) == (422, True)
         with pytest.raises(EditionCannotAnswer), bodies.engine.unit_of_work() as uow:
             commands.close_remark(uow, remarks[0].id, plan_key=bodies.key("TH-52"), edition=edition, proof="ก")

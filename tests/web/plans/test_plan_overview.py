@@ -31,7 +31,7 @@ def plan_page(product, tab="", person=PLANNER):
 
 
 def test_a_detail_is_loaded_only_when_the_url_names_it(drafting):
-    tabs = ["documents", "history", "consultations", "observations", "data", "diagram", "dates"]
+    tabs = ["documents", "history", "consultations", "remarks", "data", "diagram", "dates"]
 
     for asked, shown in {"": [], "unknown": [], "all": tabs, **{tab: [tab] for tab in tabs}}.items():
         assert plan_page(drafting, asked).xpath("//*[@class='plan-part']/h2/@id") == [f"part-{tab}" for tab in shown]

@@ -310,16 +310,16 @@ def test_the_owner_closes_a_remark_with_edition_and_proof(drafting: Product) -> 
     upload(browser)
 
     answer = browser.post(
-        f"{LAMPANG}/observations/{observation}/close",
+        f"{LAMPANG}/remarks/{observation}/close",
         {"edition": "1", "answer": "หน้า 42 เพิ่มค่าฐานแล้ว"},
         follow_redirects=True,
     )
 
     assert "ปิดข้อสังเกตแล้ว ตอบไว้ในฉบับที่ 1" in answer.text
     assert "หน้า 42 เพิ่มค่าฐานแล้ว" in answer.text
-    came_from = {"Referer": f"http://localhost{LAMPANG}?tab=observations"}
+    came_from = {"Referer": f"http://localhost{LAMPANG}?tab=remarks"}
     late = {"edition": "1", "answer": "คำตอบที่มาทีหลัง"}
-    again = browser.post(f"{LAMPANG}/observations/{observation}/close", late, headers=came_from)
+    again = browser.post(f"{LAMPANG}/remarks/{observation}/close", late, headers=came_from)
     assert "คำตอบที่มาทีหลัง</textarea>" in again.text
     assert "มีผู้ปิดข้อสังเกตนี้ไปก่อนแล้ว" in again.text
     assert "หน้า 42 เพิ่มค่าฐานแล้ว" in again.text
@@ -329,8 +329,8 @@ def test_without_proof_nothing_is_closed_and_what_was_typed_stays(drafting: Prod
     observation, browser = remark(drafting), as_(drafting, PLANNER)
     upload(browser)
 
-    no_proof = browser.post(f"{LAMPANG}/observations/{observation}/close", {"edition": "1", "answer": " "})
-    no_edition = browser.post(f"{LAMPANG}/observations/{observation}/close", {"edition": "7", "answer": "หน้า 42"})
+    no_proof = browser.post(f"{LAMPANG}/remarks/{observation}/close", {"edition": "1", "answer": " "})
+    no_edition = browser.post(f"{LAMPANG}/remarks/{observation}/close", {"edition": "7", "answer": "หน้า 42"})
 
     assert (no_proof.status_code, no_edition.status_code) == (422, 422)
     assert f'href="#proof-{observation}"' in no_proof.text
@@ -346,7 +346,7 @@ def test_a_due_remark_is_carried_over_with_a_reason(drafting: Product) -> None:
     remark(drafting, due_in=2571)
     browser = as_(drafting, PLANNER)
 
-    carried = send_drawn_form(browser, f"{LAMPANG}?tab=observations", "/carry", reason="รอข้อมูลปีหน้า")
+    carried = send_drawn_form(browser, f"{LAMPANG}?tab=remarks", "/carry", reason="รอข้อมูลปีหน้า")
 
     assert "รอข้อมูลปีหน้า" in browser.get(carried.location).text
 
@@ -356,7 +356,7 @@ def test_only_the_owner_closes_a_remark(drafting: Product) -> None:
 
     for person, status in (("demo-th52-agency", 403), ("demo-th-nesdc", 403), ("demo-th51-planner", 404)):
         answer = as_(drafting, person).post(
-            f"{LAMPANG}/observations/{observation}/close", {"edition": "1", "answer": "หน้า 42"}
+            f"{LAMPANG}/remarks/{observation}/close", {"edition": "1", "answer": "หน้า 42"}
         )
         assert answer.status_code == status, person
 

@@ -19,14 +19,14 @@ def test_what_an_administrator_asks_for_is_listed_before_the_button_and_keeps_th
     planner.post(f"/tasks/{task}/claim")
     assert MISSING not in planner.get(f"/tasks/{task}").text
 
-    admin.post("/enclosures", {DRAFT_FORMS: "reason", f"was:{DRAFT_FORMS}": "free"})
+    admin.post("/required-files", {DRAFT_FORMS: "reason", f"was:{DRAFT_FORMS}": "free"})
     # Another window that was open before changes nothing back.
-    admin.post("/enclosures", {DRAFT_FORMS: "free", f"was:{DRAFT_FORMS}": "free"})
-    assert "แก้ไขเมื่อ" in admin.get("/enclosures").text
+    admin.post("/required-files", {DRAFT_FORMS: "free", f"was:{DRAFT_FORMS}": "free"})
+    assert "แก้ไขเมื่อ" in admin.get("/required-files").text
 
     page = planner.get(f"/tasks/{task}").text
     assert page.index(MISSING) < page.index("ส่งร่าง</button>")
-    assert MISSING in planner.get(f"/tasks/{task}/enclosures?v:edition=1").text
+    assert MISSING in planner.get(f"/tasks/{task}/required-files?v:edition=1").text
     refused = planner.post(f"/tasks/{task}/complete", {"v:edition": "1", "shown": mark_of(page)})
     assert refused.status_code == 422
     assert "ใน “บันทึกถึงผู้พิจารณา”" in html.unescape(refused.text)

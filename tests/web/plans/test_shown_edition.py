@@ -37,7 +37,7 @@ SUBMITTED_SATANG = 25_000_000_00
 CHANGED_SATANG = 41_234_567_00
 CHANGED_NAME = "zqlaterqz"
 TRACES = (CHANGED_NAME, "41,234,567", "41234567", "41.23", "41.2 ")
-TABS = ("documents", "history", "all", "chapters", "projects", "observations")
+TABS = ("documents", "history", "all", "chapters", "projects", "remarks")
 QUERIES = {
     "plans.plan": [{}, *({"tab": tab} for tab in TABS)],
     "plans.content.show": [{}, {"part": "text"}, {"part": "chapters"}, {"part": "archive"}],

@@ -209,7 +209,7 @@ def test_notices_open_the_finished_case_and_reopening_withdraws_them(product):
         (message,) = messages(product, PLANNER, task, kind)
         assert 'data-request-state="finished"' in planner.get(planner.get(f"/notifications/{message.id}").location).text
 
-    assert browser(product, HEAD).post(f"/take-back/task/{task.id}", {"reason": "บันทึกผิด"}).status_code == 303
+    assert browser(product, HEAD).post(f"/withdraw/task/{task.id}", {"reason": "บันทึกผิด"}).status_code == 303
     withdrawal, notice = messages(product, PLANNER, task, MessageKind.PROCESS_NOTICE)
     assert (withdrawal.facts["how"], notice.facts["withdrawn"]) == ("reopened", True)
 
@@ -257,7 +257,7 @@ def test_a_changed_request_goes_back_by_the_return_path_and_is_approved_again(pr
 
     def offers():
         page = planner.get(f"/tasks/{sent.id}").text
-        return f"/tasks/{sent.id}/take-back" in page, ask_back in page, "data-add-correction" in page
+        return f"/tasks/{sent.id}/withdraw" in page, ask_back in page, "data-add-correction" in page
 
     assert offers() == (True, False, False)
     answer(product, first)
@@ -284,7 +284,7 @@ def test_approvers_are_told_of_a_later_correction_and_the_last_can_withdraw(prod
     browser(product, PLANNER).post(f"/corrections/completed_task/{sent.id}", {"correction": "ยอดผิด"})
 
     assert changes_told(product, HEAD, task) == ["corrected"]
-    assert browser(product, HEAD).post(f"/take-back/task/{task.id}", {"reason": "บันทึกผิด"}).status_code == 303
+    assert browser(product, HEAD).post(f"/withdraw/task/{task.id}", {"reason": "บันทึกผิด"}).status_code == 303
 
 
 def test_an_approver_is_told_when_a_return_voids_the_agreement_and_when_it_is_withdrawn(product):
@@ -292,7 +292,7 @@ def test_an_approver_is_told_when_a_return_voids_the_agreement_and_when_it_is_wi
     answer(product, first)
     answer(product, second, "return")
 
-    browser(product, GOVERNOR).post(f"/take-back/task/{second.id}", {"reason": "บันทึกผิด"})
+    browser(product, GOVERNOR).post(f"/withdraw/task/{second.id}", {"reason": "บันทึกผิด"})
 
     assert changes_told(product, HEAD, first) == ["restored", "returned"]
 
@@ -326,7 +326,7 @@ def test_a_request_for_the_work_follows_the_case_to_the_next_approver_and_can_be
     assert "520,000" in planner.get(f"/tasks/{sent.id}").text
     assert "data-asked-back" in next_approver.get(f"/tasks/{second.id}").text
     assert "data-return-lapsed" not in planner.get(f"/conversations/{first.id}").text
-    assert f"/tasks/{first.id}/take-back" in browser(product, "nesdc@TH").get(f"/tasks/{first.id}").text
+    assert f"/tasks/{first.id}/withdraw" in browser(product, "nesdc@TH").get(f"/tasks/{first.id}").text
     with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
         withdraw_note(uow, task_notes(uow.session, second.id)[0].id, "ยอดเดิมถูกแล้ว")
     assert "data-asked-back" not in next_approver.get(f"/tasks/{second.id}").text
@@ -339,7 +339,7 @@ def test_a_request_for_the_work_outlasts_a_task_between_approvals_and_a_withdraw
     browser(product, PLANNER).post(f"/corrections/completed_task/{sent.id}", {"correction": "ยอดผิด"})
     (between,) = answer(product, first, confirms=True)
     answer(product, between)
-    assert browser(product, ADMIN).post(f"/take-back/task/{between.id}", {"reason": "บันทึกผิด"}).status_code == 303
+    assert browser(product, ADMIN).post(f"/withdraw/task/{between.id}", {"reason": "บันทึกผิด"}).status_code == 303
     assert changes_told(product, PLANNER, first) == []
 
     (last,) = answer(product, between)
@@ -393,7 +393,7 @@ def test_a_requester_stays_excluded_when_a_colleague_sends_the_request_again(pro
     with product.engine.unit_of_work(SYSTEM) as uow:
         appoint(uow.session, colleague_id, PLANNER, start=uow.now, actor=SYSTEM, now=uow.now)
     colleague = product.browser(colleague_id, PLANNER)
-    assert colleague.post(f"/take-back/task/{sent.id}", {"reason": "บันทึกผิด"}).status_code == 303
+    assert colleague.post(f"/withdraw/task/{sent.id}", {"reason": "บันทึกผิด"}).status_code == 303
     assert colleague.post(f"/tasks/{sent.id}/complete", {"v:comment": "95,000"}).status_code == 303
 
     with product.engine.reading() as read:

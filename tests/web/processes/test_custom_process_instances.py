@@ -78,7 +78,7 @@ def test_optional_work_is_with_those_who_do_it_and_ending_it_asks_first(product:
     run = _start(
         product, built.ad_hoc("field", inside).user_task("after", groups=RULES, form="none").end(), "survey", "ฝายแม่วัง"
     )
-    planner, address = _as(product, STRATEGY), f"/processes/runs/{run}/choose"
+    planner, address = _as(product, STRATEGY), f"/processes/instances/{run}/choose"
 
     inbox = planner.get("/tasks").text
     assert re.search("data-optional.*ฝายแม่วัง.*เริ่ม “ลงพื้นที่”", inbox, re.DOTALL)

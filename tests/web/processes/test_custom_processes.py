@@ -123,7 +123,7 @@ def test_later_steps_read_the_answers_and_a_correction_tells_who_keeps_the_task(
     assert _do(product, run, large=False).candidate_groups == ("deputy_governor@TH-52",)
 
     office_: Any = product
-    address, large = f"/processes/runs/{run}/repair", {"entry": "large", "v:new%3Alarge": "true"}
+    address, large = f"/processes/instances/{run}/repair", {"entry": "large", "v:new%3Alarge": "true"}
     harmless = admin.post(address, repair_form(office_, run, "set", entry="what", **{"v:new%3Awhat": "x"}))
     seen = admin.post(address, repair_form(office_, run, "set", **large))
     assert (harmless.status_code, "data-stays" in harmless.text) == (200, False)
@@ -249,7 +249,7 @@ def test_a_plan_whose_position_does_not_exist_leads_to_its_repair(product: Produ
         "saanphaen.web.administration.operations.stranded_plans.find_pending_steps", lambda *_given: [stuck]
     )
 
-    assert f'href="/processes/runs/{run.id}/repair"' in _as(product, ADMIN).get("/operations").text
+    assert f'href="/processes/instances/{run.id}/repair"' in _as(product, ADMIN).get("/operations").text
 
 
 def test_a_decider_reads_the_request_and_is_given_nobody_elses_reason(product: Product) -> None:
@@ -312,7 +312,7 @@ def test_only_the_starter_withdraws_a_case_and_only_while_it_runs(product: Produ
     (request,) = product.engine.tasks(instance_id=case.id)
     check = _do(product, case.id, what="ย้ายฝาย")
     agency = _as(product, f"agency@{office}")
-    url = f"/take-back/case/{case.id}"
+    url = f"/withdraw/case/{case.id}"
 
     assert all(url in agency.get(page).text for page in ("/start", f"/tasks/{request.id}"))
     assert check.name in agency.get(url).text
@@ -326,7 +326,7 @@ def test_only_the_starter_withdraws_a_case_and_only_while_it_runs(product: Produ
     assert starter.name in explanation
     product.engine.run_due()
     assert "ยื่นซ้ำ" in _as(product, STRATEGY).get("/notifications").text
-    reopen = f"/tasks/{request.id}/take-back"
+    reopen = f"/tasks/{request.id}/withdraw"
     assert reopen not in agency.get(f"/tasks/{request.id}").text
     assert "/corrections/" in agency.get(reopen).text
     own_cases = agency.get("/start").text

@@ -59,7 +59,7 @@ def leave_service(office):
 
 
 def cancel(office, person, request):
-    form = OpenForm(office.browser(person), f"/take-back/case/{request.id}", "reason")
+    form = OpenForm(office.browser(person), f"/withdraw/case/{request.id}", "reason")
     assert form.send({"reason": "Not needed"}).status_code == 303
     assert office.engine.instance(request.id).state == "cancelled"
 
@@ -152,8 +152,8 @@ def test_a_request_of_the_position_passes_to_the_successor(office):
 
     assert '"how":"completed"' in notified_facts(office, "successor")
     assert "fan" in inbox(office, "successor")
-    assert f"/take-back/case/{unwanted.id}" in office.browser("successor").get("/start").text
-    assert office.browser(ADMIN).get(f"/take-back/case/{unwanted.id}").status_code == 404
+    assert f"/withdraw/case/{unwanted.id}" in office.browser("successor").get("/start").text
+    assert office.browser(ADMIN).get(f"/withdraw/case/{unwanted.id}").status_code == 404
     cancel(office, "successor", unwanted)
 
 
@@ -166,7 +166,7 @@ def test_a_requester_in_another_position_is_not_offered_to_cancel_the_old_positi
     page = office.browser(PLANNER, "agency@TH-52-AGRI").get("/start").text
 
     assert f"/requests/{purchase.id}" in page
-    assert "/take-back/case/" not in page
+    assert "/withdraw/case/" not in page
 
 
 def test_a_case_that_a_person_starts_without_a_subject_is_a_request(office):
@@ -180,18 +180,18 @@ def test_a_case_that_a_person_starts_without_a_subject_is_a_request(office):
 def test_an_administrator_cancels_a_leavers_personal_request(office):
     waiting = PlannersRequest(office, "kidney").send()
     returned = PlannersRequest(office, "divorce").send().complete("return")
-    assert office.browser(ADMIN).get(f"/take-back/case/{waiting.id}").status_code == 404
+    assert office.browser(ADMIN).get(f"/withdraw/case/{waiting.id}").status_code == 404
 
     leave_service(office)
 
     for person in (COLLEAGUE, GOVERNOR):
         assert not re.search("kidney|divorce", inbox(office, person) + notified_facts(office, person)), person
-    assert office.browser(COLLEAGUE).get(f"/take-back/case/{waiting.id}").status_code == 404
+    assert office.browser(COLLEAGUE).get(f"/withdraw/case/{waiting.id}").status_code == 404
     assert '"requester_left":true' in notified_facts(office, ADMIN)
     admin = office.browser(ADMIN)
     assert "divorce" in admin.get("/notifications").text
-    assert f"/take-back/case/{returned.id}" in admin.get("/operations").text
-    assert f"/take-back/case/{waiting.id}" in admin.get(f"/processes/runs/{waiting.id}").text
+    assert f"/withdraw/case/{returned.id}" in admin.get("/operations").text
+    assert f"/withdraw/case/{waiting.id}" in admin.get(f"/processes/instances/{waiting.id}").text
     cancel(office, ADMIN, returned)
     cancel(office, ADMIN, waiting)
 

@@ -121,7 +121,7 @@ def test_only_the_previewed_snapshot_is_public_until_it_is_withdrawn(office):
     for command in (publish_year_progress, unpublish_year_progress):
         with pytest.raises(NotAuthorized), office.engine.unit_of_work(office.actor("agency")) as uow:
             command(uow, 1)
-    planner.post("/take-back/public-progress/1", {"reason": "บันทึกผิด"})
+    planner.post("/withdraw/public-progress/1", {"reason": "บันทึกผิด"})
     assert {office.get(one).status_code for one in ADDRESSES} == {404}
     assert YEAR not in office.get("/p/TH-55").text
 

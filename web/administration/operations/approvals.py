@@ -167,7 +167,7 @@ def why_outdated(command: ChangeCommand[Any] | None, error: DomainError | Engine
 @blueprint.get("/approvals")
 @requires_admin_or_auditor
 @describe_route(_l("List pending approvals"), expect.ADMINS_AND_AUDITORS)
-def asked_acts() -> str:
+def approval_requests() -> str:
     """List the change requests, newest first."""
     return _render_list("")
 
@@ -175,7 +175,7 @@ def asked_acts() -> str:
 @blueprint.post("/approvals")
 @requires_admin_or_auditor
 @describe_route(_l("Search approval requests"), expect.ADMINS_AND_AUDITORS)
-def found_acts() -> str:
+def search_approval_requests() -> str:
     """Search the change requests by text. This uses POST to keep people's names out of URLs."""
     return _render_list(tidy(RequestFilter().text))
 
@@ -183,7 +183,7 @@ def found_acts() -> str:
 @blueprint.get("/approvals/<int:number>")
 @signed_in
 @describe_route(_l("View an approval request"), expect.CHANGE_READERS)
-def asked_act(number: int) -> str:
+def approval_request_page(number: int) -> str:
     """Show one change request."""
     return _render_request(number)
 
@@ -191,7 +191,7 @@ def asked_act(number: int) -> str:
 @blueprint.post("/approvals/<int:number>/<any(approved, refused, withdrawn):answer>")
 @signed_in
 @describe_route(_l("Approve, reject or withdraw a request"), expect.CHANGE_APPROVERS)
-def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
+def answer_approval_request(number: int, answer: str) -> str | Response | tuple[str, int]:
     """Approve a change request, reject it with a reason, or withdraw it."""
     state = RequestState(answer)
     form = AnswerForm()
@@ -222,7 +222,9 @@ def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
         _("Rejected. The requester has been notified.") if state is RequestState.REFUSED else _("Request withdrawn."),
         "done",
     )
-    return redirect(url_for("operations.asked_acts" if opens("operations.asked_acts") else "tasks.inbox"), code=303)
+    return redirect(
+        url_for("operations.approval_requests" if opens("operations.approval_requests") else "tasks.inbox"), code=303
+    )
 
 
 def _readable_request(read: Reading, number: int) -> tuple[ChangeRequest, bool]:
@@ -239,7 +241,7 @@ def _readable_request(read: Reading, number: int) -> tuple[ChangeRequest, bool]:
         or person in changes.unit_approvers(read.session, change_request, read.now)
         or (has_answered and change_request.answered_capacity != ADMIN)
     )
-    if not may_answer and not _is_own_as_head(change_request) and not opens("operations.asked_acts"):
+    if not may_answer and not _is_own_as_head(change_request) and not opens("operations.approval_requests"):
         abort(403 if administers(current_user.all_groups) else 404)
     return change_request, may_answer
 
@@ -260,7 +262,7 @@ def _render_list(text: str) -> str:
         )
         page_requests, pagination = cursor_page("before", change_requests, REQUESTS_PER_PAGE, lambda change: change.id)
         return render_template(
-            "operations/asked_acts.html",
+            "operations/approval_requests.html",
             found=page_requests,
             pagination=pagination,
             repairs=[] if text or before else waiting_repairs(read),
@@ -283,7 +285,7 @@ def _report_earlier_answer(number: int, form: AnswerForm) -> Response | tuple[st
     if form.note not in {"", stored_note}:
         return _render_request(number, form=form, problem=problem), 409
     flash(problem, "due")
-    return redirect(url_for("operations.asked_act", number=number), code=303)
+    return redirect(url_for("operations.approval_request_page", number=number), code=303)
 
 
 def _approve(change_request: ChangeRequest) -> str | Response | tuple[str, int]:
@@ -293,7 +295,7 @@ def _approve(change_request: ChangeRequest) -> str | Response | tuple[str, int]:
     """
     number = change_request.id
     command = command_of(change_request) if change_request.kind else None
-    page_url = url_for("operations.asked_act", number=number)
+    page_url = url_for("operations.approval_request_page", number=number)
     presentation = presentation_of(command.kind if command is not None else "")
     if change_request.is_waiting and presentation.needs_proof and not current_user.confirmed:
         flash(_("Nothing has changed yet. Confirm your identity, then approve it again."), "due")
@@ -321,7 +323,7 @@ def _close_outdated(number: int, reason: str) -> Response:
         ),
         "late",
     )
-    return redirect(url_for("operations.asked_act", number=number), code=303)
+    return redirect(url_for("operations.approval_request_page", number=number), code=303)
 
 
 def _render_request(number: int, *, form: AnswerForm | None = None, problem: str = "") -> str:
@@ -332,7 +334,7 @@ def _render_request(number: int, *, form: AnswerForm | None = None, problem: str
     with reading() as read:
         tables, page = difference_tables(read, overview)
         return render_template(
-            "operations/asked_act.html",
+            "operations/approval_request.html",
             page=page,
             may_answer=may_answer,
             outdated_reason=result.outdated_reason,

@@ -84,7 +84,7 @@ class ReassignmentForm(Form):
             self.add_error("reason", problem)
 
 
-@blueprint.get("/operations/runs/<instance_id>/give")
+@blueprint.get("/operations/instances/<instance_id>/give")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Choose an assignee for an unassigned task"), expect.RECORD_ADMINS)
 def choose_doer(instance_id: str) -> str:
@@ -94,7 +94,7 @@ def choose_doer(instance_id: str) -> str:
         return render_template("operations/give.html", page=page, form=ReassignmentForm(page))
 
 
-@blueprint.post("/operations/runs/<instance_id>/give")
+@blueprint.post("/operations/instances/<instance_id>/give")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Assign an unassigned task"), expect.RECORD_ADMINS)
 def give(instance_id: str) -> tuple[str, int] | Response:

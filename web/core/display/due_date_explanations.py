@@ -54,14 +54,14 @@ def with_grants_in_words(deadline: DeadlineView) -> DeadlineView:
 def due_date_context(read: Reading, deadline: DeadlineView | None) -> dict[str, object]:
     """Return the template context of due_sum.html, for pages that include it."""
     if deadline is None:
-        return {"clock": None}
+        return {"deadline": None}
     deadline = with_grants_in_words(deadline)
     moves = [entry for entry in deadline.history if entry.kind in DEADLINE_CHANGE_KINDS]
     return {
         **due_rule_context(deadline.rule, explain_deadline(read.session, deadline, areas_of)),
-        "clock": deadline,
+        "deadline": deadline,
         "moves": moves,
-        "links_to_clock": _links_to_deadline_page(),
+        "links_to_deadline": _links_to_deadline_page(),
         "names": directory().names_then(read.session, {entry.actor for entry in moves}),
     }
 
@@ -71,7 +71,7 @@ def _links_to_deadline_page() -> bool:
 
     That page is open to users who can see the task, move due dates or read all orders.
     """
-    if request.endpoint in {"tasks.due_sum", "clocks.show"}:
+    if request.endpoint in {"tasks.due_sum", "due_dates.show"}:
         return request.endpoint == "tasks.due_sum"
     return may_read_all_deadlines(current_user.actor.groups)
 

@@ -327,4 +327,4 @@ def _redirect_to_pending_request(pending: WaitsForAnother) -> Response:
             flash(f"{_('Nothing has changed yet.')} {who_is_asked(read, pending.asked)}", "due")
         return redirect(pending.back or request.script_root + request.path, code=303)
     flash(_("Nothing has changed yet. Another administrator has been asked to approve it."), "due")
-    return redirect(url_for("operations.asked_act", number=pending.asked.id), code=303)
+    return redirect(url_for("operations.approval_request_page", number=pending.asked.id), code=303)

@@ -9,5 +9,5 @@ from markupsafe import Markup
 
 def with_withdrawal_link(message: str, task_id: str) -> Markup:
     """Return a message that ends with the link to withdraw a completed task."""
-    url = url_for("tasks.ask_take_back", task_id=task_id)
+    url = url_for("tasks.ask_withdrawal", task_id=task_id)
     return Markup('{} <a href="{}" data-undo>{}</a>').format(message, url, _("Withdraw the completed task"))

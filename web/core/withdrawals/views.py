@@ -23,7 +23,7 @@ from saanphaen.workflows.core.database.entry_notes.queries import notes_of
 from saanphaen.workflows.core.database.ids import is_valid_id
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 
-blueprint = Blueprint("withdrawals", __name__, url_prefix="/take-back")
+blueprint = Blueprint("withdrawals", __name__, url_prefix="/withdraw")
 set_access_heading(blueprint, "tasks")
 
 
@@ -114,4 +114,4 @@ def _load(kind: str, entry_id: int) -> Entry:
 
 def _render(entry: Entry, form: RecordWithdrawalForm, action: str) -> tuple[str, int]:
     preview = preview_withdrawal(entry.with_answers(form.wrong_repeats))
-    return form.render("withdrawals/take_back.html", entry=entry, preview=preview, action=action)
+    return form.render("withdrawals/withdraw.html", entry=entry, preview=preview, action=action)

@@ -145,7 +145,7 @@ def give_time(task_id: int) -> ResponseReturnValue:
         thread = visible_thread(read, task_id)
         form = _time_answer_form(thread)
         if thread.rule.extension is Extension.BY_ORDER:
-            return redirect(url_for("clocks.show", task_id=task_id), code=303)
+            return redirect(url_for("due_dates.show", task_id=task_id), code=303)
     saved = form.submit(
         lambda uow: grant_time(uow, form.task.id, form.until, form.text, request_id=form.request_id).until
     )

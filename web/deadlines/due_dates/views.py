@@ -32,7 +32,7 @@ from saanphaen.workflows.organization.positions.capacities import Directory
 from saanphaen.workflows.organization.requests.readers import is_hidden_from
 
 _POLICY: Final = Authority(Directory())
-blueprint = Blueprint("clocks", __name__, url_prefix="/clocks")
+blueprint = Blueprint("due_dates", __name__, url_prefix="/clocks")
 set_access_heading(blueprint, "tasks")
 
 
@@ -68,7 +68,7 @@ def order(task_id: str) -> str | tuple[str, int] | Response:
             return _render_page(read, task, find_deadline(read.session, task.id), form), form.status
     message = _("The order is recorded. The due date and the reminders follow it.")
     flash(with_day_off_note(message, form.due, saved.result), "done")
-    return redirect(url_for("clocks.show", task_id=task_id), code=303)
+    return redirect(url_for("due_dates.show", task_id=task_id), code=303)
 
 
 def _task_with_permission(read: Reading, task_id: str) -> tuple[Task, bool]:
@@ -90,7 +90,7 @@ def _render_page(read: Reading, task: Task, deadline: DeadlineView | None, form:
         composition().panels.subjects(read, [task.business_key]).get(task.business_key) if task.business_key else None
     )
     return render_template(
-        "clocks/clock.html",
+        "due_dates/deadline.html",
         **due_date_context(read, deadline),
         task=task,
         opens_task=may_open_task(read, current_user, task.id),

@@ -57,7 +57,7 @@ def ahead() -> str:
         names = unit_names(read.session, {expected.unit for expected in forecast.expected})
         keys = sorted({expected.business_key for expected in forecast.expected if expected.business_key})
         return render_template(
-            "ladders/ahead.html",
+            "escalation/ahead.html",
             found=forecast,
             day=day,
             days=days,

@@ -62,7 +62,7 @@ def index_page(read: Reading, form: Form) -> str:
     """Render the list of escalation policies with the assignment form."""
     policies = read_escalation_policies(read.session)
     return render_template(
-        "ladders/index.html",
+        "escalation/index.html",
         policies=[(policy, describe_levels(policy.levels)) for policy in policies.policies_by_name.values()],
         default=DEFAULT,
         assignments=_assignments(read, policies),
@@ -75,7 +75,7 @@ def render_policy_page(read: Reading, name: str, policy: EscalationPolicy | None
     versions = _versions(read.session, name) if policy else []
     levels = describe_levels(policy.levels) if policy else []
     return render_template(
-        "ladders/ladder.html", name=name, policy=policy, current_levels=levels, form=form, versions=versions
+        "escalation/policy.html", name=name, policy=policy, current_levels=levels, form=form, versions=versions
     )
 
 

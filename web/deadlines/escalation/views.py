@@ -25,7 +25,7 @@ from saanphaen.workflows.deadlines.due_dates.escalation_commands import SavePoli
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationPolicy, parse_levels
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
-blueprint = Blueprint("ladders", __name__, url_prefix="/ladders")
+blueprint = Blueprint("escalation", __name__, url_prefix="/escalation-policies")
 set_access_heading(blueprint, "administration")
 
 
@@ -49,7 +49,7 @@ def assign() -> str | tuple[str, int] | Response:
         with reading() as read:
             return index_page(read, form), form.status
     flash(_("Saved. This now applies to open tasks."), "done")
-    return redirect(url_for("ladders.index", _anchor="uses"), code=303)
+    return redirect(url_for("escalation.index", _anchor="uses"), code=303)
 
 
 @blueprint.get("/<name>")
@@ -74,7 +74,7 @@ def save(name: str) -> str | tuple[str, int] | Response:
         with reading() as read:
             return render_policy_page(read, name, _find_policy(read, name), form), form.status
     flash(_("The escalation policy is saved and now applies to open tasks."), "done")
-    return redirect(url_for("ladders.show", name=form.name or name), code=303)
+    return redirect(url_for("escalation.show", name=form.name or name), code=303)
 
 
 def _find_policy(read: Reading, name: str) -> EscalationPolicy | None:

@@ -79,7 +79,7 @@ def change(revision: int) -> str:
             open_from=first_unannounced_day
             if any(day.date.year >= first_unannounced_day.year for day in holidays)
             else None,
-            recount=recalculation,
+            recalculation=recalculation,
             moved=page_moves,
             pagination=pagination,
             units=[(area_name(unit), count) for unit, count in moved_units(read.session, recalculation.id)]
@@ -102,7 +102,7 @@ def go_on(revision: int) -> str:
     recalculate_briefly()
     with reading() as read:
         recalculation = find_recalculation(read.session, revision)
-        return render_template("holidays/_progress.html", revision_id=revision, recount=recalculation)
+        return render_template("holidays/_progress.html", revision_id=revision, recalculation=recalculation)
 
 
 def _revision_authors(read: Reading, calendar_revisions: Sequence[Revision]) -> dict[int, str]:

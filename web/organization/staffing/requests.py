@@ -30,7 +30,7 @@ def own_requests(about: str = "") -> list[tuple[ChangeRequest, str]]:
 
     The list is empty for users who can see their requests on the approvals page.
     """
-    if opens("operations.asked_acts"):
+    if opens("operations.approval_requests"):
         return []
     with current_or_new_reading() as read:
         waiting = find_changes(read.session, waiting=True, requester=current_user.person_id)

@@ -56,7 +56,7 @@ def replacing(document: Document, edition: Edition) -> ReplacingEdition | None:
             with suppress(PlanNotFound):
                 readable_file(read, key, file.id)
                 page = request.endpoint if request.method == "GET" else None
-                url = url_for(page or "papers.show", **plan_url_arguments(key), file_id=file.id)
+                url = url_for(page or "documents.show", **plan_url_arguments(key), file_id=file.id)
         return ReplacingEdition(number, url)
 
 

@@ -53,7 +53,7 @@ class ReschedulingQuery(Query):
 @blueprint.get("/<code>/calendar/reissue")
 @signed_in
 @describe_route(_l("Rescheduling form"), expect.CYCLE_MANAGERS)
-def reissue(code: str) -> str:
+def reschedule(code: str) -> str:
     """Show the form for rescheduling a step."""
     with reading() as read:
         cycle, page = load_reschedulable_cycle(read, code)
@@ -64,7 +64,7 @@ def reissue(code: str) -> str:
 @blueprint.post("/<code>/calendar/reissue")
 @signed_in
 @describe_route(_l("Reschedule a step"), expect.CYCLE_MANAGERS)
-def reissue_submit(code: str) -> str | tuple[str, int] | Response:
+def reschedule_submit(code: str) -> str | tuple[str, int] | Response:
     """Preview the rescheduling, or apply it once it is confirmed."""
     with reading() as read:
         cycle, page = load_reschedulable_cycle(read, code)
@@ -80,7 +80,7 @@ def reissue_submit(code: str) -> str | tuple[str, int] | Response:
             cycle, page = load_reschedulable_cycle(read, code)
             effects = told_effects(read, unseen.effects)
             confirmation = render_template(
-                "cycles/confirm_reissue.html",
+                "cycles/confirm_reschedule.html",
                 cycle=page.summary,
                 form=form.bound,
                 unit_code=form.unit_code,
@@ -151,7 +151,7 @@ def _validated_change(read: Reading, cycle: Cycle, form: ReschedulingForm) -> Re
 
 
 def _page(cycle: Cycle, page: CyclePage, form: ReschedulingForm) -> str:
-    return render_template("cycles/reissue.html", cycle=page.summary, code=cycle.code, form=form)
+    return render_template("cycles/reschedule.html", cycle=page.summary, code=cycle.code, form=form)
 
 
 def _success_message(result: ReschedulingPreview, moved: int) -> str:

@@ -218,7 +218,7 @@ def _preview_or_submit(
     except FormsChanged as changed:
         return make_response(_page(fields | {"seen": ""}, {"versions": specific_error_message(changed)}), 409)
     flash(_("Saved. It applies to editions that are submitted, and tasks that are finished, from now on."), "done")
-    return redirect(url_for("papers.index"), code=303)
+    return redirect(url_for("documents.index"), code=303)
 
 
 def _ensure_latest_seen(uow: UnitOfWork, command: AddFormVersion) -> AddFormVersion:
@@ -253,7 +253,7 @@ def add_font() -> Response:
     except FontRefused as refused:
         return make_response(_page(_initial_fields(), {"file": specific_error_message(refused)}), 422)
     confirm_outcome(is_new, _("The font “%(name)s” can now be chosen for a new version.", name=family))
-    return redirect(url_for("papers.index"), code=303)
+    return redirect(url_for("documents.index"), code=303)
 
 
 def _store_font(body: bytes) -> tuple[str, bool]:
@@ -351,7 +351,7 @@ def _page(fields: Mapping[str, str], problems: Mapping[str, str], faulty_line: s
         added = [name for name in choices["added_field"] if name]
         cycles = form_versions.cycle_names_by_version(read.session, versions)
     return render_template(
-        "papers/index.html",
+        "documents/index.html",
         versions=listed,
         builtin_version=BUILTIN_FORMS_VERSION,
         choices=choices,

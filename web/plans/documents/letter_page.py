@@ -101,7 +101,7 @@ class LetterRow:
         letter = self.letter
         url_values = plan_url_arguments(letter.document.plan_key)
         return url_for(
-            "papers.letter",
+            "documents.letter",
             **url_values,
             kind=letter.kind,
             suffix=suffix,
@@ -162,7 +162,7 @@ def letters_slots(read: Reading, task: Task) -> Contribution | None:
         "rows": _rows(read, letters, prints),
         "is_own": not received,
         "is_signed_here": awaits_signature(letters[0]),
-        "letterhead_url": url_for("papers.letterhead", **plan_url_arguments(document.plan_key))
+        "letterhead_url": url_for("documents.letterhead", **plan_url_arguments(document.plan_key))
         if may_draft(current_user, document)
         else "",
         "page": letters_url(document.plan_key),
@@ -171,7 +171,7 @@ def letters_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def _slots(context: Mapping[str, object]) -> Contribution:
-    return Contribution("papers/slots/letters.html", context, _("Letters and minutes"))
+    return Contribution("documents/slots/letters.html", context, _("Letters and minutes"))
 
 
 @blueprint.app_template_global()

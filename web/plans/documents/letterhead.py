@@ -69,7 +69,7 @@ def _open_form(cycle: str, unit: str) -> tuple[Document, LetterheadForm]:
 
 def _render_form(document: Document, form: LetterheadForm, emblem_problem: str = "") -> str:
     return render_template(
-        "papers/letterhead.html",
+        "documents/letterhead.html",
         document=document,
         place=plan_url_arguments(document.plan_key),
         back=letters_url(document.plan_key),

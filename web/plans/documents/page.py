@@ -134,7 +134,7 @@ class GeneratedDocuments:
 
     def url(self, page: str = "show", **parameters: str) -> str:
         """Return the URL of one of the pages about these documents."""
-        return url_for(f"papers.{page}", cycle=self.cycle, unit=self.unit, file_id=self.file_id, **parameters)  # type: ignore[arg-type]
+        return url_for(f"documents.{page}", cycle=self.cycle, unit=self.unit, file_id=self.file_id, **parameters)  # type: ignore[arg-type]
 
 
 @once_per_reading
@@ -217,4 +217,4 @@ def pending_documents_panel(read: Reading, task: Task) -> Contribution | None:
     if printing is None or printing.state in SETTLED:
         return None
     documents = load_generated_documents(read.session, document.plan_key.rpartition("/")[0], document.unit, file.id)
-    return Contribution("papers/slots/waiting.html", {"edition_documents": documents})
+    return Contribution("documents/slots/waiting.html", {"edition_documents": documents})

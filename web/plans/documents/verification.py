@@ -46,8 +46,8 @@ def ask_code() -> Response | tuple[str, int]:
     typed = CodeQuery().code.strip()
     code = "".join(canonical(typed).rstrip("/").rpartition("/")[2].split())
     if re.fullmatch(r"[0-9A-Za-z]{1,64}", code):
-        return redirect(url_for("papers.check", mark=code))
-    return render_template("papers/check.html", found=(), entered_code=typed), 404 if typed else 200
+        return redirect(url_for("documents.check", mark=code))
+    return render_template("documents/check.html", found=(), entered_code=typed), 404 if typed else 200
 
 
 @blueprint.post("/check/", strict_slashes=False)
@@ -70,7 +70,7 @@ def check_seal() -> tuple[str, int]:
             if sealed and sealed.is_own and not (found or refusal):
                 found = find_editions_by_code(read.session, sealed.statement.edition_hash, now=read.now)
             page = render_template(
-                "papers/check.html",
+                "documents/check.html",
                 found=found,
                 recognised=recognised,
                 sealed=sealed,
@@ -101,7 +101,7 @@ def check(mark: str) -> tuple[str, int]:
         code = canonical(mark).lower()
         matches = find_editions_by_code(read.session, code, now=read.now)
         is_complete = re.fullmatch(f"[0-9a-f]{{{CODE_LENGTH},64}}", code) is not None
-        page = render_template("papers/check.html", found=matches, entered_code=mark, is_complete_code=is_complete)
+        page = render_template("documents/check.html", found=matches, entered_code=mark, is_complete_code=is_complete)
         return page, 200 if matches else 404
 
 

@@ -66,7 +66,7 @@ from saanphaen.workflows.plans.editions.lifecycle import latest_edition_status
 from saanphaen.workflows.plans.models import Document, Edition, PlanFile
 
 _GENERATED_DOCUMENTS_URL: Final = "/plans/<cycle>/<unit>/files/<int:file_id>/papers"
-blueprint = Blueprint("papers", __name__)
+blueprint = Blueprint("documents", __name__)
 set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(troubles_of)
 
@@ -101,7 +101,7 @@ def progress(cycle: str, unit: str, file_id: int) -> str:
     with reading() as read:
         readable_content(read, cycle, unit, file_id)
         return render_template(
-            "papers/progress.html", edition_documents=load_generated_documents(read.session, cycle, unit, file_id)
+            "documents/progress.html", edition_documents=load_generated_documents(read.session, cycle, unit, file_id)
         )
 
 
@@ -220,7 +220,7 @@ def serve_document(file: PlanFile, name: str, suffix: str, body: bytes, source: 
 @blueprint.post(_GENERATED_DOCUMENTS_URL)
 @signed_in
 @describe_route(_l("Print the forms again, or continue without them"), expect.EDITION_STAFF)
-def mend(cycle: str, unit: str, file_id: int) -> Response:
+def retry_printing(cycle: str, unit: str, file_id: int) -> Response:
     """Print failed or stalled documents in this request, or let the edition continue without them."""
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
@@ -261,7 +261,7 @@ def forms_progress(cycle: str, unit: str, file_id: int) -> str:
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
         return render_template(
-            "papers/_requested_forms.html",
+            "documents/_requested_forms.html",
             edition_documents=load_generated_documents(read.session, cycle, unit, file_id),
             requested=load_requested_forms(read.session, document, file),
         )
@@ -294,11 +294,11 @@ def book_progress(cycle: str, unit: str, file_id: int) -> str:
         _document, file = readable_content(read, cycle, unit, file_id)
         documents = load_generated_documents(read.session, cycle, unit, file_id)
         book = find_book_job(read.session, file)
-        return render_template("papers/_book.html", edition_documents=documents, book=book, content=file)
+        return render_template("documents/_book.html", edition_documents=documents, book=book, content=file)
 
 
 @blueprint.app_template_global()
-def papers_beside(cycle: str, unit: str, file_id: int) -> GeneratedDocuments:
+def documents_beside(cycle: str, unit: str, file_id: int) -> GeneratedDocuments:
     """Return the generated documents to show next to a listed content file."""
     with current_or_new_reading() as read:
         return load_generated_documents(read.session, cycle, unit, file_id)
@@ -346,7 +346,7 @@ def _page(cycle: str, unit: str, file_id: int, waiver: ReasonForm) -> str:
         documents = load_generated_documents(read.session, cycle, unit, file_id)
         job = RemainingFormRenderer.find(read.session, str(file_id)) if documents.lacks_remaining_forms else None
         return render_template(
-            "papers/show.html",
+            "documents/show.html",
             edition_documents=documents,
             remaining_forms_failure=describe_remaining_forms_failure(job.error) if job and job.error else "",
             book=find_book_job(read.session, file),

@@ -59,7 +59,7 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
         return send_archive(document.id, content_bytes, f"{cycle}-{unit}-{edition.number}.zip")
     log_file_access(file, FileAccessMethod.SHOWN, is_continuation=bool(request.query_string))
     if (uid := query.object_uid) in content.items or query.part == "remarks":
-        remarks_url = url_for("plans.plan", cycle=cycle, unit=unit, tab="observations")
+        remarks_url = url_for("plans.plan", cycle=cycle, unit=unit, tab="remarks")
         return redirect(object_url_in_edition(content, file_id, uid) if uid in content.items else remarks_url)
     context = {"document": document, "edition": edition, "file": file, "cycle": cycle, "unit": unit}
     if query.part == "chapters":

@@ -73,7 +73,9 @@ def passed_deadline_panel(read: Reading, task: Task) -> Contribution | None:
         "due": due_now,
         "is_asked": is_asked,
         "who": directory().group_title(read.session, _SCHEDULING_POSITION),
-        "address": url_for("cycles.reissue", code=cycle.code, step=_CALENDAR_STEP, unit=document.unit, _external=True),
+        "address": url_for(
+            "cycles.reschedule", code=cycle.code, step=_CALENDAR_STEP, unit=document.unit, _external=True
+        ),
     }
     title = str(_("The date for the offices' data has passed"))
     return Contribution("plans/slots/passed_date.html", context, title)

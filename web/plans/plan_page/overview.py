@@ -87,6 +87,6 @@ def book_url(document: Document, edition: EditionView) -> str:
         return ""
     # A draft's stored book may be out of date, and this page warns of that.
     if edition.state == EditionState.DRAFT:
-        return url_for("papers.show", cycle=cycle, unit=unit, file_id=content.id)
+        return url_for("documents.show", cycle=cycle, unit=unit, file_id=content.id)
     form = AnnualDocument.BOOK if document.is_action_plan else BookFormat.PDF
-    return url_for("papers.download", cycle=cycle, unit=unit, file_id=content.id, form=form, show=1)
+    return url_for("documents.download", cycle=cycle, unit=unit, file_id=content.id, form=form, show=1)

@@ -517,7 +517,7 @@ def render_page(
         circular=circulars[-1] if circulars else None,
         objection=objection,
         vacant=build_vacancy_notice(read, view.waits, current_user.person_id),
-        answerers=find_answering_editions(read.session, document) if "observations" in codes else None,
+        answerers=find_answering_editions(read.session, document) if "remarks" in codes else None,
         view=view,
         plan=view.page.summary,
         open_tab=tab,

@@ -58,7 +58,7 @@ def plan_page_parts(page: PlanPage) -> list[PlanPagePart]:
         PlanPagePart("documents", _l("Editions and files"), "documents"),
         PlanPagePart("history", _l("History"), "overview"),
         PlanPagePart("consultations", _l("Consultation"), "opinions"),
-        PlanPagePart("observations", _l("Remarks"), "overview" if is_action_plan else "chapters"),
+        PlanPagePart("remarks", _l("Remarks"), "overview" if is_action_plan else "chapters"),
         PlanPagePart("data", _l("Provincial input") if is_cluster else _l("Data requests"), "overview"),
         PlanPagePart("diagram", _l("Diagram"), "overview"),
         PlanPagePart("dates", _l("Due dates"), "overview"),
@@ -73,7 +73,7 @@ def overview_views(page: PlanPage, current: str) -> list[Link]:
     views = [Link(_("Summary"), url(), is_current=not current)]
     for part in plan_page_parts(page):
         if part.section == "overview":
-            count = count_open_remarks(page) if part.code == "observations" else 0
+            count = count_open_remarks(page) if part.code == "remarks" else 0
             views.append(Link(part.name, url(tab=part.code), part.code == current, count, is_folded=not count))
     return views
 

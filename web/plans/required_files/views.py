@@ -53,7 +53,7 @@ PROCESSES: Final[dict[str, LazyString]] = {
     "action-plan": _l("Annual action plan"),
     "consultation": _l("Consultation"),
 }
-blueprint = Blueprint("enclosures", __name__, url_prefix="/enclosures")
+blueprint = Blueprint("required_files", __name__, url_prefix="/required-files")
 set_access_heading(blueprint, "administration")
 
 # Register how these codes are displayed in the description of a change.
@@ -95,7 +95,7 @@ def save() -> Response | tuple[str, int]:
     if outcome is None:
         return _render_page(unsaved, form), form.status
     confirm_edit(outcome.result, _("Saved. It applies to every edition that is submitted from now on."))
-    return redirect(url_for("enclosures.index"), code=303)
+    return redirect(url_for("required_files.index"), code=303)
 
 
 def required_files_command(form: Mapping[str, str]) -> ChangeRequiredFiles:
@@ -123,7 +123,7 @@ def _render_page(unsaved: Mapping[tuple[SendingStep, FileRole], Demand], form: R
         ]
     typed = {f"ask:{_step_key(step)}:{role}": demand for (step, role), demand in unsaved.items()}
     return render_template(
-        "enclosures/index.html",
+        "required_files/index.html",
         processes=by_process,
         demands=REQUIREMENT_LABELS,
         typed=typed,

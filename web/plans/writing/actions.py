@@ -151,10 +151,10 @@ def assign(cycle: str, unit: str) -> Response:
     return _redirect_to_part(cycle, unit, uid)
 
 
-@blueprint.post("/take-back")
+@blueprint.post("/withdraw")
 @signed_in
 @describe_route(_l("Withdraw the assignment of a part of a plan"), expect.DRAFT_EDITORS)
-def take_back(cycle: str, unit: str) -> Response:
+def withdraw_part(cycle: str, unit: str) -> Response:
     """Withdraw the assignment of a part from an office."""
     key = visible_plan_key(cycle, unit)
     uid = PartAction().uid

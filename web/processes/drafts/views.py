@@ -194,7 +194,7 @@ DRAFT_ACTIONS: Final[dict[str, DraftAction]] = {
 @blueprint.post(f"/processes/drafts/<int:draft_id>/<any({', '.join(DRAFT_ACTIONS)}):act>")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Approve, return, withdraw or set aside a draft"), expect.RECORD_ADMINS)
-def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
+def draft_action(draft_id: int, act: str) -> Response | tuple[str, int]:
     """Perform an action on a draft, or show why it is not possible."""
     form = DraftActionForm(act)
     if not form.validate():

@@ -28,7 +28,7 @@ class OptionalWorkChoice(Action):
     is_from_inbox = Flag(name="inbox")
 
 
-@blueprint.post("/processes/runs/<instance_id>/choose")
+@blueprint.post("/processes/instances/<instance_id>/choose")
 @signed_in
 @describe_route(
     _l("Start optional work in any case (participants can do so in their own)"), expect.RECORD_ADMINS_AND_CYCLE_DESK

@@ -156,7 +156,7 @@ class HistoryQuery(Query):
     lines = Parameter(str)
 
 
-@blueprint.get("/processes/runs/<instance_id>")
+@blueprint.get("/processes/instances/<instance_id>")
 @requires_admin_or_auditor
 @describe_route(_l("A case of a process"), expect.RECORD_ADMINS_AND_AUDITORS)
 def instance(instance_id: str) -> str:
@@ -165,7 +165,7 @@ def instance(instance_id: str) -> str:
         return _render_instance_page(read, instance_id)
 
 
-@blueprint.get("/processes/runs/<instance_id>/data")
+@blueprint.get("/processes/instances/<instance_id>/data")
 @requires_admin_or_auditor
 @describe_route(_l("Download the complete data"), expect.RECORD_ADMINS_AND_AUDITORS)
 def download_data(instance_id: str) -> Response:
@@ -182,10 +182,10 @@ def download_data(instance_id: str) -> Response:
     return download(content, f"instance-{process_instance.id}.json", "application/json")
 
 
-@blueprint.post("/processes/runs/<instance_id>/<any(suspend, resume, cancel):act>")
+@blueprint.post("/processes/instances/<instance_id>/<any(suspend, resume, cancel):act>")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Pause, resume or end a case"), expect.RECORD_ADMINS)
-def act_on_instance(instance_id: str, act: str) -> str | tuple[str, int] | Response:
+def instance_action(instance_id: str, act: str) -> str | tuple[str, int] | Response:
     """Pause, resume or end an instance, and record the reason in its history."""
     action = INSTANCE_ACTIONS.get(act) or abort(404)
     form = ReasonForm(instance=act)
@@ -238,7 +238,7 @@ def _render_instance_page(read: Reading, instance_id: str, refused: ReasonForm |
     }
     page = build_page(read, instance_id, after=after, all_entries=lines == "all")
     return render_template(
-        "processes/run.html", page=page, now=read.now, refused=refused, reason_forms=forms, history_filter=lines
+        "processes/instance.html", page=page, now=read.now, refused=refused, reason_forms=forms, history_filter=lines
     )
 
 

@@ -187,7 +187,7 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
     return redirect(url_for("processes.moved", definition_id=definition_id), code=303)
 
 
-@blueprint.post("/processes/runs/<instance_id>/undo-migration")
+@blueprint.post("/processes/instances/<instance_id>/undo-migration")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Withdraw a case's migration"), expect.RECORD_ADMINS)
 def undo_migration(instance_id: str) -> Response:

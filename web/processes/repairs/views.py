@@ -58,7 +58,7 @@ class RepairConfirmation(Action):
     seen = Code()
 
 
-@blueprint.get("/processes/runs/<instance_id>/repair")
+@blueprint.get("/processes/instances/<instance_id>/repair")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Repair options for a case"), expect.RECORD_ADMINS)
 def repair(instance_id: str) -> str:
@@ -95,7 +95,7 @@ def repair(instance_id: str) -> str:
         return render_repair_page(read, instance_id, form)
 
 
-@blueprint.post("/processes/runs/<instance_id>/repair")
+@blueprint.post("/processes/instances/<instance_id>/repair")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Preview or apply a repair"), expect.RECORD_ADMINS)
 def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:

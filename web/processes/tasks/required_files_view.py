@@ -17,14 +17,14 @@ from saanphaen.web.processes.tasks.submission import TaskPreviewQuery
 from saanphaen.web.processes.tasks.views import blueprint
 
 
-@blueprint.get("/tasks/<task_id>/enclosures")
+@blueprint.get("/tasks/<task_id>/required-files")
 @signed_in
 @describe_route(_l("Which files an edition lacks before it is submitted"), expect.TASK_VIEWERS)
-def enclosures(task_id: str) -> str:
+def required_files(task_id: str) -> str:
     """Show what the edition chosen in a task's form lacks."""
     with reading() as read:
         task = visible_task(read, current_user, task_id)
         form = read_form(read, task)
         bound = form.open(task.variables, TaskPreviewQuery().answers) if form else None
         page = build_page(read, current_user, task, back={}, bound=bound)
-        return render_template("tasks/_enclosures.html", page=page, task=task)
+        return render_template("tasks/_required_files.html", page=page, task=task)

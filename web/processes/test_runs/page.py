@@ -273,7 +273,7 @@ def _due_facts(read: Reading, task: Task, created: engine.events.TaskCreated) ->
     deadline = {"state": "running", "due": task.due_at, "task_id": ""}
     return {
         **due_rule_context(rule if isinstance(rule, str) else "", calculation),
-        "clock": deadline,
+        "deadline": deadline,
         "moves": [],
         "names": {},
     }

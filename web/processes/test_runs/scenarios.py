@@ -107,7 +107,7 @@ def keep_scenario(draft_id: int) -> Response | tuple[str, int]:
 @blueprint.post("/processes/drafts/<int:draft_id>/scenarios/<any(play, accept, open, remove):act>")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Replay, accept or remove scenarios of a draft"), expect.RECORD_ADMINS)
-def act_on_scenarios(draft_id: int, act: str) -> Response:
+def scenario_action(draft_id: int, act: str) -> Response:
     """Replay all scenarios, or accept one's new result, open it as a test run or remove it."""
     scenario_id = ScenarioAction().scenario
     person = current_user.person_id

@@ -135,7 +135,7 @@ def grow_year_end(trial):
     release = year.open("Preview the public release of a year", f"{year.url}/public")
     assert "were released" in year.send("Release a year to the public", release.form("previewed")).text
     year.open("The evaluation of a year", f"{year.url}/evaluation")
-    year.withdraw("the year end", page.links("take-back/year-end")[0])
+    year.withdraw("the year end", page.links("withdraw/year-end")[0])
     assert not year.total().carried
 
 
@@ -162,7 +162,7 @@ def grow_allotment_letter(trial):
     letter = {"v:reference": "นร 0716/1", "v:in_full": "1", **date_inputs("v:as_of", year.today)}
     page = year.send("Record an allotment letter for all activities", form, letter)
     assert year.total().allotted == sum(year.budgets.values()) * 100
-    year.withdraw("an allotment letter", page.links("take-back")[0])
+    year.withdraw("an allotment letter", page.links("withdraw/")[0])
     assert year.total().allotted is None
 
 
@@ -192,7 +192,7 @@ def grow_running_year(trial):
     update = {"answer": "changed", "milestone": "half", "percent": "60", "expected_end": f"{end:%d/%m/%Y}"}
     answered = year.send("Record a project's progress", form, {name + key: value for key, value in update.items()})
     assert "The progress is recorded" in answered.text
-    year.withdraw("a contract", page.links("take-back/contract")[0])
+    year.withdraw("a contract", page.links("withdraw/contract")[0])
     with trial.measure("Update a year's tasks and warnings", through="worker"):
         trial.run_worker()
     for name, path in _PAGES.items():

@@ -151,7 +151,7 @@ def test_no_page_makes_an_administrator_the_only_one_without_the_other(two, firs
 
 def test_whoever_is_alone_is_told_so_before_and_the_lists_say_so_afterwards(two, first) -> None:
     number = account(two, GOVERNOR)
-    pages = [f"/users/{number}", POSITION, f"/people/{GOVERNOR}", "/enclosures", "/substitutes/governor"]
+    pages = [f"/users/{number}", POSITION, f"/people/{GOVERNOR}", "/required-files", "/substitutes/governor"]
     assert [page for page in pages if ALONE in first.get(page).text] == []
     other = account(two, SECOND)
     with two.engine.unit_of_work() as uow:  # as the operator does
@@ -162,7 +162,7 @@ def test_whoever_is_alone_is_told_so_before_and_the_lists_say_so_afterwards(two,
     assert WAS_ALONE in first.get("/approvals?all=1").text
 
     (task,) = (one for one in two.engine.tasks() if one.element_id == "draft")
-    run = f"/processes/runs/{task.instance_id}"
+    run = f"/processes/instances/{task.instance_id}"
     token = next(one.id for one in two.engine.tokens(task.instance_id) if one.task == task.id)
     form = {"act": "skip", "token": token}
     shown = first.post(f"{run}/repair", {**form, "do": "preview"}).text
@@ -262,9 +262,9 @@ def test_an_office_with_people_in_it_is_closed_by_two(two, first, second) -> Non
 def test_a_file_is_no_longer_asked_for_only_with_a_reason(two, first) -> None:
     asks = "ask:provincial-plan/draft:plan"
 
-    refused = first.post("/enclosures", {asks: "free", f"was:{asks}": "required"})
+    refused = first.post("/required-files", {asks: "free", f"was:{asks}": "required"})
 
     assert refused.status_code == 422
     assert re.search(f'name="{asks}".*?<option value="free" selected', refused.text), "what was chosen stays"
-    asked = first.post("/enclosures", {asks: "free", f"was:{asks}": "required", "reason": "ตามมติ"}).location
+    asked = first.post("/required-files", {asks: "free", f"was:{asks}": "required", "reason": "ตามมติ"}).location
     assert "เหตุผล: ตามมติ" in words(first.get(asked).text)

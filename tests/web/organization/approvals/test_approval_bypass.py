@@ -165,7 +165,7 @@ def test_the_forms_of_a_head_say_alone_only_where_a_second_person_is_missing(two
     def hints() -> list[int]:
         pages = [governor.get(f"{page}?term={holding}") for page, holding in terms]
         for kind in ("term_end", "appointment"):
-            pages += [governor.get(f"/take-back/{kind}/{holding}") for _page, holding in terms]
+            pages += [governor.get(f"/withdraw/{kind}/{holding}") for _page, holding in terms]
         assert {page.status_code for page in pages} == {200}
         return [
             one.text.count(ALONE) for one in (*pages, *(who.get(f"/positions/{AGENCY}") for who in (governor, head)))
@@ -193,7 +193,7 @@ def test_withdrawing_the_end_of_a_term_waits_for_a_second_person(two: Product, s
     ended = days(two, holding)
     assert ended != (FIRST_DAY, LAST_DAY)
 
-    assert governor.post(f"/take-back/term_end/{holding}", {"reason": "บันทึกผิดคน"}).status_code == 303
+    assert governor.post(f"/withdraw/term_end/{holding}", {"reason": "บันทึกผิดคน"}).status_code == 303
 
     assert days(two, holding) == ended
     approve(two, second, "appoint")
@@ -227,8 +227,10 @@ def test_reminders_do_not_go_by_fewer_repetitions_nor_behind_another_ladder(two:
         assign_escalation_policy(uow.session, PolicyTarget(role="agency"), "often", **said)
     once = {"v:rungs:row": "n0", "v:rungs:n0:days": "1", "v:rungs:n0:tells": "owner", "v:title": "ถี่"}
 
-    send_edit_form(first, "/ladders/often", {**once, "v:reason": "พอแล้ว"})
-    send_edit_form(first, "/ladders", {"v:step": "provincial-plan", "v:ladder": "default", "v:reason": "พอแล้ว"})
+    send_edit_form(first, "/escalation-policies/often", {**once, "v:reason": "พอแล้ว"})
+    send_edit_form(
+        first, "/escalation-policies", {"v:step": "provincial-plan", "v:ladder": "default", "v:reason": "พอแล้ว"}
+    )
 
     with two.engine.reading() as read:
         ladder = read_escalation_policies(read.session).policy_for("provincial-plan", "return_data", "agency")

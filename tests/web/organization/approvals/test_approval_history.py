@@ -64,7 +64,7 @@ def test_ends_and_changes_by_two_name_both(two, first, second) -> None:
     for person in (FIRST, SECOND):
         lines = [one for one in search(auditor, "/authority", act="appoint", person=person) if ended in one]
         assert all(any(name(two, who) in one for one in lines) for who in (GOVERNOR, HEAD))
-    for page in ("/enclosures", "/message-texts/edit?name=message&language=th"):
+    for page in ("/required-files", "/message-texts/edit?name=message&language=th"):
         assert both(two) in words(first.get(page).text), page
 
 
@@ -159,6 +159,6 @@ def test_a_repair_that_cannot_be_is_not_sent(two, first) -> None:
     run = two.engine.instance(two.task(LAMPANG, "draft").instance_id).root_id
     two.engine.cancel(run, reason="ยุติแล้ว")
 
-    assert first.post(f"/processes/runs/{run}/cancel", {"reason": "เปิดเรื่องซ้ำกัน"}).status_code == 409
+    assert first.post(f"/processes/instances/{run}/cancel", {"reason": "เปิดเรื่องซ้ำกัน"}).status_code == 409
     with two.engine.reading() as read:
         assert list_repair_requests(read.session, waiting=False) == []

@@ -82,10 +82,10 @@ def test_a_large_request_is_checked_on_approval_but_not_on_a_page_view(two, firs
 
 def test_a_level_names_its_stop_condition_and_only_the_difference_is_highlighted(first, second):
     form = {**LEVEL, "v:title": "<b>เกณฑ์"}
-    second.post(send_edit_form(first, "/ladders/default", form).location + "/approved")
+    second.post(send_edit_form(first, "/escalation-policies/default", form).location + "/approved")
 
     more = {"v:rungs:n0:until": "taken", "v:rungs:n0:channels": "line"}
-    page = second.get(send_edit_form(first, "/ladders/default", form | more).location)
+    page = second.get(send_edit_form(first, "/escalation-policies/default", form | more).location)
 
     assert texts(page, "//ins | //del") == ["; หยุดแจ้งเมื่อมีผู้รับงานแล้ว; ช่องทาง: LINE"]
     assert differences(second.get("/approvals/1").text)[0][2] == "<b>เกณฑ์"
@@ -107,7 +107,9 @@ def test_the_inbox_counts_requests_and_their_titles_name_the_action(two, first, 
 
 
 def test_an_outdated_request_says_so_first_and_closing_it_notifies_the_requester(two, first, second):
-    asked, other = (send_edit_form(first, "/ladders/default", {**LEVEL, "v:title": title}).location for title in "กข")
+    asked, other = (
+        send_edit_form(first, "/escalation-policies/default", {**LEVEL, "v:title": title}).location for title in "กข"
+    )
     assert second.post(f"{asked}/refused", {"outdated": "1"}).status_code == 422
     second.post(f"{other}/approved")
 
@@ -137,7 +139,7 @@ def test_the_pages_of_an_office_list_each_imported_person_once(first, second):
 
 
 def test_a_reason_for_rejecting_a_request_that_was_just_withdrawn_stays_on_the_page(first, second):
-    asked = send_edit_form(first, "/ladders/default", {**LEVEL, "v:title": "ก"}).location
+    asked = send_edit_form(first, "/escalation-policies/default", {**LEVEL, "v:title": "ก"}).location
     rejection = open_form(second, asked, "/refused")
     open_form(first, asked, "/withdrawn").send()
 

@@ -99,7 +99,7 @@ def test_an_order_that_begins_too_early_is_refused_with_the_first_day(two) -> No
 
 def test_a_request_whose_step_is_over_says_so_and_waits_no_longer(two) -> None:
     run, first, second = to_be_signed(two).instance_id, two.browser(FIRST), two.browser(SECOND)
-    address, form = f"/processes/runs/{run}/repair", {"act": "skip", "token": two.engine.tokens(run)[0].id}
+    address, form = f"/processes/instances/{run}/repair", {"act": "skip", "token": two.engine.tokens(run)[0].id}
     seen = hidden_preview_fields(first.post(address, {**form, "basis": "ข้อ 1", "do": "preview"}).text)
     asked = first.post(address, {**form, **seen, "basis": "ข้อ 1", "reason": WHY, "do": "repair"}).location
     lists = ("/processes/repairs", "/tasks")

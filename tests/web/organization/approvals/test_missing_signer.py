@@ -170,7 +170,7 @@ def test_who_only_acts_as_governor_removes_and_appoints_nobody_of_her_rank_or_ab
     head, held = two.browser(HEAD, acting(two, HEAD)), holding(two, DEPUTY, DEPUTIES)
     planner = holding(two, "demo-th52-planner", PLANNERS)
     page = html.fromstring(head.get(f"/people/{DEPUTY}?term={held}").text)
-    (link,) = page.xpath('//a[contains(@href, "/take-back/")]/@href')
+    (link,) = page.xpath('//a[contains(@href, "/withdraw/")]/@href')
     assert (head.get(link).status_code, head.post(link, {"reason": ""}).status_code) == (200, 422)
 
     too_long = head.post(*undoing(held, "ก" * 5_001))

@@ -55,7 +55,7 @@ def test_reminders_stay_until_the_second_administrator_lets_them_go(
     only = {"v:rungs:row": "n0", "v:rungs:n0:days": "0", "v:rungs:n0:tells": "role:governor"}
 
     asked = send_edit_form(
-        first, "/ladders/default", {**only, "v:title": "เกณฑ์ใหม่", "v:reason": "แจ้งบ่อยเกินไป"}
+        first, "/escalation-policies/default", {**only, "v:title": "เกณฑ์ใหม่", "v:reason": "แจ้งบ่อยเกินไป"}
     ).location
     assert rungs() == before > 1
     assert second.post(f"{asked}/approved").status_code == 303

@@ -83,7 +83,7 @@ def test_an_unreadable_form_is_closed_with_a_notice_and_an_answered_one_stays(da
 
 def test_the_approver_reads_the_table_in_their_own_language(first, second):
     book = "ask:provincial-plan/draft:plan"
-    asked = first.post("/enclosures", {book: "free", f"was:{book}": "required", "reason": REASON}).location
+    asked = first.post("/required-files", {book: "free", f"was:{book}": "required", "reason": REASON}).location
 
     second.post("/preferences/language", {"language": "en"})
 

@@ -47,7 +47,7 @@ def test_a_head_recovers_from_a_mistyped_address(lampang) -> None:
     (misdirected,) = lampang.deliver()
     term, mistake = only_term(lampang, position=lampang.agency)
 
-    assert head.post(f"/take-back/appointment/{term}", {"reason": "พิมพ์อีเมลผิด"}).status_code == 303
+    assert head.post(f"/withdraw/appointment/{term}", {"reason": "พิมพ์อีเมลผิด"}).status_code == 303
 
     assert set_password(lampang.visitor(), code_in(misdirected)) != 303
     lampang.visitor().post("/forgotten", {"login": "typo@example.go.th"})

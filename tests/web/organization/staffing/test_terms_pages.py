@@ -159,7 +159,7 @@ def test_a_move_beyond_the_own_province_is_taken_back_by_who_heads_both(drafting
     refused = browser.get(browser.post(PAGE, go_on).location).text
     there = holders(drafting, "agency@TH-51-AGRI")
     admin = drafting.browser(ADMIN)
-    undo = f"/take-back/term_end/{holding.id}"
+    undo = f"/withdraw/term_end/{holding.id}"
     assert "ผู้ที่ดูแลทั้งสองหน่วยงาน" in browser.get(undo).text
     assert undo in admin.get(f"{PAGE}?term={holding.id}").text
     assert admin.post(undo, {"reason": ""}).status_code == 422

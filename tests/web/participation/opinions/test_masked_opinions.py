@@ -23,7 +23,7 @@ def test_numbers_are_masked_on_every_page_that_shows_opinions(sqlite_url, tmp_pa
         product.clock.advance(days=30)
         spoken = [{"sector": "civil", "speaker": "เครือข่าย", "on_what": TEXT, "text": TEXT}]
         product.act(LAMPANG, "hold_meeting", {"held_on": product.day(0), "opinions": spoken, "summary": TEXT})
-        run, plan = f"/processes/runs/{task.instance_id}", f"/plans/{LAMPANG}"
+        run, plan = f"/processes/instances/{task.instance_id}", f"/plans/{LAMPANG}"
         pages = {
             DESK + page for page in ("", "/register", f"/topics/{group}", "/held", "/report", "/export?format=csv")
         }

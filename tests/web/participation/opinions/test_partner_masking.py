@@ -163,7 +163,7 @@ def test_no_page_of_a_partner_holds_a_typed_name_or_who_gave_an_opinion(product:
     with product.engine.reading() as read:
         remarks = read.session.scalars(select(Observation.id)).all()
     for remark in remarks:
-        planner.post(f"/plans/{key}/observations/{remark}/close", {"edition": "2", "answer": said})
+        planner.post(f"/plans/{key}/remarks/{remark}/close", {"edition": "2", "answer": said})
     product.act(key, "amend", {"edition": 2, **note})
     product.act(key, "committee_resolution", met | {"meeting_no": "4/2569", "observations": said}, "approve")
     product.act(key, "sign_submission", {"document_number": "ลพ 1", "document_date": product.day(), **note}, "sign")

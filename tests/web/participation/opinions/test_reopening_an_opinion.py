@@ -31,10 +31,10 @@ def test_an_opinion_is_replaced_until_it_is_grouped(database_url, tmp_path):
         office, stranger = (OpinionRegisterClient(product, own.candidate_groups[0]).browser for own in (task, other))
         reply(product, task, "ขอฝาย")
         reply(product, other, "ขอถนน")
-        assert stranger.post(f"/take-back/task/{task.id}", {"reason": "บันทึกผิด"}).status_code in {403, 404}
+        assert stranger.post(f"/withdraw/task/{task.id}", {"reason": "บันทึกผิด"}).status_code in {403, 404}
 
         for sent, corrected in (("ขอฝาย", "ขอสระ"), ("ขอสระ", "ขอคลอง")):
-            reopen = f"/tasks/{task.id}/take-back"
+            reopen = f"/tasks/{task.id}/withdraw"
             assert reopen in office.get(f"/tasks/{task.id}").text
             form = OpenForm(office, reopen, "reason")
             assert [form.send({"reason": "บันทึกผิด"}).status_code for _click in range(2)] == [303, 303]
@@ -44,6 +44,6 @@ def test_an_opinion_is_replaced_until_it_is_grouped(database_url, tmp_path):
             reply(product, task, corrected)
 
         group_opinions(product, "น้ำ", [stored_opinions(product)["ขอคลอง"]], "declined", "ไม่มีงบประมาณ")
-        assert "/take-back" not in office.get(f"/tasks/{task.id}").text
-        assert office.post(f"/take-back/task/{task.id}", {"reason": "บันทึกผิด"}).status_code == 409
+        assert "/withdraw" not in office.get(f"/tasks/{task.id}").text
+        assert office.post(f"/withdraw/task/{task.id}", {"reason": "บันทึกผิด"}).status_code == 409
         assert set(stored_opinions(product)) == {"ขอคลอง", "ขอถนน"}

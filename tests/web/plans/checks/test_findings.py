@@ -199,7 +199,7 @@ def test_a_screeners_remark_is_pinned_and_leads_the_writer_to_its_object(draftin
         kept = read.session.execute(select(Observation.text, Observation.about)).all()
     assert kept == [("“สร้างฝาย”: ระบุพิกัด\nและผู้ดูแล", uid)]
     assert screener.post(address, {"uid": uid, "text": "ช้าไป"}).status_code == 409
-    (link,) = fetch_texts(planner, f"{LAMPANG}?tab=observations", "//*[@data-about]/@href")
+    (link,) = fetch_texts(planner, f"{LAMPANG}?tab=remarks", "//*[@data-about]/@href")
     assert planner.get(link).location == f"{LAMPANG}/projects/{uid}"
     assert "ระบุพิกัด" in fetch_texts(planner, f"{LAMPANG}/projects/{uid}", "//*[@data-pinned]")[0]
     assert screener.get(FINDINGS).status_code == 403
@@ -310,7 +310,7 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     for page in ("content", "content/summary", "papers"):
         old, new = (one.replace("content/summary", page) for one in (first, second))
         assert fetch_texts(screener, old, "//*[@data-replaced]//a/@href") == [new]
-    assert len(fetch_texts(planner, f"{LAMPANG}?tab=observations", "//*[@data-became]")) == 3
+    assert len(fetch_texts(planner, f"{LAMPANG}?tab=remarks", "//*[@data-became]")) == 3
     explained, waived = fetch_texts(screener, second, "//*[@id='shortfalls']//li")
     assert "“อยู่ในเล่ม”" in explained
     assert (waived.startswith("ส่งโดยไม่มี: "), "“ส่งตามที่มี” ผู้ว่าราชการจังหวัดลำปาง" in waived) == (True, True)
@@ -319,7 +319,7 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
         "ผู้ว่าราชการจังหวัด: ลงนามแล้ว · 11 มีนาคม 2569"
     ]
     assert "เห็นชอบฉบับนี้ (ฉบับที่ 1: ข้ามโดย" in fetch_texts(screener, f"/tasks/{task}", "//*[@data-unapproved]")[0]
-    register = f"{LAMPANG}?tab=observations"
+    register = f"{LAMPANG}?tab=remarks"
     for reader, page in ((screener, f"/tasks/{task}"), (planner, register)):
         assert fetch_texts(reader, page, "//li[p//*[contains(@class, 'chip-done')]]/*/@data-became") == [
             "changed",
@@ -456,7 +456,7 @@ def test_an_older_page_keeps_a_colleagues_reason_for_a_link(drafting: Product) -
 
 def test_an_older_page_does_not_replace_a_colleagues_rule(drafting: Product) -> None:
     admin = drafting.browser(drafting.holder("system_admin@TH").actor.id)
-    for page, name in (("/finding-rules", "ask:duplicate"), ("/enclosures", DRAFT_FORMS)):
+    for page, name in (("/finding-rules", "ask:duplicate"), ("/required-files", DRAFT_FORMS)):
         older = OpenForm(admin, page, name)
         assert older.send({name: "required"}).status_code == 303
 

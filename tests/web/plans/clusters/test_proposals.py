@@ -339,7 +339,7 @@ def test_a_withdrawal_names_the_task_that_ends_and_the_one_that_opens(product, c
     }
     assert cluster.send(f"{cluster.offers}/{offer}", returned)[0] == 303
 
-    (changes,) = fetch_texts(lampang.browser, f"/take-back/cluster_offer/{offer}", "//*[@data-consequences]")
+    (changes,) = fetch_texts(lampang.browser, f"/withdraw/cluster_offer/{offer}", "//*[@data-consequences]")
 
     assert (changes.count("หาข้อยุติข้อเสนอโครงการ"), changes.count("แก้ไขข้อเสนอที่ส่งกลับ")) == (1, 1)
 

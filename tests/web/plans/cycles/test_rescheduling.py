@@ -169,7 +169,7 @@ def test_a_re_issue_is_taken_back_until_something_has_come_of_it(product: Produc
         address = re.findall(r'href="([^"]+/calendar/withdraw[^"]+)"', browser.get(f"/cycles/{CYCLE}/calendar").text)[0]
         number = unescape(address).split("reissue=")[1]
         page = browser.get(address).text
-        action, typed = f"/take-back/rescheduling/{number}", {"reason": "ประกาศผิดวัน"}
+        action, typed = f"/withdraw/rescheduling/{number}", {"reason": "ประกาศผิดวัน"}
         shown = browser.post(action, typed)
         assert (f'action="{action}"' in page) == (shown.status_code == 200)
         if shown.status_code != 200:

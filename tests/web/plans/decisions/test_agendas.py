@@ -254,6 +254,6 @@ def test_a_decision_that_cannot_be_reopened_links_to_its_correction(bodies):
     position = task.candidate_groups[0]
     secretary = bodies.product.browser(bodies.product.holder(position).actor.id, position)
 
-    (link,) = html.fromstring(secretary.get(f"/tasks/{task.id}/take-back").text).xpath("//a[@data-instead]/@href")
+    (link,) = html.fromstring(secretary.get(f"/tasks/{task.id}/withdraw").text).xpath("//a[@data-instead]/@href")
 
     assert ("decision=" in link, secretary.get(link).status_code) == (True, 200)

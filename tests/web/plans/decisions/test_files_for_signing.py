@@ -267,7 +267,7 @@ def test_a_draft_that_came_during_the_consultation_is_chosen_or_left_with_a_reas
     task, sent = opened(story, "amend_draft")
     assert sent["v:edition"] == "2"
     assert "ไม่บังคับ" in reason_label(story.page(task))
-    asked = story.page(task, "/enclosures?v:edition=1").text
+    asked = story.page(task, "/required-files?v:edition=1").text
     assert "ฉบับที่ 2 ใหม่กว่า" in asked
     assert "hx-swap-oob" in asked
     assert "ไม่บังคับ" not in asked
@@ -322,10 +322,10 @@ def test_a_sent_draft_stays_sent_and_after_a_return_the_same_bytes_are_no_correc
 
     # The page explains why a draft cannot be taken back, before and after it is sent.
     draft = story.task("draft", LAMPANG)
-    assert "งานนี้ยังไม่ได้ส่ง" in story.page(draft, "/take-back").text
+    assert "งานนี้ยังไม่ได้ส่ง" in story.page(draft, "/withdraw").text
     to_the_signature(story)
-    refused = story.browser(draft.candidate_groups[0]).post(f"/take-back/task/{draft.id}", {"reason": "บันทึกผิด"})
-    for page in (story.page(draft, "/take-back"), refused):
+    refused = story.browser(draft.candidate_groups[0]).post(f"/withdraw/task/{draft.id}", {"reason": "บันทึกผิด"})
+    for page in (story.page(draft, "/withdraw"), refused):
         assert "เรื่องดำเนินการต่อไปแล้ว" in page.text
         assert f"/corrections/completed_task/{draft.id}" in page.text
 

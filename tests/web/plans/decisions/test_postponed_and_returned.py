@@ -52,14 +52,14 @@ def test_a_remark_with_a_postponement_is_answered_before_the_next_meeting(bodies
     region_says(bodies, "defer", BY_19_MARCH)
 
     assert "ชี้แจงที่หน้าแผนภายในวันพฤหัสบดีที่ 19 มีนาคม 2569" in unit.get("/notifications").text
-    assert "ชี้แจงภายในวันที่ 19 มีนาคม 2569 ก่อนการประชุมครั้งถัดไป" in unit.get(f"{plan}?tab=observations").text
+    assert "ชี้แจงภายในวันที่ 19 มีนาคม 2569 ก่อนการประชุมครั้งถัดไป" in unit.get(f"{plan}?tab=remarks").text
     no_day = dict.fromkeys(BY_19_MARCH, "")
     assert correct(bodies, first, corrections(bodies, first)[1], no_day) == 303
     meeting = bodies.task("regional_review")
     asked = text_of(bodies.page(meeting).text, "//*[@data-remarks]//li")
     assert [one in asked for one in (DOUBT, "ยังไม่ได้ตอบ", "ชี้แจงก่อนการประชุมครั้งถัดไป")] == [True] * 3
 
-    register = unit.get(f"{plan}?tab=observations")
+    register = unit.get(f"{plan}?tab=remarks")
     (form,) = (one for one in html.fromstring(register.text).forms if one.get("action", "").endswith("/close"))
     assert (form.inputs["edition"].value_options, form.inputs["edition"].value) == (["", "1"], "1")
     assert unit.post(form.get("action"), {"edition": "1", "answer": "งบจากแผนภาค หน้า 12"}).status_code == 303
@@ -81,7 +81,7 @@ def test_what_the_next_meeting_leaves_open_goes_on_and_the_desk_hears_of_each_re
     ):
         bodies.body(body, outcome)
     assert "ก่อนการประชุม" not in text_of(
-        bodies.browser(PLANNER).get(f"/plans/{bodies.key('TH-52')}?tab=observations").text, "//*[@class='remark-rows']"
+        bodies.browser(PLANNER).get(f"/plans/{bodies.key('TH-52')}?tab=remarks").text, "//*[@class='remark-rows']"
     )
     bodies.do("circulate", LETTER)
 

@@ -182,7 +182,7 @@ def test_the_planner_prints_the_invitation_that_a_deputy_has_signed(product: Pro
     hers.post(f"/tasks/{task}/claim")
     with product.engine.unit_of_work(Actor(deputy.actor.id, acting.capacity)) as uow, uow.reopenings.keeping(task):
         uow.tasks.complete(task, {"outcome": "return"}, outcome="return", comment="แก้สถานที่")
-    assert hers.post(f"/take-back/task/{task}", {"reason": "สถานที่ถูกต้องแล้ว"}).status_code == 303
+    assert hers.post(f"/withdraw/task/{task}", {"reason": "สถานที่ถูกต้องแล้ว"}).status_code == 303
     before = hers.get(f"/tasks/{task}").text
     assert texts_in(planner.get(f"/plans/{key}/invitation").text, "//*[@data-letter]") == [], "it is not signed yet"
     sent = {"v:outcome": "sign", "shown": mark_of(before), **TYPED, **on("document_date", 2)}

@@ -112,7 +112,7 @@ def test_what_has_changed_is_told_to_writers_deciders_and_programs(drafting: Pro
         assert "ไม่พบ" in fetch_texts(planner, f"{page}?{asked}", "//main")[0], asked
 
     reasons = fetch_texts(
-        planner, f"/tasks/{task}/enclosures?v:edition=2", "//*[@hx-swap-oob]/*[@data-substance='changed']//li"
+        planner, f"/tasks/{task}/required-files?v:edition=2", "//*[@hx-swap-oob]/*[@data-substance='changed']//li"
     )
     assert reasons == [
         told[1],
@@ -166,7 +166,7 @@ def test_a_committee_that_has_seen_no_edition_compares_with_that_of_the_consulta
     alter(drafting, work.uid, money=(Money(year=2029, satang=250_000_000),))
     drafting.act(PLAN, "hold_meeting", {"held_on": drafting.day(), "opinions": [], "summary": "สรุป"})
     planner, task = taken(drafting, PLAN, "amend_draft")
-    lacks = planner.get(f"/tasks/{task}/enclosures?v:edition=2").text
+    lacks = planner.get(f"/tasks/{task}/required-files?v:edition=2").text
     assert "รายงานผลการสำรวจ ซึ่งต้องมีเมื่อลงนามส่งแผน" in lacks
     assert "รายงานการประชุม" not in lacks, "the recorded minutes count"
     assert "ไม่บังคับให้แก้ไข" in lacks
@@ -201,7 +201,7 @@ def test_substance_that_is_amended_after_the_meeting_is_told_to_all_who_pass_it_
     summary = page.replace("compare", "summary")
 
     planner, task = taken(drafting, PLAN, "amend_draft")
-    (told,) = fetch_texts(planner, f"/tasks/{task}/enclosures?v:edition=2", changed)
+    (told,) = fetch_texts(planner, f"/tasks/{task}/required-files?v:edition=2", changed)
     assert "ร้อยละ 38 เกินเกณฑ์" in told
     assert "ขั้นตอนนี้ส่งแผนต่อโดยไม่รับฟังความคิดเห็นซ้ำ" in told
     drafting.act(PLAN, "amend_draft", {"edition": 2, "note": "ปรับเล็กน้อย"})
@@ -222,7 +222,7 @@ def test_substance_that_is_amended_after_the_meeting_is_told_to_all_who_pass_it_
     assert "ร้อยละ 38 เกินเกณฑ์" in planner.get(page, headers={"HX-Request": "true"}).text, "as an agenda unfolds it"
 
     planner, task = taken(drafting, PLAN, "amend")
-    (told,) = fetch_texts(planner, f"/tasks/{task}/enclosures?v:edition=2", changed)
+    (told,) = fetch_texts(planner, f"/tasks/{task}/required-files?v:edition=2", changed)
     assert "ท่านเป็นผู้ตัดสินใจ" in told
 
 
@@ -252,5 +252,5 @@ def _a_year_later(product: Product, remarked: str, dropped: str) -> None:
 
     assert told[:2] == ["งบประมาณรวมลดลง 6 ล้านบาท เหลือ 2.5 ล้านบาท", "ตัดโครงการ “สร้างฝาย” ออก"]
     assert told[1] in governor.get(whole, headers={"HX-Request": "true"}).text, "as an agenda unfolds it"
-    (proof,) = fetch_texts(governor, f"/plans/{key}?tab=observations", "//*[@data-on-demand]/@href")
+    (proof,) = fetch_texts(governor, f"/plans/{key}?tab=remarks", "//*[@data-on-demand]/@href")
     assert fetch_texts(governor, proof, EDITS) == ["8", "<b>12"]

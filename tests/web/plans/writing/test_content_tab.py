@@ -52,7 +52,7 @@ def test_the_views_have_the_header_of_the_overview_and_empty_ones_are_under_more
     opened = planner.get(url, follow_redirects=True)
     text, checks, *changes = values(opened, "//*[@class='toolbar']/nav/a/@href")
     assert changes == ([f"{DESK}/changes"] if url == DESK else [])
-    (remarks,) = values(opened, "//*[@data-more-actions]//a[contains(@href, 'tab=observations')]/@href")
+    (remarks,) = values(opened, "//*[@data-more-actions]//a[contains(@href, 'tab=remarks')]/@href")
 
     for view in (text, remarks, checks, *changes):
         page = planner.get(view)

@@ -213,7 +213,7 @@ def test_last_years_plan_comes_with_its_results_and_open_remarks(drafting: Produ
     assert [form_in(saved, days)[key] for key in ("values.2033", "targets.2033")] == ["1,100", "1,200"]
     assert fetch_texts(planner, f"{later}/{days}", "//*[@id='values-found']/*") == []
 
-    register = f"{later.removesuffix('/content')}?tab=observations"
+    register = f"{later.removesuffix('/content')}?tab=remarks"
     (closing,) = (one for one in html.fromstring(planner.get(register).text).forms if "/close" in (one.action or ""))
     assert planner.post(closing.action, {**closing.fields, "answer": "เพิ่มค่าฐานแล้ว"}).status_code == 303
     assert "เพิ่มค่าฐานแล้ว" in planner.get(register).text
@@ -290,7 +290,7 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
         ("arrange", {"uid": own, "parent": other}),
         ("remove", {"uid": own, "revision": "2"}),
         ("seen", {"uid": other}),
-        ("take-back", {"uid": own}),
+        ("withdraw", {"uid": own}),
         ("begin", {}),
     ):
         refused = office.post(f"{DESK}/{act}", form)
@@ -303,13 +303,13 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
     assert "ข้าวและลำไย" in office.get(f"{DESK}/{own}").text
     assert all(one in planner.get(f"{DESK}/{own}").text for one in ("หน่วยงานส่งแล้ว", "ตัวเลขปี 2568 ยังไม่มา"))
     assert (give(assignment_form(own)), give(assignment_form(need)), len(tasks())) == (303, 303, 2)
-    planner.post(f"{DESK}/take-back", {"uid": own})
+    planner.post(f"{DESK}/withdraw", {"uid": own})
     planner.post(f"{DESK}/remove", {"uid": need, "revision": "1"})
     assert (tasks(), office.get(DESK).status_code, texts_of(drafting, own)) == ([], 403, ["ข้าวและลำไย"])
 
     give(assignment_form(own))
     (recalled,) = tasks()
-    link = f"/take-back/part_assignment/{recalled.instance_id}"
+    link = f"/withdraw/part_assignment/{recalled.instance_id}"
     assert link in planner.get(f"{DESK}/{own}").text
     assert (office.get(link).status_code, planner.get(link).status_code) == (403, 200)
     withdrawn = planner.post(link, {"reason": "มอบหมายผิดบท"})
@@ -322,7 +322,7 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
     (submitted,) = tasks()
     with drafting.engine.unit_of_work(drafting.holder(position).actor) as uow, uow.reopenings.keeping(submitted.id):
         uow.tasks.complete(submitted.id, {})
-    assert office.post(f"/take-back/task/{submitted.id}", {"reason": "ส่งเร็วไป"}).status_code == 303
+    assert office.post(f"/withdraw/task/{submitted.id}", {"reason": "ส่งเร็วไป"}).status_code == 303
     for reader in (planner, office):
         history = reader.get(f"/plans/{LAMPANG}?tab=history").text
         assert ("มอบหมายผิดบท" in history) == ("ส่งเร็วไป" in history) == (reader is planner)

@@ -39,5 +39,5 @@ def test_the_migration_pages_say_why_a_plan_stays(product):
     assert engine.migrate(plan, run.id).moves
 
     assert "เรื่องจะติดขัดที่ “Both &lt;done&gt;”" in admin.get(f"/processes/{plan.target}/migrate?to={plan.source}").text
-    assert "ย้ายเรื่องนี้กลับไม่ได้" in admin.get(admin.post(f"/processes/runs/{run.id}/undo-migration", {}).location).text
+    assert "ย้ายเรื่องนี้กลับไม่ได้" in admin.get(admin.post(f"/processes/instances/{run.id}/undo-migration", {}).location).text
     assert engine.instance(run.id).definition_id == plan.target

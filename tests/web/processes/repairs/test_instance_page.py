@@ -20,13 +20,13 @@ def test_a_run_shows_where_it_stands_its_data_and_its_history(office: Office, ad
     task = office.taken("somchai")
     office.engine.complete(task.id, {"title": "แผน", "budget": 5}, "somchai", comment="ครบถ้วน")
 
-    page = admin.get(f"/processes/runs/{task.instance_id}").text
+    page = admin.get(f"/processes/instances/{task.instance_id}").text
 
     assert "กำลังรอ: พิจารณาแผน" in page
     assert "ครบถ้วน" in page
     assert "สมชาย ใจดี" in page
     assert "ผู้ว่าราชการจังหวัดลำปาง" in page  # who has it now
-    every = admin.get(f"/processes/runs/{task.instance_id}?lines=all").text
+    every = admin.get(f"/processes/instances/{task.instance_id}?lines=all").text
     assert every.count('<li value="') > page.count('<li value="')
 
 
@@ -34,7 +34,7 @@ def test_the_details_of_a_line_are_told_as_people_were_asked_for_them(office: Of
     task = office.taken("somchai", due="2026-12-01T16:30:00+07:00")
     office.engine.complete(task.id, {"title": "แผนลำปาง", "meeting": dt.date(2026, 11, 25), "extra": 1}, "somchai")
 
-    page = admin.get(f"/processes/runs/{task.instance_id}").text
+    page = admin.get(f"/processes/instances/{task.instance_id}").text
     lines = page[page.index('class="timeline"') : page.index('id="data-title"')].split('<li value="')
     told = [re.sub(r"\s+", " ", re.sub(r"<[^>]+>", " ", line)) for line in lines]
 
@@ -54,7 +54,7 @@ def test_lines_of_steps_done_side_by_side_say_whose_they_are(office: Office, adm
     )
     office.engine.deploy(asked.end().file())
 
-    page = admin.get(f"/processes/runs/{office.engine.start('each').id}").text
+    page = admin.get(f"/processes/instances/{office.engine.start('each').id}").text
 
     for title in ("กลุ่มงานยุทธศาสตร์ฯ จังหวัดลำปาง", "ผู้ว่าราชการจังหวัดลำปาง"):
         assert f"ส่งงานถึงผู้รับผิดชอบ: ให้ความเห็น · {title}" in page
@@ -79,7 +79,7 @@ def test_data_stand_under_the_labels_of_the_forms_and_the_rest_is_folded(office:
     answers = {"people": [{"name": "สมชาย"}, {"name": "วิภา"}], "sector": "business", "ready": True}
     run = office.engine.start("meeting", answers | {"day": dt.date(2026, 11, 25), "plan_key": "TH-52"})
 
-    page = admin.get(f"/processes/runs/{run.id}").text
+    page = admin.get(f"/processes/instances/{run.id}").text
     told, _fold, technical = page[page.index('id="data-title"') :].partition("ข้อมูลทางเทคนิค")
 
     words = re.sub(r"\s+", " ", re.sub(r"<[^>]+>", " ", told))
@@ -98,7 +98,7 @@ def test_a_long_history_comes_by_pages(office: Office, admin: Browser) -> None:
         office.engine.claim(task.id, "somchai")
         office.engine.release(task.id, "somchai")
 
-    first = admin.get(f"/processes/runs/{task.instance_id}").text
+    first = admin.get(f"/processes/instances/{task.instance_id}").text
     second = admin.get(re.search(r'rel="next" href="([^"#]+)', first)[1].replace("&amp;", "&")).text  # type: ignore[index]
 
     assert first.count('<li value="') == 50
@@ -110,7 +110,7 @@ def test_pausing_and_going_on_are_done_for_a_reason_and_kept_with_person_and_cap
     office: Office, admin: Browser
 ) -> None:
     task = office.taken("somchai")
-    address = f"/processes/runs/{task.instance_id}"
+    address = f"/processes/instances/{task.instance_id}"
 
     assert admin.confirm(f"{address}/suspend", {"reason": "รอคำสั่งศาล"}).status_code == 303
     assert "หยุดชั่วคราว" in admin.get(address).text
@@ -127,7 +127,7 @@ def test_pausing_and_going_on_are_done_for_a_reason_and_kept_with_person_and_cap
 
 def test_ending_a_run_takes_its_tasks_away_and_needs_a_reason(office: Office, admin: Browser) -> None:
     task = office.start()
-    address = f"/processes/runs/{task.instance_id}"
+    address = f"/processes/instances/{task.instance_id}"
 
     refused = admin.confirm(f"{address}/cancel", {"reason": "  "})
     assert refused.status_code == 422
@@ -143,7 +143,7 @@ def test_ending_a_run_takes_its_tasks_away_and_needs_a_reason(office: Office, ad
 def test_a_reason_that_is_too_long_is_kept_as_typed(office: Office, admin: Browser) -> None:
     run = office.start().instance_id
 
-    answer = admin.confirm(f"/processes/runs/{run}/suspend", {"reason": "ย" * 5_001})
+    answer = admin.confirm(f"/processes/instances/{run}/suspend", {"reason": "ย" * 5_001})
 
     assert answer.status_code == 422
     assert "ย" * 5_001 in answer.text
@@ -154,13 +154,16 @@ def test_a_part_of_another_run_leads_to_the_whole(office: Office, admin: Browser
     whole = office.engine.start("whole", {"unit_name": "x", "due": None, "who": PLANNERS}, "plan:TH-52")
     (part,) = office.engine.instances(parent_id=whole.id)
 
-    page = admin.get(f"/processes/runs/{part.id}").text
+    page = admin.get(f"/processes/instances/{part.id}").text
 
-    assert f"/processes/runs/{whole.id}" in page
+    assert f"/processes/instances/{whole.id}" in page
     assert "โปรดยุติที่กระบวนการหลัก" in page
     assert 'data-dialog="cancel-run"' not in page
-    assert f'/processes/runs/{part.id}">จัดทำแผน · plan:TH-52</a>' in admin.get(f"/processes/runs/{whole.id}").text
-    assert admin.confirm(f"/processes/runs/{part.id}/cancel", {"reason": "ไม่ใช้แล้ว"}).status_code == 409
+    assert (
+        f'/processes/instances/{part.id}">จัดทำแผน · plan:TH-52</a>'
+        in admin.get(f"/processes/instances/{whole.id}").text
+    )
+    assert admin.confirm(f"/processes/instances/{part.id}/cancel", {"reason": "ไม่ใช้แล้ว"}).status_code == 409
 
 
 def test_optional_work_is_begun_on_the_page_once_for_each_time_it_is_shown(office: Office, admin: Browser) -> None:
@@ -168,7 +171,7 @@ def test_optional_work_is_begun_on_the_page_once_for_each_time_it_is_shown(offic
     inside = builder.inner().user_task("visit", name="ลงพื้นที่")
     office.engine.deploy(builder.ad_hoc("field", inside, until="= enough").user_task("after").end().file())
     run = office.engine.start("survey", {"enough": False})
-    address = f"/processes/runs/{run.id}"
+    address = f"/processes/instances/{run.id}"
 
     def form() -> dict[str, str]:
         page = admin.get(address).text
@@ -195,7 +198,7 @@ def test_somebody_says_on_the_page_that_optional_work_is_done(office: Office, ad
     builder.ad_hoc("field", builder.inner().user_task("visit", name="ลงพื้นที่")).user_task("after").end()
     office.engine.deploy(builder.file())
     run = office.engine.start("survey")
-    address = f"/processes/runs/{run.id}"
+    address = f"/processes/instances/{run.id}"
     assert "งานส่วนนี้เสร็จแล้ว" in admin.get(address).text
 
     admin.post(f"{address}/choose", {"ad_hoc": "field", "element": ""})

@@ -87,7 +87,7 @@ def test_a_task_without_an_office_is_foreseen_told_and_mended(
         engine.complete(engine.tasks(instance_id=run)[0].id, {})
     engine.run_due()
 
-    stuck, remedy = admin.get("/operations").text, f"/processes/runs/{run}/repair?value=starting_office"
+    stuck, remedy = admin.get("/operations").text, f"/processes/instances/{run}/repair?value=starting_office"
     assert "ไม่มีสิ่งใดติดขัด" not in stuck
     assert remedy in stuck
     assert f"“ตรวจงบ {key}” ไม่ถึงผู้ใด" in admin.get("/notifications").text
@@ -321,7 +321,7 @@ def test_an_own_field_named_kind_has_only_its_own_options(product: Product, admi
     kind = {"type": "select", "key": "kind", "label": "ประเภท", "values": [{"value": "car", "label": "รถยนต์"}]}
     product.engine.deploy(_asking("kinds").end().file() | _forms(kind))
 
-    page = html.fromstring(admin.get(f"/processes/runs/{_start(product, 'kinds')}/repair?value=kind").text)
+    page = html.fromstring(admin.get(f"/processes/instances/{_start(product, 'kinds')}/repair?value=kind").text)
 
     assert page.xpath("//select[@name='v:new%3Akind']/option[@value!='']/@value") == ["car"]
 

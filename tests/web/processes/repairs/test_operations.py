@@ -199,7 +199,7 @@ def test_a_failed_retry_is_not_called_a_repair(office: Office, stuck: Instance, 
     admin.post(f"/operations/{case_of(office, stuck)}/retry")
     admin.post("/preferences/language", {"language": "en"})
 
-    history = admin.get(f"/processes/runs/{stuck.id}").text
+    history = admin.get(f"/processes/instances/{stuck.id}").text
 
     assert ("Tried again: " in history, "Repaired" in history) == (True, False)
 
@@ -210,7 +210,7 @@ def test_a_value_that_does_not_help_is_not_called_a_repair(office: Office, stuck
     office.engine.set_variables(stuck.id, {"other": 2})
     admin.post("/preferences/language", {"language": "en"})
 
-    history = admin.get(f"/processes/runs/{stuck.id}").text
+    history = admin.get(f"/processes/instances/{stuck.id}").text
 
     assert office.engine.instance(stuck.id).has_incident
     assert (history.count("Data changed by an administrator"), "epaired" in history) == (2, False)

@@ -19,7 +19,7 @@ def _day(day: dt.date) -> dict[str, list[str]]:
 
 def test_values_are_picked_by_their_labels_and_told_in_words(office: Office, admin: Browser, decided: Task) -> None:
     run = decided.instance_id
-    address = f"/processes/runs/{run}/repair"
+    address = f"/processes/instances/{run}/repair"
     with office.engine.unit_of_work(SYSTEM) as uow:
         uow.instances.set_variables(run, {"meeting": dt.date(2026, 11, 25), "changed": False}, reason=WHY)
 
@@ -43,7 +43,7 @@ def test_values_are_picked_by_their_labels_and_told_in_words(office: Office, adm
 def test_the_due_date_is_chosen_from_the_beginning(office: Office, admin: Browser, decided: Task) -> None:
     run = decided.instance_id
 
-    assert 'name="times" id="times-keep"' in admin.get(f"/processes/runs/{run}/repair").text
+    assert 'name="times" id="times-keep"' in admin.get(f"/processes/instances/{run}/repair").text
     assert preview_and_repair(admin, office, run, "repeat", to="draft", times="keep").status_code == 303
 
     (task,) = office.engine.tasks(instance_id=run)

@@ -27,10 +27,10 @@ def test_what_would_happen_is_told_and_nothing_is_changed(office: Office, admin:
     before = office.engine.history(run)
 
     undecided = admin.post(
-        f"/processes/runs/{run}/repair", {**repair_form(office, run, "repeat", to="draft"), "do": "preview"}
+        f"/processes/instances/{run}/repair", {**repair_form(office, run, "repeat", to="draft"), "do": "preview"}
     )
     kept = repair_form(office, run, "repeat", to="draft") | {"time:draft": "keep"}
-    page = admin.post(f"/processes/runs/{run}/repair", {**kept, "do": "preview"}).text
+    page = admin.post(f"/processes/instances/{run}/repair", {**kept, "do": "preview"}).text
 
     assert undecided.status_code == 422
     assert "เลือกว่ากำหนดเวลาของ “ยกร่างแผน” จะเป็นอย่างไร" in undecided.text
@@ -73,7 +73,7 @@ def test_each_act_does_what_it_says(office: Office, admin: Browser) -> None:
 
 def test_whoever_skips_a_step_answers_its_form_in_words(office: Office, admin: Browser, decided: Task) -> None:
     run = decided.instance_id
-    address = f"/processes/runs/{run}/repair"
+    address = f"/processes/instances/{run}/repair"
 
     asked = admin.get(address).text
     outcome = re.search(r'<label for="([^"]+)">ผล[^<]*<.*?<select[^>]* name="([^"]+)".*?</select>', asked, re.DOTALL)
@@ -105,7 +105,7 @@ def test_where_a_skipped_step_has_no_form_one_chooses_the_way_behind_it(office: 
 
     for step, element in (("ลงนาม", "sign"), ("แก้เอกสาร", "amend")):
         run = office.engine.start("ways").id
-        page = admin.get(f"/processes/runs/{run}/repair").text
+        page = admin.get(f"/processes/instances/{run}/repair").text
         name = re.search(r'<select[^>]* name="(v:[^"]+)"', page)
         way = re.search(rf'<option value="([^"]+)">ไปที่ “{step}”', page)
         assert name is not None
@@ -116,7 +116,7 @@ def test_where_a_skipped_step_has_no_form_one_chooses_the_way_behind_it(office: 
 
 def test_a_corrected_entry_is_told_beside_what_it_is_now(office: Office, admin: Browser) -> None:
     run = office.start(due="2026-12-01T16:30:00+07:00").instance_id
-    address = f"/processes/runs/{run}/repair"
+    address = f"/processes/instances/{run}/repair"
 
     known = {"act": "set", "name": "unit_name", "kind": "text", "value": "จังหวัดแพร่", "do": "preview"}
     assert "unit_name: “จังหวัดแพร่” แทน “จังหวัดลำปาง”" in admin.post(address, known).text
@@ -133,7 +133,7 @@ def test_of_two_steps_with_one_name_each_is_picked_by_the_step_before_it(office:
     twice = process("twice", "ลงมติสองครั้ง").start().user_task("first", name="ประชุม").user_task("one", name="บันทึกมติ")
     twice.user_task("second", name="ประชุมอีกครั้ง").user_task("two", name="บันทึกมติ").end()
     office.engine.deploy(twice.file())
-    page = admin.get(f"/processes/runs/{office.engine.start('twice').id}/repair").text
+    page = admin.get(f"/processes/instances/{office.engine.start('twice').id}/repair").text
     assert "บันทึกมติ (ระหว่าง ประชุม กับ ประชุมอีกครั้ง)" in page
     assert "บันทึกมติ (ต่อจาก ประชุมอีกครั้ง)" in page
 
@@ -146,7 +146,7 @@ def test_of_a_step_done_for_each_of_several_one_picks_asks_approves_and_reads_fo
     each.user_task("ask", name="ให้ความเห็น", each=asked, item="party", groups=PLANNERS).end()
     office.engine.deploy(each.file())
     run = office.engine.start("each").id
-    address = f"/processes/runs/{run}/repair"
+    address = f"/processes/instances/{run}/repair"
     token = next(one for one in office.engine.tokens(run) if one.items == ("หอการค้าจังหวัดลำปาง",))
 
     page = admin.get(address).text
@@ -173,7 +173,7 @@ def test_of_a_step_done_for_each_of_several_one_picks_asks_approves_and_reads_fo
     assert "ข้ามขั้นตอน “ให้ความเห็น”" in admin.get(request).text
 
     second.post(f"{request}/approved", hidden_preview_fields(second.get(request).text))
-    history = admin.get(f"/processes/runs/{run}").text
+    history = admin.get(f"/processes/instances/{run}").text
     assert words in history
     assert "ให้ความเห็น: หอการค้าจังหวัดลำปาง (งาน)" in history
 
@@ -183,13 +183,13 @@ def test_of_several_that_have_failed_each_says_for_whom(office: Office, admin: B
     each = process("each", "ถามความเห็น").start()
     each.user_task("ask", name="ให้ความเห็น", each=asked, item="party", due="= 5").end()
     office.engine.deploy(each.file())
-    page = admin.get(f"/processes/runs/{office.engine.start('each').id}/repair").text
+    page = admin.get(f"/processes/instances/{office.engine.start('each').id}/repair").text
     assert re.findall(r'for="incident-\d">([^:]+: [^:]+):', page) == ["ให้ความเห็น: สภาเกษตรกร", "ให้ความเห็น: หอการค้า"]
 
 
 def test_failed_work_is_tried_again_from_the_same_page(office: Office, admin: Browser, stuck: tuple[str, int]) -> None:
     run, case = stuck
-    page = admin.get(f"/processes/runs/{run}/repair?incident={case}").text
+    page = admin.get(f"/processes/instances/{run}/repair?incident={case}").text
     answer = preview_and_repair(admin, office, run, "retry", incident=str(case))
 
     assert "สูตรในแผนภาพคำนวณไม่ได้" in page
@@ -215,7 +215,7 @@ def test_what_cannot_be_done_is_told_in_words_and_loses_nothing(
     run = office.start().instance_id
     typed = {**repair_form(office, run, "repeat", to="draft", value="ที่พิมพ์ไว้", reason=WHY), **wrong}
 
-    answer = admin.post(f"/processes/runs/{run}/repair", {**typed, "do": "preview"})
+    answer = admin.post(f"/processes/instances/{run}/repair", {**typed, "do": "preview"})
 
     assert answer.status_code == 422
     assert words in answer.text
@@ -226,7 +226,7 @@ def test_what_cannot_be_done_is_told_in_words_and_loses_nothing(
 
 def test_what_was_not_seen_is_not_done(office: Office, admin: Browser, decided: Task) -> None:
     run = decided.instance_id
-    address, form = f"/processes/runs/{run}/repair", repair_form(office, run, "skip")
+    address, form = f"/processes/instances/{run}/repair", repair_form(office, run, "skip")
     seen = hidden_preview_fields(admin.post(address, {**form, "do": "preview"}).text)
 
     other = admin.post(address, {**form, **seen, "act": "end", "reason": WHY, "do": "repair"})
@@ -240,7 +240,10 @@ def test_what_was_not_seen_is_not_done(office: Office, admin: Browser, decided: 
 
 
 def test_without_a_reason_nothing_is_done_and_the_preview_stays(office: Office, admin: Browser, decided: Task) -> None:
-    address, form = f"/processes/runs/{decided.instance_id}/repair", repair_form(office, decided.instance_id, "skip")
+    address, form = (
+        f"/processes/instances/{decided.instance_id}/repair",
+        repair_form(office, decided.instance_id, "skip"),
+    )
     seen = hidden_preview_fields(admin.post(address, {**form, "do": "preview"}).text)
 
     answer = admin.post(address, {**form, **seen, "reason": " ", "do": "repair"})
@@ -254,7 +257,7 @@ def test_without_a_reason_nothing_is_done_and_the_preview_stays(office: Office, 
 def test_a_repair_that_is_sent_twice_is_done_once(office: Office, admin: Browser, decided: Task) -> None:
     run = decided.instance_id
     address, form = (
-        f"/processes/runs/{run}/repair",
+        f"/processes/instances/{run}/repair",
         repair_form(office, run, "repeat", to="draft") | {"time:draft": "keep"},
     )
     seen = hidden_preview_fields(admin.post(address, {**form, "do": "preview"}).text)

@@ -39,7 +39,7 @@ def test_a_second_administrator_approves_and_the_history_names_both(
     assert "ผู้ดูแล ระบบ" in page
     assert done.status_code == 303
     assert open_steps(office, run) == ["draft"]
-    history = admin.get(f"/processes/runs/{run}").text
+    history = admin.get(f"/processes/instances/{run}").text
     assert re.search(r"<dt>ผู้ขอ</dt>\s*<dd[^>]*>\s*<span[^>]*>ผู้ดูแล ระบบ</span>", history)
     assert "วนิดา พรหมมา" in history
     assert "อนุมัติและดำเนินการแล้ว" in admin.get("/processes/repairs?all=1").text
@@ -59,7 +59,7 @@ def test_a_request_that_fits_no_longer_is_told_kept_and_can_be_made_anew(
 
     assert "เรื่องนี้สิ้นสุดแล้ว" in page
     assert "ใช้ไม่ได้แล้ว" in page
-    again = re.search(r'href="(/processes/runs/\d+/repair\?again=\d+)"', page)
+    again = re.search(r'href="(/processes/instances/\d+/repair\?again=\d+)"', page)
     assert again is not None
     anew = admin.get(again[1]).text
     assert WHY in anew
@@ -106,7 +106,7 @@ def test_no_other_page_is_a_way_around_the_second_person(office: Office, admin: 
     require_two_person_approval(admin, *TWO_PERSON_DEFAULTS)
     run = decided.instance_id
 
-    ended = admin.post(f"/processes/runs/{run}/cancel", {"reason": WHY})
+    ended = admin.post(f"/processes/instances/{run}/cancel", {"reason": WHY})
 
     assert ended.location.startswith("/processes/repairs/")
     assert office.engine.instance(run).state is InstanceState.ACTIVE
@@ -122,7 +122,7 @@ def test_what_is_stuck_is_repaired_with_a_second_person_too(
     typed = {"name": "budget", "kind": "number", "value": "5", "reason": WHY, "then": "retry"}
     asked = admin.post(f"/operations/{case}/repair", typed).location
 
-    assert again == f"/processes/runs/{run}/repair?incident={case}"
+    assert again == f"/processes/instances/{run}/repair?incident={case}"
     assert office.engine.instance(run).variables["budget"] is None
     second.post(f"{asked}/approved", hidden_preview_fields(second.get(asked).text))
     assert office.engine.incidents(instance_id=run) == []
@@ -153,7 +153,7 @@ def test_an_installation_with_one_administrator_says_so_in_the_history(sqlite_ur
     preview_and_repair(admin, office, run, "skip")
 
     assert open_steps(office, run) == ["decide"]
-    assert "ดำเนินการคนเดียว ไม่มีผู้อนุมัติคนที่สอง" in admin.get(f"/processes/runs/{run}").text
+    assert "ดำเนินการคนเดียว ไม่มีผู้อนุมัติคนที่สอง" in admin.get(f"/processes/instances/{run}").text
     office.close()
 
 

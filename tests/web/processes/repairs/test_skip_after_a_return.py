@@ -35,7 +35,7 @@ def test_administrators_secretary_governor_and_auditor_read_of_the_return_and_th
     task = drafting.task(LAMPANG, "committee_resolution")
     secretary = drafting.browser(drafting.holder(task.candidate_groups[0]).actor.id)
     secretary.post(f"/tasks/{task.id}/claim")
-    admin, second, address = drafting.browser(FIRST), drafting.browser(SECOND), f"/processes/runs/{run}/repair"
+    admin, second, address = drafting.browser(FIRST), drafting.browser(SECOND), f"/processes/instances/{run}/repair"
     assert [address in one.get(f"/plans/{LAMPANG}").text for one in (admin, planner)] == [True, False]
 
     form = {"act": "skip", "token": token_at(drafting, run, "committee_resolution"), "basis": BASIS}

@@ -32,7 +32,7 @@ def test_where_a_signature_would_stand_one_reads_who_has_skipped_it(drafting: Pr
     drafting.act(LAMPANG, "plan_meeting", meeting)
     run = drafting.task(LAMPANG, "sign_invitation").instance_id
     admin, second = drafting.browser(FIRST), drafting.browser(SECOND)
-    address = f"/processes/runs/{run}/repair"
+    address = f"/processes/instances/{run}/repair"
     (token,) = (one.id for one in drafting.engine.tokens(run))
     form = {"act": "skip", "token": token, "do": "preview"}
 
@@ -65,7 +65,7 @@ def test_a_whole_consultation_is_skipped_only_by_a_rule_and_never_reads_as_done(
     admin, planner = drafting.browser(FIRST), drafting.browser("demo-th52-planner")
     form = {"token": token_at(drafting, run, "consult"), "do": "preview"}
     for way in ({"act": "skip"}, {"act": "move", "to": "committee_resolution", "times": "restart"}):
-        assert admin.post(f"/processes/runs/{run}/repair", form | way).status_code == 422, way
+        assert admin.post(f"/processes/instances/{run}/repair", form | way).status_code == 422, way
 
     preview = skip_step(drafting, run, "consult", basis=BASIS)
 
@@ -132,7 +132,7 @@ def test_an_administrator_reads_why_no_repair_changes_the_edition_or_records_a_s
 ) -> None:
     to_invitation(drafting)
     run, admin = drafting.task(LAMPANG, "sign_invitation").instance_id, drafting.browser(FIRST)
-    address, edition = f"/processes/runs/{run}/repair", {"name": "edition", "kind": "number", "value": "99"}
+    address, edition = f"/processes/instances/{run}/repair", {"name": "edition", "kind": "number", "value": "99"}
 
     previewed = admin.post(address, {**edition, "act": "set", "do": "preview"})
     assert "โปรดย้ายแผนกลับไปขั้นตอนที่หน่วยงานเลือกฉบับ" in words(previewed.text)

@@ -51,7 +51,7 @@ def test_a_task_that_ends_with_its_consultation_is_called_skipped_on_every_page(
     skip_step(drafting, run, "consult", basis=BASIS)
 
     for reader, address in (
-        (FIRST, f"/processes/runs/{task.instance_id}"),
+        (FIRST, f"/processes/instances/{task.instance_id}"),
         (AUDITOR, "/audit"),
         ("demo-th52-governor", f"/tasks/{task.id}"),
     ):
@@ -144,7 +144,7 @@ def test_the_preview_says_when_a_corrected_value_changes_nothing(drafting: Produ
 
     def preview(name: str) -> str:
         form = {"act": "set", "name": name, "kind": ValueKind.FEEL, "value": "false", "do": "preview"}
-        answer = admin.post(f"/processes/runs/{run}/repair", form)
+        answer = admin.post(f"/processes/instances/{run}/repair", form)
         assert answer.status_code == 200, words(answer.text)
         return words(answer.text)
 
@@ -157,7 +157,7 @@ def test_the_preview_says_when_a_corrected_value_changes_nothing(drafting: Produ
 def test_a_skipped_signature_is_warned_of_and_never_reads_as_a_look_at_the_plan(drafting: Product) -> None:
     run, admin = to_invitation(drafting), drafting.browser(FIRST)
     skip(drafting, LAMPANG, "sign_invitation", "hold_meeting", "committee_resolution")
-    address = f"/processes/runs/{run}/repair"
+    address = f"/processes/instances/{run}/repair"
     move = {"act": "move", "token": token_at(drafting, run, "sign_submission"), "to": "await_outcome", "do": "preview"}
     for answer in (admin.get(address), admin.post(address, move | {"times": "restart"})):
         (order,) = html.fromstring(answer.text).xpath("//*[@data-lawful-way]//a/@href")

@@ -90,15 +90,15 @@ def test_messages_histories_and_the_head_of_a_plan_name_who_has_skipped(drafting
     admin, auditor = drafting.browser(FIRST), drafting.browser(AUDITOR)
     run = drafting.engine.instances(business_key=LAMPANG, process_id="provincial-plan")[0].id
     consultation = drafting.engine.instances(business_key=LAMPANG, process_id="consultation")[0].id
-    data = html.fromstring(admin.get(f"/processes/runs/{run}").text)
+    data = html.fromstring(admin.get(f"/processes/instances/{run}").text)
     for label in ("ผลการพิจารณา (บันทึกมติ ก.บ.จ.)", "การลงนาม (ลงนามส่งแผน)", "ผลการพิจารณาแผน"):
         assert set(data.xpath(f'//dt[. = "{label}"]/following-sibling::dd[1]/span/text()')) == {BOTH}, label
     for reader, address in (
-        (admin, f"/processes/runs/{consultation}"),
-        (admin, f"/processes/runs/{run}?lines=all"),
+        (admin, f"/processes/instances/{consultation}"),
+        (admin, f"/processes/instances/{run}?lines=all"),
         (planner, f"/plans/{LAMPANG}?tab=all"),
         (planner, f"/plans/{LAMPANG}?tab=diagram"),
-        (admin, f"/processes/runs/{run}"),
+        (admin, f"/processes/instances/{run}"),
         (auditor, "/audit"),
         (auditor, f"/audit/plans/{LAMPANG}"),
     ):

@@ -113,7 +113,7 @@ def test_a_lapse_is_announced_and_then_reads_the_same_everywhere(product):
     for url in ("/tasks?tab=done&q=กล้องถ่ายภาพ", "/start", "/search?q=กล้องถ่ายภาพ"):
         assert "คำขอตกไป" in planner.get(url).text, url
     admin = browser(product, "system_admin@TH")
-    assert "คำขอตกไป" in admin.get(f"/processes/runs/{request_id}").text
+    assert "คำขอตกไป" in admin.get(f"/processes/instances/{request_id}").text
     (link,) = html.fromstring(planner.get("/notifications").text).xpath("//main//li[contains(., 'กล้องถ่ายภาพ')]")
     assert ("คำขอตกไป" in link.text_content(), "เห็นชอบ" in link.text_content()) == (True, False)
     assert planner.get(link.xpath(".//a/@href")[0]).location == f"/requests/{request_id}"

@@ -35,7 +35,7 @@ def test_a_signature_is_confirmed_once_for_the_edition_shown_and_cannot_be_reope
     assert [story.post(task, "/complete", carried).status_code for _ in range(2)] == [303, 303]
     assert story.engine.task(task.id).state == "completed"
     signer = story.browser(task.candidate_groups[0])
-    assert signer.post(f"/take-back/task/{task.id}", {"reason": "บันทึกผิด"}).status_code == 409
+    assert signer.post(f"/withdraw/task/{task.id}", {"reason": "บันทึกผิด"}).status_code == 409
 
 
 def test_a_reversible_step_asks_nothing_and_opens_the_next_unclaimed_task(product):
@@ -48,7 +48,7 @@ def test_a_reversible_step_asks_nothing_and_opens_the_next_unclaimed_task(produc
     answer = browser.post(f"/tasks/{task.id}/complete", fields_of(browser.get(f"/tasks/{task.id}")))
 
     assert answer.location == f"/tasks/{product.task(key, 'analysis').id}"
-    assert f'<a href="/tasks/{task.id}/take-back" data-undo>' in browser.get(answer.location).text
+    assert f'<a href="/tasks/{task.id}/withdraw" data-undo>' in browser.get(answer.location).text
     assert (product.engine.task(task.id).assignee, product.task(key, "analysis").assignee) == (planner, None)
 
 

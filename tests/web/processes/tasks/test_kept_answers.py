@@ -149,7 +149,7 @@ def test_a_file_survives_the_confirmation_page_and_reopening(product):
     question = trip.form().send(upload() | {"v:fare": "10"})
 
     assert OpenForm(planner, question, "v:quotation").send().status_code == 303
-    assert planner.confirm(f"/take-back/task/{request_id}", {"reason": "Wrong fare"}).status_code == 303
+    assert planner.confirm(f"/withdraw/task/{request_id}", {"reason": "Wrong fare"}).status_code == 303
 
     assert trip.form()["v:quotation"].startswith("case-file:")
 

@@ -69,7 +69,7 @@ class Colleague:
         return html.fromstring(self.page(task)).xpath("//*[@data-kept]//dd/text()")
 
     def takes_back(self, task, reason="Wrong year"):
-        assert self.browser.post(f"/take-back/task/{task.id}", {"reason": reason}).status_code == 303
+        assert self.browser.post(f"/withdraw/task/{task.id}", {"reason": reason}).status_code == 303
         self.product.engine.run_due()
 
     def leaves(self, *, for_position=None):

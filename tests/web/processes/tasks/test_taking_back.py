@@ -36,7 +36,7 @@ def submit(browser, task, answers=()):
 
 
 def take_back(browser, task, reason="ส่งเร็วไป"):
-    return browser.post(f"/take-back/task/{task.id}", {"reason": reason})
+    return browser.post(f"/withdraw/task/{task.id}", {"reason": reason})
 
 
 @pytest.fixture
@@ -83,7 +83,7 @@ def test_a_list_on_an_agenda_is_asked_back_in_the_thread(product, sent_list):
         add_pending_items(uow, plan_today(uow, "TH-52").id, [f"task:{following.id}"])
 
     page = planner.get(f"/tasks/{sent_list.id}").text
-    assert ("/take-back" in page, "ระเบียบวาระ" in page, "/return-request" in page) == (False, True, True)
+    assert ("/withdraw" in page, "ระเบียบวาระ" in page, "/return-request" in page) == (False, True, True)
     refused = take_back(planner, sent_list)
     assert (refused.status_code, "ระเบียบวาระ" in refused.text) == (409, True)
     (link,) = html.fromstring(refused.text).xpath("//a[@data-instead]/@href")

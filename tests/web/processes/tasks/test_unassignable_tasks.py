@@ -215,7 +215,7 @@ def test_a_move_tells_of_new_steps_whose_place_a_run_has_passed(product: Product
 def test_no_page_calls_a_matter_a_plan(product: Product, admin: Browser) -> None:
     task = _waiting(product, "worded", None, groups="=who")
     newer = _waiting(product, "worded", None, groups=DESK)
-    run, version = f"/processes/runs/{task.instance_id}", f"/processes/{task.definition_id}"
+    run, version = f"/processes/instances/{task.instance_id}", f"/processes/{task.definition_id}"
     assert newer.definition_id != task.definition_id
 
     for address in (run, f"{run}/repair", version, f"{version}/migrate", f"{version}/moved", _give(admin, task)):

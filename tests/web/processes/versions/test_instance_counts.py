@@ -28,7 +28,7 @@ def tokens(page: str) -> dict[str, list[tuple[str, str]]]:
 
 
 def runs_in(page: str) -> list[str]:
-    return re.findall(r'href="/processes/runs/(\d+)"', page)
+    return re.findall(r'href="/processes/instances/(\d+)"', page)
 
 
 def test_each_number_leads_to_those_plans(office: Office, admin: Browser) -> None:

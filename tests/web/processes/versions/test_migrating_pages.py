@@ -134,14 +134,14 @@ def test_the_chosen_plans_are_moved_by_a_worker_and_each_can_be_taken_back(offic
     (line,) = [line for line in office.engine.history(runs[0]) if line.kind == "instance_migrated"]
     assert (line.actor, line.capacity, line.details["reason"]) == ("admin", "system_admin@TH", "มีขั้นตรวจทาน")
 
-    undone = admin.post(f"/processes/runs/{runs[0]}/undo-migration")
+    undone = admin.post(f"/processes/instances/{runs[0]}/undo-migration")
     assert "เรื่องกลับไปใช้รุ่นเดิมแล้ว" in admin.get(undone.location).text
-    assert admin.post(f"/processes/runs/{runs[0]}/undo-migration").status_code == 303
+    assert admin.post(f"/processes/instances/{runs[0]}/undo-migration").status_code == 303
     assert office.engine.instance(runs[0]).version == 1
-    page = admin.get(f"/processes/runs/{runs[1]}").text
+    page = admin.get(f"/processes/instances/{runs[1]}").text
     assert "ใช้กระบวนการอีกรุ่นหนึ่งต่อ: จากรุ่นที่ 1 ไปใช้รุ่นที่ 2" in page
     assert "“มีขั้นตรวจทาน”" in page
-    assert "กลับไปใช้กระบวนการรุ่นเดิม: จากรุ่นที่ 2 ไปใช้รุ่นที่ 1" in admin.get(f"/processes/runs/{runs[0]}").text
+    assert "กลับไปใช้กระบวนการรุ่นเดิม: จากรุ่นที่ 2 ไปใช้รุ่นที่ 1" in admin.get(f"/processes/instances/{runs[0]}").text
 
 
 def test_those_that_are_not_shown_go_in_the_same_act_and_all_come_back_in_one(
@@ -258,8 +258,8 @@ def test_a_case_past_a_new_approval_waits_for_a_choice(office, admin, choice, st
     office.engine.run_due()
 
     assert [moved.element_id for moved in office.engine.tasks()] == [step]
-    assert recorded in admin.get(f"/processes/runs/{task.instance_id}").text
-    admin.post(f"/processes/runs/{task.instance_id}/undo-migration")
+    assert recorded in admin.get(f"/processes/instances/{task.instance_id}").text
+    admin.post(f"/processes/instances/{task.instance_id}/undo-migration")
     assert [(back.element_id, back.version) for back in office.engine.tasks()] == [("decide", 1)]
 
 
@@ -275,9 +275,9 @@ def test_a_withdrawn_return_to_a_new_approval_is_described_as_such(office, admin
     office.engine.run_due()
     (added,) = office.engine.tasks()
 
-    admin.post(f"/processes/runs/{task.instance_id}/undo-migration")
+    admin.post(f"/processes/instances/{task.instance_id}/undo-migration")
 
-    history = words(admin.get(f"/processes/runs/{task.instance_id}").text)
+    history = words(admin.get(f"/processes/instances/{task.instance_id}").text)
     assert "ไม่ต้องดำเนินการแล้ว: ตรวจทานร่าง" in history
     assert "เปิดอีกครั้ง เพราะการดำเนินการที่ปิดงานนี้ถูกถอนแล้ว: พิจารณาแผน" in history
     assert "งานนี้เกิดจากการย้ายรุ่น ซึ่งถูกถอนแล้ว" in office.browser("wichai").get(f"/tasks/{added.id}").text

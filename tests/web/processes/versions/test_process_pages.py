@@ -47,7 +47,7 @@ def addresses(office: Office) -> list[str]:
         f"/processes/{version}/diagram.bpmn",
         f"/processes/{version}/files/draft.form",
         "/processes/deploy",
-        f"/processes/runs/{run}",
+        f"/processes/instances/{run}",
     ]
 
 
@@ -64,12 +64,12 @@ def test_only_an_administrator_changes_anything(office: Office, person: str) -> 
 
     assert browser.deploy(("plan.bpmn", plan_diagram()), DECIDE_FILE).status_code == 403
     for act in ("suspend", "resume", "cancel"):
-        assert browser.post(f"/processes/runs/{run}/{act}", {"reason": "x"}).status_code == 403
+        assert browser.post(f"/processes/instances/{run}/{act}", {"reason": "x"}).status_code == 403
     assert office.engine.instance(run).state is InstanceState.ACTIVE
 
 
 @pytest.mark.parametrize(
-    "address", ["/processes/999", "/processes/runs/999", "/processes/runs/x", "/processes/1/files/x"]
+    "address", ["/processes/999", "/processes/instances/999", "/processes/instances/x", "/processes/1/files/x"]
 )
 def test_what_is_not_there_is_not_found(admin: Browser, address: str) -> None:
     assert admin.get(address).status_code == 404
@@ -109,7 +109,7 @@ def test_a_version_shows_diagram_steps_forms_and_runs(office: Office, admin: Bro
     assert "ยกร่างแผน" in page
     page = admin.get(f"/processes/{version}/history").text
     assert "ชื่อแผน" in page  # what the form asks
-    assert f"/processes/runs/{task.instance_id}" in page
+    assert f"/processes/instances/{task.instance_id}" in page
     for count in ("2 แบบฟอร์ม", "3 ไฟล์ตามที่นำขึ้นใช้"):
         assert f"<summary>{count}</summary>" in page
 
@@ -123,9 +123,9 @@ def test_runs_are_listed_by_state_and_by_pages(office: Office, admin: Browser) -
     second = admin.get(re.search(r'rel="next" href="([^"#]+)', first)[1].replace("&amp;", "&")).text  # type: ignore[index]
     ended = admin.get(f"/processes/{version}/history?state=cancelled").text
 
-    assert f'/processes/runs/{runs[0]}"' not in first
-    assert f'/processes/runs/{runs[0]}"' in second
-    assert re.findall(r"/processes/runs/(\d+)", ended) == [runs[0]]
+    assert f'/processes/instances/{runs[0]}"' not in first
+    assert f'/processes/instances/{runs[0]}"' in second
+    assert re.findall(r"/processes/instances/(\d+)", ended) == [runs[0]]
     assert admin.get(f"/processes/{version}/history?state=nonsense").status_code == 404
 
 

@@ -97,7 +97,7 @@ def test_a_plan_leaves_a_removed_review(product, tmp_path):
 
     migrate(f"?{field}=amend")
     assert story.page(story.task("amend", LAMPANG)).status_code == 200
-    admin.post(f"/processes/runs/{review.instance_id}/undo-migration")
+    admin.post(f"/processes/instances/{review.instance_id}/undo-migration")
     assert story.task(edit.step, LAMPANG) == review
 
     migrate()
@@ -113,7 +113,7 @@ def test_a_plan_leaves_a_removed_review(product, tmp_path):
     assert task.due_at not in (None, review.due_at)
     with pytest.raises(NotAuthorized):
         engine.claim(task.id, actor=officer)
-    for url in (f"/plans/{story.key(LAMPANG)}", f"/processes/runs/{task.instance_id}", "/analytics"):
+    for url in (f"/plans/{story.key(LAMPANG)}", f"/processes/instances/{task.instance_id}", "/analytics"):
         assert admin.get(url, follow_redirects=True).status_code == 200
     story.do("sign_submission", {}, "sign", unit=LAMPANG, comment="ส่งเอกสารตามมา")
     assert story.task("screen").candidate_groups == ("central_team@TH",)

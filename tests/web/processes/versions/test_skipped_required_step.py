@@ -45,7 +45,7 @@ def test_the_page_asks_for_the_legal_basis_and_the_history_shows_it(product, pas
     admin.post(address, confirmation(answered(refused, "basis", "มาตรา 12")))
     product.engine.run_due()
 
-    assert "ข้ามขั้นตอน: ตรวจผังเมือง (มาตรา 12)" in admin.get(f"/processes/runs/{run}").text
+    assert "ข้ามขั้นตอน: ตรวจผังเมือง (มาตรา 12)" in admin.get(f"/processes/instances/{run}").text
 
 
 def test_the_command_previews_each_choice(passed_step, sqlite_url, tmp_path):

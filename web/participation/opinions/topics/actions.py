@@ -151,7 +151,7 @@ def give(cycle: str, unit: str, number: int, group_id: int) -> Response:
 @blueprint.post(f"{GROUP_PATH}/back")
 @signed_in
 @describe_route(_l("Withdraw the topic's assignment"), expect.DRAFT_EDITORS)
-def take_back(cycle: str, unit: str, number: int, group_id: int) -> Response:
+def unassign(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Withdraw a topic's assignment to an office."""
     round_page = _load_editable_round(cycle, unit, number)
     is_withdrawn = transact(

@@ -72,7 +72,7 @@ def _remedy_link(error: DomainError) -> Link | None:
             url = url_for("writing.comments", cycle=cycle, unit=unit)
         case "papers_not_ready":
             label = _("Open the printed forms")
-            url = url_for("papers.show", cycle=cycle, unit=unit, file_id=facts["file_id"])
+            url = url_for("documents.show", cycle=cycle, unit=unit, file_id=facts["file_id"])
         case "no_projects":
             label = _("Open the proposals")
             url = url_for("proposals.index", document_id=facts["document_id"])

@@ -30,10 +30,10 @@ from saanphaen.workflows.processes.tasks.answers import submitted_variables
 from saanphaen.workflows.processes.tasks.drafts import draft_authors
 
 
-@blueprint.get("/tasks/<task_id>/take-back")
+@blueprint.get("/tasks/<task_id>/withdraw")
 @signed_in
 @describe_route(_l("Check whether a completed task can be withdrawn"), expect.TASK_VIEWERS)
-def ask_take_back(task_id: str) -> tuple[str, int]:
+def ask_withdrawal(task_id: str) -> tuple[str, int]:
     """Show what reopening a task will change, or why it is too late."""
     return withdrawals.withdrawal_page(COMPLETED_TASK.name, _visible_id(task_id))
 

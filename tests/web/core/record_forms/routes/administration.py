@@ -5,7 +5,7 @@ from tests.web.core.record_forms.routes import ADDS, CHANGES_STATE, READS, NoOve
 ROUTES = {
     "audit.search": READS,
     "privacy.find": READS,
-    "operations.found_acts": READS,
+    "operations.search_approval_requests": READS,
     "audit.check": ADDS,
     "audit.export": ADDS,
     "privacy.my_file": ADDS,
@@ -14,7 +14,7 @@ ROUTES = {
     "operations.retry": CHANGES_STATE,
     "operations.resolve": CHANGES_STATE,
     "operations.repair": OwnVersion("seen", "test_a_repair_does_not_replace_a_value_that_a_colleague_corrected"),
-    "operations.answer_act": NoOverwrite(
+    "operations.answer_approval_request": NoOverwrite(
         "It applies a request only while the values that it replaces are those that it shows."
     ),
     "operations.give": NoOverwrite("It assigns a task only while that task reaches nobody."),

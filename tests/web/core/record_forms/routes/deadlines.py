@@ -22,9 +22,9 @@ ROUTES = {
     "conversation.reassign": NoOverwrite("It gives an open task to another person, and the draft goes with it."),
     "deadlines.remind_owner": ADDS,
     "deadlines.give_cause": (Versioned(CauseForm, "test_a_cause_does_not_replace_the_one_that_a_colleague_gave"), ADDS),
-    "clocks.order": Versioned(OrderForm, "test_an_extension_does_not_replace_a_due_date_that_its_page_did_not_show"),
-    "ladders.assign": Versioned(AssignmentForm, "test_an_assignment_from_an_older_table_is_shown_again"),
-    "ladders.save": (
+    "due_dates.order": Versioned(OrderForm, "test_an_extension_does_not_replace_a_due_date_that_its_page_did_not_show"),
+    "escalation.assign": Versioned(AssignmentForm, "test_an_assignment_from_an_older_table_is_shown_again"),
+    "escalation.save": (
         Versioned(EditPolicyForm, "test_a_policy_does_not_replace_the_version_that_a_colleague_saved"),
         ADDS,
     ),

@@ -2,4 +2,4 @@
 
 from tests.web.core.record_forms.routes import OwnVersion
 
-ROUTES = {"papers.save_number": OwnVersion("previous", "test_an_older_page_does_not_replace_a_letters_number")}
+ROUTES = {"documents.save_number": OwnVersion("previous", "test_an_older_page_does_not_replace_a_letters_number")}

@@ -79,7 +79,7 @@ ROUTES = {
     "opinions.confirm_phones": Versioned(OfficePhonesForm, "test_only_a_confirmed_number_is_shown"),
     "opinions.move_published": NoOverwrite("It moves only opinions that are still in the topic that the page showed."),
     "opinions.give": Versioned(AssignmentForm, _NAME),
-    "opinions.take_back": OwnVersion("position", "test_an_older_page_does_not_recall_a_topic_from_another_office"),
+    "opinions.unassign": OwnVersion("position", "test_an_older_page_does_not_recall_a_topic_from_another_office"),
     "opinions.answer": OwnVersion("revision", "test_what_happened_meanwhile_is_shown_beside_what_was_typed"),
     "opinions.answer_single": NoOverwrite("It adds a topic, and refuses an opinion that has got one in the meantime."),
     "opinions.change_effects": OwnVersion(

@@ -8,9 +8,9 @@ from tests.web.core.record_forms.routes import ADDS, CHANGES_STATE, OWN_DATA, RE
 OWN_TRIAL = NoOverwrite("It changes only the sender's own trial of a draft.")
 
 ROUTES = {
-    "processes.act_on_draft": CHANGES_STATE,
-    "processes.act_on_instance": CHANGES_STATE,
-    "processes.act_on_scenarios": OwnVersion("seen", "test_only_the_result_that_the_page_showed_is_accepted"),
+    "processes.draft_action": CHANGES_STATE,
+    "processes.instance_action": CHANGES_STATE,
+    "processes.scenario_action": OwnVersion("seen", "test_only_the_result_that_the_page_showed_is_accepted"),
     "processes.answer_repair_request": OwnVersion("revision", "test_who_approves_sees_what_would_happen_now"),
     "processes.begin_decision": OwnVersion("assigned", "test_a_step_gets_its_new_table_which_then_stays"),
     "processes.begin_draft": ADDS,
