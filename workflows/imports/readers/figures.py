@@ -10,10 +10,9 @@ import re
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
-from itertools import groupby, pairwise, takewhile
+from itertools import groupby, pairwise
 from typing import Final
 
-from saanphaen.workflows.core.fiscal_years import to_common_year
 from saanphaen.workflows.core.thai import canonical, tidy
 from saanphaen.workflows.core.typed_values.numbers import PLAIN_UNIT_WORD
 from saanphaen.workflows.imports.readers.cells.ditto import Dittos, has_dittos, is_ditto
@@ -24,7 +23,7 @@ from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, C
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
-from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
+from saanphaen.workflows.imports.readers.non_data_rows import is_note, is_signature
 from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number, without_number
 from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
 from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
@@ -41,15 +40,13 @@ from saanphaen.workflows.imports.readers.sheets import (
 from saanphaen.workflows.imports.readers.tables import (
     YEAR_FIELD_PREFIX,
     FieldOf,
-    IsDataRow,
     SheetTable,
     find_tables,
     plain_heading,
-    possible_header_rows,
 )
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
-from saanphaen.workflows.imports.readers.values.areas import is_province
 from saanphaen.workflows.imports.readers.values.years import split_years
+from saanphaen.workflows.imports.readers.year_headers import data_row_detector
 
 ROW_NUMBER = "number"
 YEAR = "year"
@@ -72,12 +69,9 @@ COMMON_HEADING_PATTERNS: Final = (
     (PLACE, r"(?:หมู่บ้าน|ตำบล|อำเภอ|จังหวัด|และ){2,}|เขตการปกครอง|place|location|area"),
 )
 _MIN_DATA_CELLS: Final = 3  # A row with fewer cells counts as a title.
-# A number between these two is neither a year nor a date in the form YYYYMMDD, which is quick to check.
-_LATEST_YEAR = 9_999
-_EARLIEST_DATE = 19_000_101
 TABLE_TITLE: Final = re.compile(r"(?:ตาราง(?:ที่)?|table)$", re.IGNORECASE)
 """The first cell of a title whose number and text follow in further cells."""
-_MAX_SHORT_YEAR: Final = 99
+_NEW_HEADING_WORDS: Final = ("ตาราง", "ชุดโครงการ", "ประเด็น")  # table, project group, issue
 _MAX_EXCERPT_LENGTH: Final = 80  # characters of a skipped row that a finding quotes
 _HEADING_EXTRAS: Final = re.compile(r"^\d\d?(?=[ก-๙])|(?<=[ก-๙])(?:\d\d?|(?:โปรด)?ระบุ.*|ถ้ามี|[a-z]+)$")
 """Text that forms add to a heading, such as its number, a hint or its English translation."""
@@ -182,121 +176,8 @@ def _tables_in(
     sheet: Sheet, field_of: FieldOf, is_enough: Callable[[Collection[str]], bool], labels: Collection[str]
 ) -> list[SheetTable]:
     """Return the tables of a sheet whose headings are known."""
-    is_data_row = _data_row_detector(sheet, cache(lambda text: field_of(plain_heading(text))))
+    is_data_row = data_row_detector(sheet, cache(lambda text: field_of(plain_heading(text))))
     return find_tables(sheet, field_of, is_enough, is_data_row, labels=labels)
-
-
-def _data_row_detector(sheet: Sheet, field_of: FieldOf) -> IsDataRow:
-    """Return a function that says whether a row holds data rather than year headings.
-
-    Values can look like years, so the decision also depends on the rows above.
-    """
-    data_rows: set[int] = set()
-    known_year_headers: set[tuple[tuple[int, ...], bool]] = set()
-    follows_title = True
-    has_years = False
-    label_column: int | None = None  # the first column with a known heading
-    above: SheetRow | None = None  # the previous row, if it has only words
-    corners: set[tuple[Value, ...]] = set()  # the cells before the years of each heading
-    for row in possible_header_rows(sheet):
-        years = _possible_years(row, field_of)
-        if years is None or (label_column is not None and _is_year_label(row, years, label_column)):
-            data_rows.add(row.number)
-        elif years and (years, _names_province(row)) not in known_year_headers:
-            fields = [field_of(text) for value in row.values if any(map(str.isalpha, text := format_cell_value(value)))]
-            has_known_heading = any(field and not field.startswith(YEAR_FIELD_PREFIX) for field in fields)
-            # includes years such as 2566 (p)
-            cell_fields = (field_of(format_cell_value(value)) or "" for value in row.values)
-            all_years = [
-                int(field.removeprefix(YEAR_FIELD_PREFIX))
-                for field in cell_fields
-                if field.startswith(YEAR_FIELD_PREFIX)
-            ]
-            consecutive_steps = [
-                abs(after - before) == 1 or (after == before and not fields) for before, after in pairwise(all_years)
-            ]
-            are_consecutive = 2 * sum(consecutive_steps) >= len(consecutive_steps) and (
-                not fields or (bool(consecutive_steps) and years[0] > _MAX_SHORT_YEAR)
-            )
-            precedes_data = not data_rows and (label_column is None or not any(row.values[: label_column + 1]))
-            are_consecutive = are_consecutive or (
-                precedes_data and len(years) > 1 and list(years) == sorted(set(years)) and years[0] > _MAX_SHORT_YEAR
-            )
-            first_text = next(format_cell_value(value) for value in row.values if value is not None)
-            begins_with_label = any(map(str.isalpha, first_text)) and not has_known_heading and not field_of(first_text)
-            is_all_headings = (
-                has_known_heading and len(set(fields)) > 1 and all(fields) and min(years) > _MAX_SHORT_YEAR
-            )
-            corner = tuple(takewhile(lambda value: read_number(value) is None, row.values))
-            # An empty corner and two-digit years are weak evidence, so each requires one more consecutive year.
-            is_sequence = all(consecutive_steps) and len(consecutive_steps) >= (not any(corner)) + (
-                min(years) <= _MAX_SHORT_YEAR
-            )
-            if corner and corner in corners and is_sequence:
-                known_year_headers.add((years, _names_province(row)))  # The table continues with further years.
-            elif min(years) <= _MAX_SHORT_YEAR < max(years) or (
-                begins_with_label
-                and label_column is not None
-                and not follows_title
-                and (has_years or not precedes_data)
-            ):
-                data_rows.add(row.number)  # values that look like years
-            elif (
-                (is_all_headings and not TOTAL.match(first_text))
-                or (has_known_heading and are_consecutive)
-                or ((has_known_heading or are_consecutive) and (follows_title or not has_years))
-                or (are_consecutive and len(years) > 1 and _names_fields(above, field_of))
-            ):
-                known_year_headers.add((years, _names_province(row)))
-                corners.add(corner)
-            else:
-                data_rows.add(row.number)
-        if not has_years and row.number not in data_rows:
-            has_years = any(
-                (field_of(format_cell_value(value)) or "").startswith(YEAR_FIELD_PREFIX) for value in row.values
-            )
-        if label_column is None and row.number not in data_rows and len(row.values) - row.values.count(None) > 1:
-            label_column = next(
-                (column for column, cell in enumerate(row.values) if isinstance(cell, str) and field_of(cell)), None
-            )
-        follows_title = years == () and sum(value is not None for value in row.values) == 1
-        above = row if years == () else None
-    return lambda row: row.number in data_rows
-
-
-def _names_fields(row: SheetRow | None, field_of: FieldOf) -> bool:
-    """Return whether a row has several known headings, none of them a year."""
-    fields = {field_of(value) for value in (row.values if row else ()) if isinstance(value, str)}
-    return len(fields - {None}) > 1 and not any(field.startswith(YEAR_FIELD_PREFIX) for field in fields if field)
-
-
-def _is_year_label(row: SheetRow, years: Sequence[int], label_column: int) -> bool:
-    """Return whether a row has a year as its label, and repeats it in the common era beyond the values."""
-    is_translated = bool(years) and list(years[1:]) == [to_common_year(years[0])]
-    return is_translated and [*map(format_cell_value, row.values[label_column : label_column + 2])] == [
-        str(years[0]),
-        "",
-    ]
-
-
-def _names_province(row: SheetRow) -> bool:
-    texts = (value for value in row.values if isinstance(value, str))
-    return any(is_province(text) or is_province(text.partition(" ")[0]) for text in texts)
-
-
-def _possible_years(row: SheetRow, field_of: FieldOf) -> tuple[int, ...] | None:
-    """Return the numbers of a row if each of them may be a year, and otherwise None."""
-    if any(isinstance(value, int) and _LATEST_YEAR < value < _EARLIEST_DATE for value in row.values):
-        return None
-    if any(isinstance(value, float) and not value.is_integer() for value in row.values):
-        return None
-    years = []
-    for value in row.values:
-        if value is not None and (number := read_number(value)) is not None:
-            if number != int(number) or not (field_of(format_cell_value(value)) or "").startswith(YEAR_FIELD_PREFIX):
-                return None
-            years.append(abs(int(number)))  # (2022) is not negative
-    return tuple(years)
 
 
 def unused_row(at: RowLocation, texts: Collection[str], code: Code = Code.ROW_UNUSED) -> ReaderFinding:
@@ -355,31 +236,14 @@ class RowReader:
         data_rows: list[RowCells] = []
         in_signature = in_note = False
         for row in self._without_dittos(table.rows):
-            visible = (
-                (column, value)
-                for column, value in enumerate(row.values)
-                if value is not None and column not in skipped_columns
-            )
-            texts = {
-                column: text
-                for column, value in visible
-                if (text := tidy(value) if isinstance(value, str) else format_cell_value(value))
-            }
+            texts = _texts_by_column(row, skipped_columns)
             row_texts = list(texts.values())
             is_record = row.number in table.record_rows
             is_data = is_record or any(
                 column in figure_columns and read_number(row.values[column]) is not None for column in texts
             )
             in_signature = not is_data and is_signature(row_texts, in_signature_block=in_signature)
-            # A line that begins with "table", "project group" or "issue" is a new heading.
-            continues_note = (
-                in_note and len(row_texts) == 1 and not row_texts[0].startswith(("ตาราง", "ชุดโครงการ", "ประเด็น"))
-            )
-            in_note = (
-                bool(row_texts)
-                and not is_data
-                and ((continues_note and not ends_notes(row_texts[0])) or is_note(row_texts))
-            )
+            in_note = not is_data and _belongs_to_note(row_texts, ends_notes, follows_note=in_note)
             if in_note or in_signature or not row_texts:
                 place = RowLocation(self._sheet.name, row.number)
                 if self._interpreter.chosen_role(place):
@@ -398,13 +262,14 @@ class RowReader:
                         is_record=is_record,
                     )
                 )
-        unread_columns = {
-            column
-            for cells in data_rows
-            if len(cells.texts) > 1
-            for column in cells.texts
-            if column not in used_columns
-        }
+        self._report_unread_columns(table, data_rows, used_columns)
+        return data_rows
+
+    def _report_unread_columns(
+        self, table: SheetTable, rows: Sequence[RowCells], used_columns: Collection[int]
+    ) -> None:
+        """Report the columns that have values but no meaning. A row with a single cell does not count."""
+        filled_columns = {column for cells in rows if len(cells.texts) > 1 for column in cells.texts}
         headings = {column.at: column.heading for column in table.columns}
         self._findings += [
             ReaderFinding(
@@ -413,9 +278,8 @@ class RowReader:
                 column=column_to_letters(column),
                 text=headings.get(column, "–"),
             )
-            for column in sorted(unread_columns)
+            for column in sorted(filled_columns.difference(used_columns))
         ]
-        return data_rows
 
     def _without_dittos(self, rows: Sequence[SheetRow]) -> Sequence[SheetRow]:
         if self._dittos is None:
@@ -484,6 +348,25 @@ class RowReader:
             return None
         self._plain_texts.add(text)
         return text
+
+
+def _texts_by_column(row: SheetRow, skipped_columns: Collection[int]) -> dict[int, str]:
+    """Return the text of each non-empty cell of a row, on a single line."""
+    texts = {}
+    for column, value in enumerate(row.values):
+        if value is None or column in skipped_columns:
+            continue
+        if text := tidy(value) if isinstance(value, str) else format_cell_value(value):
+            texts[column] = text
+    return texts
+
+
+def _belongs_to_note(texts: Sequence[str], ends_notes: Callable[[str], bool], *, follows_note: bool) -> bool:
+    """Return whether a row without figures begins a note, or is a single cell that continues the note above it."""
+    if not texts:
+        return False
+    may_continue = follows_note and len(texts) == 1 and not texts[0].startswith(_NEW_HEADING_WORDS)
+    return (may_continue and not ends_notes(texts[0])) or is_note(texts)
 
 
 def _tidy_lines(text: str) -> str:

@@ -57,33 +57,48 @@ def find_printed_row(sheet: Sheet, field_of: FieldOf) -> int | None:
         return lone.number
     if merged := [area.first_row for area in sheet.merged if header.number <= area.first_row <= sheet.rows[-1].number]:
         return min(merged)
-    known = cache(lambda text: field_of(plain_heading(text)) if len(text) <= _MAX_HEADING_LENGTH else None)
-    headings = dict(enumerate(map(format_cell_value, header.values)))
-    years = {column for column, text in headings.items() if (known(text) or "").startswith(YEAR_FIELD_PREFIX)}
+    headers = _HeaderDetector(header, field_of)
+    return next((row.number for row in rows if headers.is_header(row)), None)
 
-    def is_header(row: SheetRow) -> bool:
-        """Return whether most cells are headings. A year is one only below another year or after a heading."""
-        if any(type(value) is float and value % 1 and value not in header.values for value in row.values):
-            return False  # A fraction settles it without matching the row's texts against the known headings.
-        words = others = 0
-        count = _cell_count(row)
+
+class _HeaderDetector:
+    """Recognises a further header below the first, which repeats its cells or has other known headings."""
+
+    def __init__(self, first_header: SheetRow, field_of: FieldOf) -> None:
+        self._first_header = first_header
+        self._field_of = cache(lambda text: field_of(plain_heading(text)) if len(text) <= _MAX_HEADING_LENGTH else None)
+        self._headings = dict(enumerate(map(format_cell_value, first_header.values)))
+        fields = {column: self._field_of(text) or "" for column, text in self._headings.items()}
+        self._year_columns = {column for column, field in fields.items() if field.startswith(YEAR_FIELD_PREFIX)}
+
+    def is_header(self, row: SheetRow) -> bool:
+        """Return whether at least half of a row's cells are headings, and none of the others is a number.
+
+        A number such as 2567 is a heading only below another year, or after two headings in words.
+        """
+        if self._has_fraction(row):
+            return False  # This settles it without matching the row's texts against the known headings.
+        word_headings = other_cells = 0
+        cell_count = _cell_count(row)
         for column, value in enumerate(row.values):
             if value is None:
                 continue
             text = format_cell_value(value)
-            if _LETTER.search(text):
-                is_heading = text == headings.get(column) or bool(known(text))
-                words += is_heading
-            else:
-                is_heading = text == headings.get(column) or bool((column in years or words > 1) and known(text))
-                if not is_heading and text[:1].isdigit():
-                    return False
-            others += not is_heading
-            if 2 * others > count:
+            has_letters = _LETTER.search(text) is not None
+            may_be_heading = has_letters or column in self._year_columns or word_headings > 1
+            if text == self._headings.get(column) or (may_be_heading and self._field_of(text)):
+                word_headings += has_letters
+                continue
+            other_cells += 1
+            is_number = not has_letters and text[:1].isdigit()
+            if is_number or 2 * other_cells > cell_count:
                 return False
-        return count - others > 1 and (words > 0 or not others)
+        heading_count = cell_count - other_cells
+        return heading_count > 1 and (word_headings > 0 or not other_cells)
 
-    return next((row.number for row in rows if is_header(row)), None)
+    def _has_fraction(self, row: SheetRow) -> bool:
+        first_values = self._first_header.values
+        return any(type(value) is float and value % 1 and value not in first_values for value in row.values)
 
 
 class RowShapes:
@@ -103,7 +118,8 @@ class RowShapes:
         ]
         self._usual_texts = median_high(map(len, self._texts)) if table.rows else 0
         self._running_sums: dict[int, tuple[list[Decimal], set[Decimal]]] = {}
-        self._fragments = list(self._find_fragments())
+        # A fragment is a row that depends on others, such as an activity or a wrapped line.
+        self._fragments = list(self._find_misnumbered_rows() if self._numbers else self._find_incomplete_rows())
 
     def find_irregular_row(self) -> int | None:
         """Return the number of a row that a flat table would not have."""
@@ -128,31 +144,34 @@ class RowShapes:
         rows = zip(self._table.rows, self._texts, strict=True)
         return {row.number for row, texts in rows if texts}.difference(self._totals())
 
-    def _find_fragments(self) -> Iterator[int]:
-        """Yield the rows that depend on others, because they lack a number, a name, figures or most texts."""
+    def _find_misnumbered_rows(self) -> Iterator[int]:
+        """Yield the rows whose running number is missing, repeated, or nested as 1.2 is."""
+        seen: set[str] = set()
+        for row in self._table.rows:
+            number = format_cell_value(row.cell(self._numbers[0])).strip()
+            if number in seen or _NESTED_NUMBER.match(number) or not any(map(str.isdigit, number)):
+                yield row.number
+            seen.add(number)
+
+    def _find_incomplete_rows(self) -> Iterator[int]:
+        """Yield the rows that lack a name, figures or most texts, or whose name begins with a nested number."""
         rows = list(zip(self._table.rows, self._texts, strict=True))
-        if self._numbers:
-            seen = {""}
-            for row in self._table.rows:
-                number = format_cell_value(row.cell(self._numbers[0])).strip()
-                if number in seen or _NESTED_NUMBER.match(number) or not any(map(str.isdigit, number)):
-                    yield row.number
-                seen.add(number)
-            return
         beside_figures = {text for row, texts in rows if _cell_count(row) > len(texts) for text in texts}
-        first = min((column.at for column in self._table.columns), default=0)
+        first_column = min((column.at for column in self._table.columns), default=0)
         for row, texts in rows:
-            count = _cell_count(row)
-            name = next(filter(None, (row.cell(column) for column in self._names)), None)
+            cell_count = _cell_count(row)
+            name = next(filter(None, map(row.cell, self._names)), None)
             if self._names and not name:
-                is_whole = len(texts) >= _ENOUGH_CELLS and row.cell(first) is not None
-            elif beside_figures and count == len(texts):  # A wrapped line repeats no office or place of a record.
-                is_whole = count >= _ENOUGH_CELLS and 2 * sum(text in beside_figures for text in texts) >= count
+                is_whole = len(texts) >= _ENOUGH_CELLS and row.cell(first_column) is not None
+            elif beside_figures and cell_count == len(texts):
+                # The row has no figures. A record would repeat the offices or places of others, unlike a wrapped line.
+                repeated_count = sum(text in beside_figures for text in texts)
+                is_whole = cell_count >= _ENOUGH_CELLS and 2 * repeated_count >= cell_count
+            elif len(texts) >= min(self._usual_texts, _ENOUGH_CELLS):
+                is_whole = True
             else:
-                is_whole = len(texts) >= min(self._usual_texts, _ENOUGH_CELLS) or (
-                    count >= _ENOUGH_CELLS
-                    and (self._is_dated or (first not in self._names and row.cell(first) is not None))
-                )
+                has_cell_before_name = first_column not in self._names and row.cell(first_column) is not None
+                is_whole = cell_count >= _ENOUGH_CELLS and (self._is_dated or has_cell_before_name)
             if not is_whole or (isinstance(name, str) and _NESTED_NUMBER.match(name)):
                 yield row.number
 

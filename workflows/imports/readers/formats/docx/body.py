@@ -162,36 +162,47 @@ class DocumentBodyReader:
             if block.name == "p":
                 properties = block["pPr"]
                 style = properties["pStyle"].attribute() or self._styles.default_id
-                formatting = {} if self.is_book else self._styles.default_run | self._styles[style].run
-                run_reader.collect_content(
-                    block, formatting, paragraph_content
-                )  # the styles of the plan book are layout, not content
-                is_deleted = any(properties["rPr"][name] for name in DELETION_TAGS)  # The paragraph mark was deleted.
-                if is_deleted:
+                run_reader.collect_content(block, self._run_formatting(style), paragraph_content)
+                is_mark_deleted = any(properties["rPr"][name] for name in DELETION_TAGS)
+                if is_mark_deleted:
                     paragraph_content.notes.append((NoteCode.TRACKED, ""))
-                is_joined = is_deleted or properties["framePr"].attribute("dropCap") in {"drop", "margin"}
-                if not is_joined or following.name != "p":
-                    is_removed = is_deleted and not paragraph_content.fragments
-                    yield from self._read_paragraph(
-                        MISSING_ELEMENT if is_removed else properties,
-                        "" if is_removed else style,
-                        paragraph_content,
-                        nesting,
-                    )
+                # Word stores a drop cap, the large first letter of a paragraph, as a paragraph of its own.
+                is_drop_cap = properties["framePr"].attribute("dropCap") in {"drop", "margin"}
+                runs_into_next = following.name == "p" and (is_mark_deleted or is_drop_cap)
+                if not runs_into_next:
+                    if is_mark_deleted and not paragraph_content.fragments:  # Its style and number are deleted too.
+                        yield from self._read_paragraph(MISSING_ELEMENT, "", paragraph_content, nesting)
+                    else:
+                        yield from self._read_paragraph(properties, style, paragraph_content, nesting)
                     paragraph_content = ParagraphContent()
                 yield from self._section_after(properties["sectPr"])
-            elif block.name == "tbl":
-                yield from self._read_table(block, run_reader)
-            elif block.name == "live":
-                yield from self._read_live_block(block)
-            elif block.name == "sdt" and not block["sdtPr"]["showingPlcHdr"].is_on:
-                is_contents = "contents" in block["sdtPr"]["docPartObj"]["docPartGallery"].attribute().lower()
-                for passage in self._read_blocks(block["sdtContent"], run_reader):
-                    yield replace(passage, is_contents=True) if is_contents else passage
-            elif block.name != "sdt":
-                yield _empty_passage(
-                    notes=[(NoteCode.TRACKED if block.name in DELETION_TAGS else NoteCode.EMBEDDED, "")]
-                )
+            else:
+                yield from self._read_other_block(block, run_reader)
+
+    def _run_formatting(self, style_id: str) -> Settings:
+        """Return the formatting that text has from its paragraph's style. The plan book's styles are only layout."""
+        return {} if self.is_book else self._styles.default_run | self._styles[style_id].run
+
+    def _read_other_block(self, block: XmlElement, run_reader: RunReader) -> Iterator[RawPassage]:
+        """Yield the passages of a block that is no paragraph, or a note if its content is not read."""
+        if block.name == "tbl":
+            yield from self._read_table(block, run_reader)
+        elif block.name == "live":
+            yield from self._read_live_block(block)
+        elif block.name == "sdt":
+            yield from self._read_content_control(block, run_reader)
+        else:
+            code = NoteCode.TRACKED if block.name in DELETION_TAGS else NoteCode.EMBEDDED
+            yield _empty_passage(notes=[(code, "")])
+
+    def _read_content_control(self, control: XmlElement, run_reader: RunReader) -> Iterator[RawPassage]:
+        """Yield the passages in a content control, such as a table of contents, unless it shows only a placeholder."""
+        properties = control["sdtPr"]
+        if properties["showingPlcHdr"].is_on:
+            return
+        is_contents = "contents" in properties["docPartObj"]["docPartGallery"].attribute().lower()
+        for passage in self._read_blocks(control["sdtContent"], run_reader):
+            yield replace(passage, is_contents=True) if is_contents else passage
 
     def _read_live_block(self, printed: XmlElement) -> Iterator[RawPassage]:
         """Yield a placeholder for a live block instead of its printed content."""

@@ -102,46 +102,61 @@ def _page_numbers(entries: Sequence[ClassifiedRow]) -> set[int]:
 
 
 def _wrapped_lines(entries: Sequence[ClassifiedRow], pages: set[int], merges: Merges) -> Iterator[int]:
-    """Yield the numbers of the rows that continue the texts of the row above."""
-    above: ClassifiedRow | None = None
-    next_row: int | None = None  # None after a page break
+    """Yield the numbers of the rows that continue the texts of the row above.
+
+    A project can continue on the next page. Page numbers, repeated headings and totals that are carried forward then
+    come between its lines.
+    """
+    above: ClassifiedRow | None = None  # the last line of the project that may continue
+    expected_row: int | None = None  # the only row that can continue it, or None if any can after a page break
     headings: set[str] = set()
     plain_levels: set[str] = set()  # the levels whose headings have no ordinal in this table
     for entry, following in zip_longest(entries, entries[1:]):
-        layout = entry.layout
         row = entry.cells.at.row
         texts = entry.cells.texts
         first = next(iter(texts.values()))
-        if row in pages or row in layout.guesses.page_starts:
-            next_row = None
-        if row in pages or (len(texts) == 1 and first.removesuffix(CONTINUED).strip() in headings):
+        if row in pages or row in entry.layout.guesses.page_starts:
+            expected_row = None
+        is_repeated_heading = len(texts) == 1 and first.removesuffix(CONTINUED).strip() in headings
+        if row in pages or is_repeated_heading:
             continue
-        has_money = any(
-            column in texts and not _FUNDING.fullmatch(texts[column]) for column in layout.year_by_money_column
-        )
-        if has_money or layout.number(entry.cells):
-            if layout.columns.get(ROW_NUMBER) not in texts and is_total_label(first):
-                next_row = next_row if CARRIED_FORWARD.match(first) else row  # A project can continue on the next page.
-                continue
+        has_figures = _has_money(entry) or bool(entry.layout.number(entry.cells))
+        if has_figures and entry.layout.columns.get(ROW_NUMBER) not in texts and is_total_label(first):
+            # No row below a total continues the project, unless the total is only carried forward.
+            expected_row = expected_row if CARRIED_FORWARD.match(first) else row
+        elif has_figures:
             above = entry if len(texts) > 1 else None
-            next_row = row + 1
-        elif next_row is None and texts.keys() == {0} and is_page_title(first):
-            next_row = row  # Further titles can follow.
+            expected_row = row + 1
+        elif expected_row is None and texts.keys() == {0} and is_page_title(first):
+            expected_row = row  # Further titles can follow.
         elif (
-            above
-            and (entry.role is not RowRole.HEADING or unit_declared_by(entry.cells))
-            and next_row in (None, row)
-            and _is_below(entry, above, merges)
+            expected_row in (None, row)
+            and _may_continue(entry, above, merges)
             and not _is_label(entry, following, plain_levels)
         ):
             above = entry
-            next_row = row + 1
+            expected_row = row + 1
             yield row
         elif group := known_headings.parse_group_heading(first):
             above = None
             headings.add(first)
             if not _ORDINAL.match(first):
                 plain_levels.add(group[0])
+
+
+def _has_money(entry: ClassifiedRow) -> bool:
+    """Return whether a money column of a row holds more than a note on the source of funding."""
+    texts = entry.cells.texts
+    return any(
+        column in texts and not _FUNDING.fullmatch(texts[column]) for column in entry.layout.year_by_money_column
+    )
+
+
+def _may_continue(entry: ClassifiedRow, above: ClassifiedRow | None, merges: Merges) -> bool:
+    """Return whether a row lies below the texts of a project's line, and is no heading other than that of a unit."""
+    if above is None or (entry.role is RowRole.HEADING and not unit_declared_by(entry.cells)):
+        return False
+    return _is_below(entry, above, merges)
 
 
 def _is_below(entry: ClassifiedRow, above: ClassifiedRow, merges: Merges) -> bool:

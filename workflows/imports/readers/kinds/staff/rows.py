@@ -154,14 +154,10 @@ class PeopleReader:
         records: list[SheetRow | str] = []
         in_signature_block = False
         row_after_last_record = 0
-        hidden = self._sheet.hidden_columns
         for row in self._table.rows:
-            texts = {
-                index: text
-                for index, cell in enumerate(row.values)
-                if index not in hidden and (text := self._tidy(format_cell_value(cell)))
-            }
+            texts = self._visible_texts(row)
             cell_texts = list(texts.values())
+            follows_person = row.number == row_after_last_record
             heading = None
             in_signature_block = is_signature(cell_texts, in_signature_block=in_signature_block) or (
                 is_signer(cell_texts) and self._name_columns.isdisjoint(texts)
@@ -170,35 +166,40 @@ class PeopleReader:
                 role = RowRole.DATA
             elif cell_texts and is_total(cell_texts):
                 role = RowRole.TOTAL
-            elif (
-                in_signature_block
-                or is_note(cell_texts)
-                or all(
-                    index in self._columns_of(known_headings.NUMBER) and is_running_number(texts[index])
-                    for index in texts
-                )
-            ):
+            elif in_signature_block or is_note(cell_texts) or self._has_only_running_number(texts):
                 role = RowRole.NOTE
-            elif row.number == row_after_last_record and (
-                joined_row := self._join_to_previous(records[-1], row, texts)
-            ):
+            elif follows_person and (joined_row := self._join_to_previous(records[-1], row, texts)):
                 records[-1] = joined_row
                 row_after_last_record += 1
                 continue
             else:
-                heading = self._heading(row, texts, follows_person=row.number == row_after_last_record)
+                heading = self._heading(row, texts, follows_person=follows_person)
                 role = RowRole.HEADING if heading else RowRole.DATA
-            role = self._tally.assign(row, role)
+            role = self._tally.assign(row, role)  # The user may have chosen another role.
             if role is RowRole.DATA:
                 records.append(row)
                 row_after_last_record = row.number + 1
-            elif role is RowRole.HEADING:
-                heading = heading or " ".join(cell_texts)
-                if (is_office(heading) or not self._columns_of(known_headings.UNIT)) and (
-                    office := office_in_heading(heading)
-                ):
-                    records.append(self._without_numbers(RowLocation(self._sheet.name, row.number), "unit", office))
+            elif role is RowRole.HEADING and (office := self._office_of_group(heading or " ".join(cell_texts))):
+                records.append(self._without_numbers(RowLocation(self._sheet.name, row.number), "unit", office))
         return records
+
+    def _visible_texts(self, row: SheetRow) -> dict[int, str]:
+        hidden = self._sheet.hidden_columns
+        return {
+            index: text
+            for index, cell in enumerate(row.values)
+            if index not in hidden and (text := self._tidy(format_cell_value(cell)))
+        }
+
+    def _has_only_running_number(self, texts: Mapping[int, str]) -> bool:
+        """Return whether a row is empty apart from its running number, like the unused lines of a printed form."""
+        number_columns = self._columns_of(known_headings.NUMBER)
+        return all(index in number_columns and is_running_number(text) for index, text in texts.items())
+
+    def _office_of_group(self, heading: str) -> str | None:
+        """Return the office that a group heading names. If a column has the offices, the heading must read as one."""
+        may_name_office = is_office(heading) or not self._columns_of(known_headings.UNIT)
+        return office_in_heading(heading) if may_name_office else None
 
     def _heading(self, row: SheetRow, texts: Mapping[int, str], *, follows_person: bool) -> str | None:
         """Return a row's text if the row is a group heading, rather than another position of the person above."""

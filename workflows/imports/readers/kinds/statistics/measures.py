@@ -198,19 +198,27 @@ def is_only_status(text: str) -> bool:
     return not rest and mark in (PROVISIONAL_MARK, ESTIMATE_MARK) and len(text) > 1
 
 
+class _MeasureCandidate(NamedTuple):
+    """A title line that may name the measure. The order of the fields makes the largest candidate the best."""
+
+    is_thai: bool
+    has_number_or_unit: bool
+    line_number: int
+    name: str
+
+
 def read_titles(texts: Sequence[str]) -> Title:
     """Parse the title lines of a table.
 
     If several lines name a measure, Thai lines are preferred, then lines with a table number or a unit, and then the
     lowest line. The period is the first that a line states, and those that contradict it are its rivals.
     """
-    # Each candidate is (is Thai, has a table number or unit, line number, name), so the largest is the best.
-    measures: list[tuple[bool, bool, int, str]] = []
+    candidates: list[_MeasureCandidate] = []
     unit = None
     clues: list[PeriodClue] = []
     as_of = PeriodClue(NO_PERIOD, "")
     span = ""
-    additions: list[str] = []
+    additions: list[str] = []  # words that tell tables apart, and that name the measure only if no line does
     cleaned_titles = _without_editions([canonical(text)[:_MAX_TEXT_LENGTH] for text in texts])
     for line_number, text in enumerate(cleaned_titles.texts):
         rest, named_unit = split_unit(CONTINUED.sub("", text))
@@ -219,48 +227,61 @@ def read_titles(texts: Sequence[str]) -> Title:
             as_of = PeriodClue(ParsedPeriod(split_period(date[0])[0].year), texts[line_number])
         if not text or is_note([text]) or is_unit(text) or is_only_status(text):
             continue
-        table_prefix = _TABLE_NUMBER.match(rest)
-        rest = rest[table_prefix.end() :] if table_prefix else rest
+        # Remove the table number, the periods, the division and the areas. What remains may be the measure.
+        if table_prefix := _TABLE_NUMBER.match(rest):
+            rest = rest[table_prefix.end() :]
         base_years = _BASE_YEAR.findall(rest)  # A base year belongs to the name, and is not the year of the values.
         dated = _BASE_YEAR.sub("", _AS_OF.sub("", rest))
         clues += clues_in_line(dated, texts[line_number])
-        rest = without_period(dated)
         span = span or split_span(_AS_OF.sub("", text))[1]
-        rest, trailing_words = split_division(_repair_brackets(rest))
+        rest, trailing_words = split_division(_repair_brackets(without_period(dated)))
         rest = _AREA_MENTION.sub(_without_area, rest).strip(" :,-")
-        is_publisher = is_office(rest) and not (table_prefix or named_unit or trailing_words is not None)
-        if date and rest and not is_publisher and (ending := _AFTER_DATE.search(split_unit(date[0])[0])):
-            trailing_words = " ".join(filter(None, (trailing_words, *split_division(ending[1]))))
-        additions += filter(None, [_extra_title_words(trailing_words or "")])
-        if is_only_dates(rest) and any(map(str.isalpha, rest)):
-            additions.append(" ".join(rest.split()))  # Dates can tell tables apart, but do not name a measure.
-        elif (
-            not _PLACEHOLDER_NAME.fullmatch(rest)
-            and any(map(str.isalpha, rest))
-            and not is_publisher
-            and not names_area(rest)
-        ):
-            measures.append(
-                (
-                    not rest.isascii(),
-                    bool(table_prefix or named_unit),
-                    line_number,
-                    " ".join([*rest.split(), *base_years]),
-                )
-            )
+        has_number_or_unit = bool(table_prefix or named_unit)
+        is_publisher = is_office(rest) and not has_number_or_unit and trailing_words is None
+        words_after_date = _words_after_date(date[0]) if date and rest and not is_publisher else []
+        if addition := _extra_title_words(" ".join(filter(None, (trailing_words, *words_after_date)))):
+            additions.append(addition)
+        has_letters = any(map(str.isalpha, rest))
+        if has_letters and is_only_dates(rest):
+            additions.append(" ".join(rest.split()))
+        elif has_letters and not (_PLACEHOLDER_NAME.fullmatch(rest) or is_publisher or names_area(rest)):
+            name = " ".join([*rest.split(), *base_years])
+            candidates.append(_MeasureCandidate(not rest.isascii(), has_number_or_unit, line_number, name))
+    period, rivals = _period_and_rivals(texts, clues, as_of, cleaned_titles.rivals)
+    measure, lines = _measure_and_lines(candidates, additions)
+    return Title(measure, unit, period, span, lines, rivals, cleaned_titles.has_edition_date or any(as_of.period))
+
+
+def _words_after_date(text: str) -> list[str]:
+    """Return the words that follow an "as of" date, without their unit and their division."""
+    ending = _AFTER_DATE.search(split_unit(text)[0])
+    return list(filter(None, split_division(ending[1]))) if ending else []
+
+
+def _period_and_rivals(
+    texts: Sequence[str], clues: Sequence[PeriodClue], as_of: PeriodClue, doubtful_dates: Sequence[PeriodClue]
+) -> tuple[ParsedPeriod, tuple[PeriodClue, ...]]:
+    """Return the period of a title, and those that contradict it. The "as of" date supplies a missing year."""
     is_fiscal = any(map(FISCAL.search, texts))
     period = agreed_period(clues, is_fiscal=is_fiscal)
     period = period if period.year else combine_periods(period, as_of.period)
-    rivals = [*rival_periods(period, clues, is_fiscal=is_fiscal), *cleaned_titles.rivals]
+    rivals = [*rival_periods(period, clues, is_fiscal=is_fiscal), *doubtful_dates]
+    first_calendar_year = period.year - 1 if is_fiscal else period.year
     # Values are often reported after their year, but only a forecast is older than its year.
-    if 0 < as_of.period.year < period.year - is_fiscal and not any(map(FORECAST.search, texts)):
+    if 0 < as_of.period.year < first_calendar_year and not any(map(FORECAST.search, texts)):
         rivals.append(as_of)
-    is_thai, _is_marked, _number, measure = max(measures, default=(False, False, 0, None))
-    measure = measure or next(iter(additions), None)
-    lines = tuple(dict.fromkeys([*(candidate[-1] for candidate in measures if candidate[0] == is_thai), *additions]))
-    return Title(
-        measure, unit, period, span, lines, tuple(rivals), cleaned_titles.has_edition_date or any(as_of.period)
-    )
+    return period, tuple(rivals)
+
+
+def _measure_and_lines(
+    candidates: Sequence[_MeasureCandidate], additions: Sequence[str]
+) -> tuple[str | None, tuple[str, ...]]:
+    """Return the best name for the measure, and the distinct lines in its language followed by the additions."""
+    if not candidates:
+        return next(iter(additions), None), tuple(dict.fromkeys(additions))
+    best = max(candidates)
+    names = [candidate.name for candidate in candidates if candidate.is_thai == best.is_thai]
+    return best.name, tuple(dict.fromkeys([*names, *additions]))
 
 
 def _repair_brackets(text: str) -> str:
@@ -286,57 +307,80 @@ class _CleanedTitles(NamedTuple):
     has_edition_date: bool
 
 
-def _without_editions(texts: Sequence[str]) -> _CleanedTitles:
-    """Remove the dates that are not the period of the values, such as the round of a forecast.
+class _LineWithoutDate(NamedTuple):
+    """A title line from which a date was removed. `rival` is that date, unless it certainly is the edition's."""
 
-    A date belongs to the edition if words such as `ปรับปรุง` (revised) introduce it. A date is doubtful if it is
-    separate from the year of the title, either in a forecast or among words that do not explain it.
-    """
+    text: str
+    rival: ParsedPeriod | None = None
+
+
+def _without_editions(texts: Sequence[str]) -> _CleanedTitles:
+    """Remove the dates that are not the period of the values, such as the round of a forecast."""
     cleaned = list(texts)
     rivals = []
     has_edition_date = False
     is_forecast = any(FORECAST.search(text) for text in texts if not is_note([text]))
+    is_fiscal = any(map(FISCAL.search, texts))
     for line_number, text in enumerate(texts):
         if is_note([text]) or split_span(text)[1]:
             continue
-        bracketed = [match.span() for match in _PARENTHESES.finditer(text) if not _BASE_YEAR.fullmatch(match[0])]
-        editions = [match for match in _EDITION.finditer(text) if begins_with_period(text[match.end() :])]
-        separate_ranges = [*bracketed, *_second_date(text)]
-        # Try the character ranges that may hold such a date, and handle only the first that does.
-        for start, end in [
-            *bracketed,
-            *((match.start(), len(text)) for match in editions[:1]),
-            *separate_ranges,
-            (0, len(text)),
-        ]:
-            part = _AS_OF.sub("", text[start:end])
-            rest = f"{text[:start]} {text[end:]}".strip()
-            period, words = split_period(part.strip("()"))
-            others = [
-                split_period(_AS_OF.sub("", title))[0]
-                for title in (*cleaned[:line_number], rest, *cleaned[line_number + 1 :])
-            ]
-            years = {other.year for other in others if other.year and not any(other[1:])}
-            is_introduced = any(start <= match.start() < min(end, start + 2) for match in editions)
-            # `period[1:]` is the quarter, month and day.
-            if not any(period) or not (any(period[1:]) or is_introduced):
-                continue
-            if is_introduced and (years or (start, end) in bracketed):
-                cleaned[line_number] = rest
-                has_edition_date = True
-            elif is_introduced and any(period[1:]):
-                cleaned[line_number] = without_months(text)
-                rivals.append(PeriodClue(period, text))
-            elif years and period.year and period.year not in years and not any(map(FISCAL.search, texts)):
-                cleaned[line_number] = rest or words
-                rivals.append(PeriodClue(period, text))
-            elif years and "ประจำ" not in part and (is_forecast or (words and (start, end) in separate_ranges)):
-                cleaned[line_number] = rest if (start, end) in separate_ranges else without_months(text)
-                rivals.append(PeriodClue(combine_periods(period, ParsedPeriod(min(years))), text))
-            else:
-                continue
-            break
+        other_lines = [*cleaned[:line_number], *cleaned[line_number + 1 :]]
+        line = _without_edition(text, other_lines, is_forecast=is_forecast, is_fiscal=is_fiscal)
+        if line is None:
+            continue
+        cleaned[line_number] = line.text
+        if line.rival is None:
+            has_edition_date = True
+        else:
+            rivals.append(PeriodClue(line.rival, text))
     return _CleanedTitles(cleaned, rivals, has_edition_date)
+
+
+def _without_edition(
+    text: str, other_lines: Sequence[str], *, is_forecast: bool, is_fiscal: bool
+) -> _LineWithoutDate | None:
+    """Remove from a title line the first date that is not the period of the values, or return None if it has none.
+
+    A date belongs to the edition if words such as ปรับปรุง (revised) introduce it, as in `ปี 2566 (ปรับปรุง มีนาคม 2567)`.
+    A date is doubtful if it is separate from the year of the title, either in a forecast or among words that do not
+    explain it. The word ประจำ (for) makes it the period of the values.
+    """
+    bracketed = [match.span() for match in _PARENTHESES.finditer(text) if not _BASE_YEAR.fullmatch(match[0])]
+    edition_starts = [match.start() for match in _EDITION.finditer(text) if begins_with_period(text[match.end() :])]
+    from_edition_words = [(start, len(text)) for start in edition_starts[:1]]
+    separate_ranges = [*bracketed, *_second_date(text)]
+    for start, end in [*bracketed, *from_edition_words, *separate_ranges, (0, len(text))]:
+        part = _AS_OF.sub("", text[start:end])
+        period, words = split_period(part.strip("()"))
+        # The words may follow an opening bracket.
+        is_introduced = any(start <= words_start < min(end, start + 2) for words_start in edition_starts)
+        if not (_is_part_of_year(period) or (is_introduced and period.year)):
+            continue
+        rest = f"{text[:start]} {text[end:]}".strip()
+        title_years = _whole_years([rest, *other_lines])
+        if is_introduced and (title_years or (start, end) in bracketed):
+            return _LineWithoutDate(rest)
+        if is_introduced and _is_part_of_year(period):
+            return _LineWithoutDate(without_months(text), period)
+        if not title_years:
+            continue
+        if period.year and period.year not in title_years and not is_fiscal:
+            return _LineWithoutDate(rest or words, period)
+        is_separate = (start, end) in separate_ranges
+        if "ประจำ" not in part and (is_forecast or (words and is_separate)):
+            rival = combine_periods(period, ParsedPeriod(min(title_years)))
+            return _LineWithoutDate(rest if is_separate else without_months(text), rival)
+    return None
+
+
+def _is_part_of_year(period: ParsedPeriod) -> bool:
+    return bool(period.quarter or period.month or period.day)
+
+
+def _whole_years(lines: Iterable[str]) -> set[int]:
+    """Return the years that title lines state without a quarter or month, apart from their "as of" dates."""
+    periods = (split_period(_AS_OF.sub("", line))[0] for line in lines)
+    return {period.year for period in periods if period.year and not _is_part_of_year(period)}
 
 
 def _second_date(text: str) -> list[tuple[int, int]]:

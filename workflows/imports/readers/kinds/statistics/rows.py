@@ -29,6 +29,7 @@ from saanphaen.workflows.imports.readers.kinds.statistics.headings import (
 )
 from saanphaen.workflows.imports.readers.kinds.statistics.layout import Layout
 from saanphaen.workflows.imports.readers.kinds.statistics.locations import (
+    Location,
     LocationLevel,
     area_in_title,
     locate,
@@ -302,29 +303,14 @@ class DataSheetReader:
         """Yield the values of one row, and record its role and any findings."""
         layout = areas.layout
         labels = self._labels.labels_of_row(cells, layout)
-        total = next(
-            (
-                text
-                for position in layout.columns_of(ROW_NUMBER)
-                if TOTAL.fullmatch(text := cells.texts.get(position, ""))
-            ),
-            "",
-        )
+        total = _total_in_number_column(cells, layout)
         if total and not layout.area_columns:  # The cell that says "total" is merged across the label columns.
             label_columns = layout.columns_of(MEASURE, DIMENSION)
             labels |= dict.fromkeys(label_columns, "") | dict.fromkeys(label_columns[:1], total)
-        area = areas.area_of_total(total) if total and layout.area_columns else areas.area_of_row(labels)
-        if (
-            not layout.area_columns
-            and layout.column_meanings.office_name_column is not None
-            and layout.column_meanings.office_name_column in cells.texts
-        ):
-            area = RowArea(province_in_office_name(cells.texts[layout.column_meanings.office_name_column]))
-        if role is RowRole.TOTAL and (area is None or area.location.level is None):
-            area = areas.area_of_total("รวม")
+        area = _area_of_row(cells, labels, areas, total=total, role=role)
         period_details = self._periods.period_of_row(cells, labels, layout)
         column = self._empty_provinces.get(cells.at)
-        if column is not None and period_details and (area is None or (area.location.province and not area.is_total)):
+        if column is not None and period_details and _may_lack_province(area):
             if not self._file.takes_empty_province(cells.at, column, labels.get(column, "")):
                 self._roles[cells.at] = RowRole.REJECTED
                 return
@@ -332,7 +318,8 @@ class DataSheetReader:
         if area and not layout.has_area_headings and self._file.skips_row(area.location, cells.at):
             self._roles[cells.at] = RowRole.REJECTED
             return
-        if area is None or period_details is None or not (labels or total or not layout.label_fields):
+        lacks_labels = bool(layout.label_fields) and not labels and not total
+        if area is None or period_details is None or lacks_labels:
             is_total = any(map(TOTAL.fullmatch, labels.values()))
             self._roles[cells.at] = RowRole.TOTAL if is_total else RowRole.REJECTED
             self._findings.append(unused_row(cells.at, cells.texts.values()))
@@ -341,19 +328,17 @@ class DataSheetReader:
         stars = [split_mark(text)[1] for text in labels.values() if text[-1:] == "*"]
         row = self._subjects.parse_labels(labels, layout, area._replace(is_total=area.is_total or is_year_total))
         row = row._replace(is_total=role is RowRole.TOTAL) if role else row
-        location = row.location
-        if (
-            not location.is_certain
-            and location != UNSTATED_AREA
-            and (location.place or location.guessed_from)
-            and not area.is_total
-        ):
-            code = Code.AREA_GUESSED if location.area else Code.UNKNOWN_AREA
-            self._findings.append(
-                ReaderFinding(code=code, at=cells.at, field="area", text=location.guessed_from or location.place or "")
-            )
+        if not area.is_total:
+            self._report_doubtful_area(row.location, cells.at)
         self._roles[cells.at] = RowRole.TOTAL if row.is_total else RowRole.DATA
         yield from figures.read(cells, table, layout, row, (row_period, (*row_marks, *stars)))
+
+    def _report_doubtful_area(self, location: Location, at: RowLocation) -> None:
+        """Report an area whose name is unknown, or matched only approximately."""
+        name = location.guessed_from or location.place
+        if name and not location.is_certain and location != UNSTATED_AREA:
+            code = Code.AREA_GUESSED if location.area else Code.UNKNOWN_AREA
+            self._findings.append(ReaderFinding(code=code, at=at, field="area", text=name))
 
     def _record_development_issues(self, rows: Sequence[RowCells], layout: Layout) -> None:
         """Record the development issue (plan theme) of each row. An empty cell repeats the one above it."""
@@ -363,6 +348,31 @@ class DataSheetReader:
                 if position in cells.texts:
                     issue = self._rows.text(cells, position, ISSUE) or ""
                 self._file.issues[cells.at] = issue
+
+
+def _total_in_number_column(cells: RowCells, layout: Layout) -> str:
+    """Return the label of a total that stands in place of a row's running number, or else an empty string."""
+    texts = (cells.texts.get(position, "") for position in layout.columns_of(ROW_NUMBER))
+    return next(filter(TOTAL.fullmatch, texts), "")
+
+
+def _area_of_row(
+    cells: RowCells, labels: Mapping[int, str], areas: RowAreas, *, total: str, role: RowRole | None
+) -> RowArea | None:
+    """Return the area of a row. `total` is the label in its number column, and `role` is the user's choice."""
+    layout = areas.layout
+    area = areas.area_of_total(total) if total and layout.area_columns else areas.area_of_row(labels)
+    office_column = None if layout.area_columns else layout.column_meanings.office_name_column
+    if office_column is not None and office_column in cells.texts:
+        area = RowArea(province_in_office_name(cells.texts[office_column]))
+    if role is RowRole.TOTAL and (area is None or area.location.level is None):
+        return areas.area_of_total("รวม")
+    return area
+
+
+def _may_lack_province(area: RowArea | None) -> bool:
+    """Return whether a row with an empty province cell has no area, or one in a province that it did not name."""
+    return area is None or (bool(area.location.province) and not area.is_total)
 
 
 def _lists_projects(table: SheetTable) -> bool:

@@ -6,7 +6,7 @@ number that Word generates for it, and its `pieces` are its runs of text.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -96,39 +96,36 @@ def _mark_headings(
     """Give each styled or numbered line the level that its clues support."""
     lines = list(map(line_text, passages))
     clues = list(map(clues_of, passages))
-    candidates = [
+    # These lines have a number or a title that needs none, and are headings by their style or their look.
+    in_sequence = [
         index
         for index, (paragraph, line) in enumerate(zip(passages, lines, strict=True))
-        if paragraph.passage.level
-        or (
-            (clues[index].number or UNNUMBERED.fullmatch(line))
-            and len(line) <= MAX_HEADING_LENGTH
-            and may_be_heading(paragraph)
-        )
+        if (clues[index].number or UNNUMBERED.fullmatch(line)) and _is_candidate(paragraph, line, may_be_heading)
     ]
-    in_sequence = [index for index in candidates if clues[index].number or UNNUMBERED.fullmatch(lines[index])]
+    styled = (index for index, paragraph in enumerate(passages) if paragraph.passage.level)
+    candidates = sorted({*in_sequence, *styled})
     resumed = dict(zip(in_sequence, resumed_numbers([clues[index] for index in in_sequence]), strict=True))
     usual = usual_traits([passages[index] for index in candidates])
-    upcoming = [index for index in reversed(candidates) if clues[index].number]
-    ancestors: list[HeadingNumber] = []
+    next_numbers = _next_numbered_headings(clues, set(in_sequence))
+    ancestors: list[HeadingNumber] = []  # the headings that contain the current line, outermost first
     last_item = HeadingNumber(0)  # the last line of ordinary text with a number such as "2."
-    for index, (paragraph, heading) in enumerate(zip(passages, clues, strict=True)):
-        if upcoming and upcoming[-1] == index:
-            upcoming.pop()
-        next_numbered = clues[upcoming[-1]] if upcoming else HeadingNumber(0)
+    for index, (paragraph, heading, next_numbered) in enumerate(zip(passages, clues, next_numbers, strict=True)):
         if heading.level:
             placement = place_by_style(
                 paragraph, heading, ancestors, usual=usual[heading.level], next_numbered=next_numbered
             )
         elif heading.brackets and (paragraph.passage.shape is PassageKind.ITEM or not ancestors):
-            placement = Placement(0)
+            placement = Placement(0)  # A number such as "(1)" begins a list item here.
         elif index in resumed:
             placement = place_by_number(heading, ancestors, resumed[index]) if heading.number else Placement(1)
         else:
-            is_taken = heading.follows(last_item) or heading.number == next_numbered.number
-            is_missing = not is_taken and _continues_outline(paragraph, heading, ancestors)
-            placement = Placement(0, OutlineConflict.PLAIN_NUMBER if is_missing else None)
-            last_item = heading if heading.is_plain and not is_missing else last_item
+            # Ordinary text is doubtful if it has a number that the outline lacks, and that no list or heading explains.
+            is_number_explained = heading.follows(last_item) or heading.number == next_numbered.number
+            if not is_number_explained and _continues_outline(paragraph, heading, ancestors):
+                placement = Placement(0, OutlineConflict.PLAIN_NUMBER)
+            else:
+                placement = Placement(0)
+                last_item = heading if heading.is_plain else last_item
         level = placement.level
         if placement.conflict is OutlineConflict.STYLE:  # A doubtful style must not pass its level to later headings.
             level = place_by_number(heading, ancestors, resumed[index]).level
@@ -136,6 +133,22 @@ def _mark_headings(
             ancestors = [*(other for other in ancestors if other.level < level), replace(heading, level=level)]
             last_item = HeadingNumber(0)
         yield _placed(paragraph, placement)
+
+
+def _is_candidate(paragraph: RawPassage, line: str, may_be_heading: Callable[[RawPassage], bool]) -> bool:
+    """Return whether a paragraph has a heading's style, or is short enough and looks like a heading."""
+    return bool(paragraph.passage.level) or (len(line) <= MAX_HEADING_LENGTH and may_be_heading(paragraph))
+
+
+def _next_numbered_headings(clues: Sequence[HeadingNumber], candidates: Container[int]) -> list[HeadingNumber]:
+    """Return for each line the next candidate below it that has a number. After the last, the number is empty."""
+    next_headings = []
+    next_heading = HeadingNumber(0)
+    for index in reversed(range(len(clues))):
+        next_headings.append(next_heading)
+        if index in candidates and clues[index].number:
+            next_heading = clues[index]
+    return next_headings[::-1]
 
 
 def _continues_outline(paragraph: RawPassage, line: HeadingNumber, ancestors: Sequence[HeadingNumber]) -> bool:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import Final
 
 from saanphaen.workflows.core.thai import canonical
@@ -45,6 +45,17 @@ def with_typed_contents(passages: Sequence[RawPassage]) -> list[RawPassage]:
         replace(paragraph, is_contents=True) if index in marked else paragraph
         for index, paragraph in enumerate(passages)
     ]
+
+
+@dataclass(slots=True, kw_only=True)
+class _Contents:
+    """The part of a table of contents that has been recognised so far."""
+
+    end: int  # the position after its last line
+    stems: set[str]  # the words of each line, without the page number
+    openings: set[str]  # how each line begins
+    has_pages: bool = False  # whether an entry since the last title ends in a page number
+    has_pageless_entries: bool = False  # whether lines were included only because an entry followed them
 
 
 class _ContentsFinder:
@@ -105,42 +116,47 @@ class _ContentsFinder:
     def _find_end(self, start: int) -> int:
         """Return the position after the last line of the contents that begin at a position.
 
-        Unrecognised lines stay pending, and become part of the contents if another entry follows them.
+        Unrecognised lines stay pending, and become part of the contents if another entry follows them. For example, a
+        chapter's line may have no page number because its sections have them.
         """
-        end = start + 1
-        listed_stems = {self._stem(self._non_empty[start])}
-        openings = {self._openings[self._non_empty[start]]}
-        has_pages = has_pageless_entries = False
+        first = self._non_empty[start]
+        contents = _Contents(end=start + 1, stems={self._stem(first)}, openings={self._openings[first]})
         for position in range(start + 1, len(self._non_empty)):
             index = self._non_empty[position]
+            follows_entry = contents.end == position
             is_title = self._is_title(index)
-            is_entry = self._is_entry(index, is_first=not has_pages and end == position)
-            is_listed = self._openings[index] in openings
+            is_entry = self._is_entry(index, is_first=follows_entry and not contents.has_pages)
+            is_listed = self._openings[index] in contents.openings
             begins_text = not (is_entry or is_title) and (
-                self._begins_text(position, listed_stems) or (is_listed and self._is_chapter_heading(index))
+                self._begins_text(position, contents.stems) or (is_listed and self._is_chapter_heading(index))
             )
-            may_lack_page = not (is_listed or has_pages or self._is_on_new_page(position))
-            points_ahead = self._points_ahead(index, may_lack_page=may_lack_page, follows_entry=end == position)
-            if end > start + 1 and self._are_last_lines(
-                end, position, is_usual=has_pageless_entries and (begins_text or is_title)
-            ):
-                end = position
-            pending = self._non_empty[end:position]
+            may_lack_page = not (is_listed or contents.has_pages or self._is_on_new_page(position))
+            points_ahead = self._points_ahead(index, may_lack_page=may_lack_page, follows_entry=follows_entry)
+            has_entries = contents.end > start + 1
+            may_end_without_pages = contents.has_pageless_entries and (begins_text or is_title)
+            if has_entries and self._are_last_lines(contents.end, position, is_usual=may_end_without_pages):
+                contents.end = position
+            pending = self._non_empty[contents.end : position]
             if begins_text or (is_title and pending):
                 break
-            if is_title:
-                end = position + 1
-                has_pages = False
-            elif is_entry or points_ahead or (not has_pages and self._recurs(index)):
-                has_pageless_entries |= bool(pending)
+            if is_title:  # A further list follows directly, such as that of the tables.
+                contents.end = position + 1
+                contents.has_pages = False
+            elif is_entry or points_ahead or (not contents.has_pages and self._recurs(index)):
                 ends_in_page = is_entry or (points_ahead and self._may_have_page(index))
-                has_pages |= ends_in_page and not _COLUMN_HEADINGS.fullmatch(self._texts[index])
-                listed_stems.update(map(self._stem, (*pending, index)))
-                openings.update(self._openings[line] for line in (*pending, index))
-                end = position + 1
+                self._extend(contents, position, ends_in_page=ends_in_page)
             elif not self._may_stay_pending(index, pending):
                 break
-        return end
+        return contents.end
+
+    def _extend(self, contents: _Contents, position: int, *, ends_in_page: bool) -> None:
+        """Add the entry at a position to the contents, with the pending lines before it."""
+        lines = self._non_empty[contents.end : position + 1]
+        contents.has_pageless_entries |= len(lines) > 1
+        contents.has_pages |= ends_in_page and not _COLUMN_HEADINGS.fullmatch(self._texts[lines[-1]])
+        contents.stems.update(map(self._stem, lines))
+        contents.openings.update(self._openings[index] for index in lines)
+        contents.end = position + 1
 
     def _are_last_lines(self, start: int, end: int, *, is_usual: bool) -> bool:
         """Return whether some numbered lines without page numbers are the last entries of the contents.

@@ -7,7 +7,7 @@ screening result and flagship flag.
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -102,15 +102,8 @@ def read_year_list(
     choices = {key: value for key, value in choices.items() if value not in MARKS}  # `_read_marks` finds these columns.
     reading = read_projects(opened, province=province, members=members, choices=choices)
     marks, used_columns, interpretation = _read_marks(opened, reading.interpretation)
-    asked = {question.choice.key for question in interpretation.questions}
-    findings = [
-        finding
-        for finding in reading.findings
-        if (finding.sheet, finding.column) not in used_columns
-        and finding.code is not Code.NO_YEAR
-        and (finding.code is not Code.QUESTION or finding.field in asked)
-    ]
-    lines = []
+    findings = _without_settled_findings(reading.findings, used_columns, interpretation)
+    lines: list[ProgressLine] = []
     has_years = any(any(project.money.values()) for project in reading.lines)
     for project in reading.lines:
         if not project.name or not is_area_money(project.source or ""):
@@ -118,33 +111,60 @@ def read_year_list(
         elif has_years and not any(project.money.values()):
             findings.append(unused_row(project.at, [project.name]))
         else:
-            years = [year for year, amount in project.money.items() if amount] or [fiscal_year]
-            line = ProgressLine(
-                at=project.at,
-                name=project.name[:1900],
-                unit=project.unit or "",
-                issue=project.issue or "",
-                place=project.place or "",
-                year=fiscal_year if fiscal_year in years else years[0],
-                allotted=project.money.get(fiscal_year) if has_years else project.total,
-            )
-            line = replace(line, **marks[project.at]) if project.at in marks else line
-            for part in _divide_into_activities(line, project, fiscal_year):
-                own = replace(part, **marks[part.at]) if part.at in marks else part
-                lines.append(replace(part, code=own.code or part.code, result=own.result or part.result))
+            lines += _lines_of_project(project, marks, fiscal_year, has_years=has_years)
     if not has_years:  # The user has already chosen the year.
         questions = [question for question in interpretation.questions if question.reason != "no_budget_year"]
         interpretation = replace(interpretation, questions=questions)
-    unused = {finding.at for finding in findings if finding.code is Code.ROW_UNUSED}.difference(
-        line.at for line in lines
+    findings = _without_doubts_about_unused_rows(findings, lines)
+    interpretation, findings = with_fewer_doubts(interpretation, findings, choices)
+    return Reading(lines, [*findings, *_find_other_province(lines, province)], interpretation=interpretation)
+
+
+def _without_settled_findings(
+    findings: Sequence[ReaderFinding], used_columns: Collection[tuple[str | None, str]], interpretation: Interpretation
+) -> list[ReaderFinding]:
+    """Drop what the project reader reports about the columns of marks, a missing year, or a withdrawn question."""
+    asked = {question.choice.key for question in interpretation.questions}
+
+    def is_settled(finding: ReaderFinding) -> bool:
+        is_withdrawn = finding.code is Code.QUESTION and finding.field not in asked
+        return is_withdrawn or finding.code is Code.NO_YEAR or (finding.sheet, finding.column) in used_columns
+
+    return [finding for finding in findings if not is_settled(finding)]
+
+
+def _lines_of_project(
+    project: ProjectLine, marks: Mapping[RowLocation, Marks], fiscal_year: int, *, has_years: bool
+) -> Iterator[ProgressLine]:
+    """Yield a project, or its activities, with its marks. An activity may have a code and a result of its own."""
+    funded_years = [year for year, amount in project.money.items() if amount] or [fiscal_year]
+    line = ProgressLine(
+        at=project.at,
+        name=project.name[:1900],
+        unit=project.unit or "",
+        issue=project.issue or "",
+        place=project.place or "",
+        year=fiscal_year if fiscal_year in funded_years else funded_years[0],
+        allotted=project.money.get(fiscal_year) if has_years else project.total,
     )
-    findings = [
+    if project.at in marks:
+        line = replace(line, **marks[project.at])
+    for part in _divide_into_activities(line, project, fiscal_year):
+        own = replace(part, **marks[part.at]) if part.at in marks else part
+        yield replace(part, code=own.code or part.code, result=own.result or part.result)
+
+
+def _without_doubts_about_unused_rows(
+    findings: Sequence[ReaderFinding], lines: Sequence[ProgressLine]
+) -> list[ReaderFinding]:
+    """Drop the doubts about amounts in rows that are not imported anyway."""
+    reported = {finding.at for finding in findings if finding.code is Code.ROW_UNUSED}
+    unused = reported.difference(line.at for line in lines)
+    return [
         finding
         for finding in findings
         if finding.code not in AMOUNT_DOUBTS or unused.isdisjoint((finding.at, finding.other))
     ]
-    interpretation, findings = with_fewer_doubts(interpretation, findings, choices)
-    return Reading(lines, [*findings, *_find_other_province(lines, province)], interpretation=interpretation)
 
 
 def _find_other_province(lines: Sequence[ProgressLine], unit: str) -> Iterator[ReaderFinding]:
@@ -235,19 +255,28 @@ def _find_anomalies(lines: Sequence[ProgressLine]) -> Iterator[ReaderFinding]:
     """Yield findings for overspent, late and duplicate projects, and for figures that have decreased."""
     earlier: dict[tuple[int | None, str], ProgressLine] = {}
     for line in sorted(lines, key=lambda line: line.as_of or dt.date.min):
-        if line.allotted is not None and (line.paid or 0) > line.allotted:
+        paid = line.paid or 0
+        if line.allotted is not None and paid > line.allotted:
             yield ReaderFinding(code=Code.OVERSPENT, at=line.at)
-        if line.as_of and line.expected_end and line.expected_end.last < line.as_of and line.progress != COMPLETE:
+        is_past_its_end = line.as_of and line.expected_end and line.expected_end.last < line.as_of
+        if is_past_its_end and line.progress != COMPLETE:
             yield ReaderFinding(code=Code.LATE, at=line.at)
         previous = earlier.get((line.year, line.identity))
         if previous and previous.as_of != line.as_of:
-            for name in ("paid", "progress"):
-                old = getattr(previous, name)
-                new = getattr(line, name)
-                if None not in (old, new) and new < old:
-                    yield ReaderFinding(code=Code.WENT_BACK, at=line.at, field=name)
-        elif previous and (line.paid or 0) >= 0:
-            amounts = (row.paid if row.allotted is None else row.allotted for row in (previous, line))
-            quote = quote_figures(line.title, map(to_baht, amounts))
-            yield ReaderFinding(code=Code.DUPLICATE, at=previous.at, other=line.at, kind="project", quote=quote)
+            yield from _find_decreases(previous, line)
+        elif previous and paid >= 0:  # A negative payment corrects the earlier row, and does not duplicate it.
+            yield _duplicate_finding(previous, line)
         earlier[line.year, line.identity] = line
+
+
+def _find_decreases(previous: ProgressLine, line: ProgressLine) -> Iterator[ReaderFinding]:
+    """Yield a finding for the spending and for the progress if it is lower than in a project's earlier row."""
+    for name, old, new in (("paid", previous.paid, line.paid), ("progress", previous.progress, line.progress)):
+        if old is not None and new is not None and new < old:
+            yield ReaderFinding(code=Code.WENT_BACK, at=line.at, field=name)
+
+
+def _duplicate_finding(first: ProgressLine, second: ProgressLine) -> ReaderFinding:
+    amounts = (line.paid if line.allotted is None else line.allotted for line in (first, second))
+    quote = quote_figures(second.title, map(to_baht, amounts))
+    return ReaderFinding(code=Code.DUPLICATE, at=first.at, other=second.at, kind="project", quote=quote)

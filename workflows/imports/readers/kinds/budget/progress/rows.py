@@ -343,35 +343,43 @@ class TableRows:
         entry.other_amounts = [self._figures.amount(cells, headings.PAID)]
         entry.details = frozenset(field for field in _DETAILS if self._is_filled(cells, field))
         entry.may_be_subtotal = not self._text(cells, "mark")
-        is_listed = bool(number or code or cells.is_record) and bool(name or activity)
-        if entry.role:
-            return entry
         if not entry.may_be_subtotal:
-            entry.role = RowRole.DATA
-        elif not is_listed and _DERIVED.fullmatch(text):
+            entry.role = entry.role or RowRole.DATA
+        elif not entry.role:
+            is_listed = bool(number or code or cells.is_record) and bool(name or activity)
+            has_only_amounts = bool(entry.amounts) and not (text or code or number)
+            is_total_row = not is_listed and (is_total(text) or is_total(first_text) or has_only_amounts)
+            self._classify(
+                entry, name, activity, is_listed=is_listed, is_total_row=is_total_row, has_number=bool(number)
+            )
+        return entry
+
+    def _classify(
+        self, entry: OutlineEntry, name: str, activity: str, *, is_listed: bool, is_total_row: bool, has_number: bool
+    ) -> None:
+        """Set the role or level that a row reveals by itself. A listed row has a name, and a number or a code."""
+        cells = entry.cells
+        if not is_listed and _DERIVED.fullmatch(entry.text):
             entry.role = RowRole.NOTE
             entry.amounts = {}
-        elif not is_listed and (
-            is_total(text) or is_total(first_text) or (entry.amounts and not (text or code or number))
-        ):
+        elif is_total_row:
             entry.role = RowRole.TOTAL
-        elif len(cells.texts) == 1 and entry.level is not BudgetRowLevel.PROJECT and _heading_group(text):
+        elif len(cells.texts) == 1 and entry.level is not BudgetRowLevel.PROJECT and _heading_group(entry.text):
             entry.role = RowRole.HEADING
             entry.level = BudgetRowLevel.PROGRAMME
-        elif (
-            not is_listed
-            and entry.level is BudgetRowLevel.ITEM
-            and _OFFICE.match(text)
-            and not self._text(cells, "unit")
-        ):
+        elif not is_listed and self._names_only_office(entry):
             entry.level = BudgetRowLevel.PROJECT  # The row is an office's subtotal if the rows below add up to it.
             entry.indent = (0, -1)
         elif activity and self._columns["name"]:
             entry.role = RowRole.DATA
             entry.indent = (0 if name else 1, 0)
-        elif not entry.amounts and (self._has_figures(cells) or (not number and len(cells.texts) > 1)):
-            entry.role = RowRole.DATA
-        return entry
+        elif not entry.amounts and (self._has_figures(cells) or (not has_number and len(cells.texts) > 1)):
+            entry.role = RowRole.DATA  # It lacks a budget, but has more cells than a heading.
+
+    def _names_only_office(self, entry: OutlineEntry) -> bool:
+        """Return whether a row has an office in place of a project's name, and nothing in the column of offices."""
+        is_office = entry.level is BudgetRowLevel.ITEM and _OFFICE.match(entry.text) is not None
+        return is_office and not self._text(entry.cells, "unit")
 
     def _amounts(self, cells: RowCells, name: str) -> dict[int, int]:
         amount = self._figures.amount(cells, name)

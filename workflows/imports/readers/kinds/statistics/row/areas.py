@@ -99,65 +99,63 @@ class RowAreas:
         self._add_block(location)
 
     def area_of_row(self, labels: Mapping[int, str]) -> RowArea | None:
-        """Return the area of a row, or None if its area columns are empty."""
+        """Return the area of a row, or None if its area columns are empty.
+
+        Each area column narrows the area of those before it, as a district does after its province. A cell that only
+        repeats that area, as a translation or a code, is skipped.
+        """
         if not self.layout.area_columns:
             return RowArea(self._current_area)
         location: Location | None = None
-        # The text and the field of the last cell that gave an area.
-        previous_cell = ("", "")
+        previous_text = previous_field = ""  # of the last cell that gave an area
         part = ""
-        for position in (position for position in self.layout.area_columns if position in labels):
+        filled_columns = [position for position in self.layout.area_columns if position in labels]
+        for position in filled_columns:
             text = canonical(labels[position])
             field = self.layout.label_fields[position]
-            named = _with_code(
-                self.find(text, field),
-                labels.get(self.layout.code_column_by_name_column.get(position, -1)),
-                adjacent_area=location,
+            code = labels.get(self.layout.code_column_by_name_column.get(position, -1))
+            named = _with_code(self.find(text, field), code, adjacent_area=location)
+            is_needless_translation = position in self.layout.translation_columns and (
+                bool(part) or _needs_no_translation(location, named)
             )
-            is_translation = field in (previous_cell[1], PLACE) and text.isascii() != previous_cell[0].isascii()
-            is_repeat = position in self.layout.translation_columns and (
-                part or (location and (location.is_certain or not named.area))
-            )
-            if is_repeat or (location and (is_translation or field == AREA_CODE) and not named.is_certain):
+            changes_script = field in (previous_field, PLACE) and text.isascii() != previous_text.isascii()
+            may_restate_area = location is not None and (changes_script or field == AREA_CODE)
+            if is_needless_translation or (may_restate_area and not named.is_certain):
                 continue
             # Check the name first, because the tambon รวมไทยพัฒนา begins with "total".
             if not named.is_certain and not self._is_place_like_total(text, position):
                 if TOTAL.fullmatch(text) or _WHOLE_AREA_LABEL.fullmatch(text):
                     return self.area_of_total(text, field, location)._replace(part=part)
-                if (CATEGORY_LABEL.fullmatch(text) and "อื่น" not in text) or (
-                    not named.level and text in self.layout.nested_labels
-                ):
+                if self._is_part_label(text, named):
                     part = f"{part} {text}".strip()
                     continue
             if location and _is_no_smaller(named, location):
-                if (
-                    named.area == location.area is not None
-                    or field == previous_cell[1]
-                    or field not in (OF_DISTRICT, OF_TAMBON)
-                ):
+                is_same_area = location.area is not None and named.area == location.area
+                if is_same_area or field == previous_field or field not in (OF_DISTRICT, OF_TAMBON):
                     continue  # a translation, or the region that follows from the province
-                level = LocationLevel.TAMBON if field == OF_TAMBON else location.level
-                named = (
-                    Location(None, level, f"{location.place} {text}", location.within)
-                    if location.place
-                    else Location(place=text)
-                )
+                named = _place_inside(location, text, field)
             location = self._complete_location(named, field, location)
-            previous_cell = (text, field)
+            previous_text, previous_field = text, field
         if part and not location:
-            location = (
-                locate_code(self._current_area.within)
-                if "เขต" in part and self._current_area.within
-                else self._current_area
-            )
+            location = self._area_around_part(part)
         return RowArea(location, part=part) if location else None
+
+    def _is_part_label(self, text: str, named: Location) -> bool:
+        """Return whether a label in an area column names a part of an area, such as ในเขตเทศบาล, and not an area."""
+        is_category = CATEGORY_LABEL.fullmatch(text) is not None and "อื่น" not in text
+        return is_category or (not named.level and text in self.layout.nested_labels)
+
+    def _area_around_part(self, part: str) -> Location:
+        """Return the area of a row that names only a part. A zone divides the area around a place without a code."""
+        within = self._current_area.within
+        return locate_code(within) if within and "เขต" in part else self._current_area
 
     def area_of_total(self, text: str, field: str = PLACE, adjacent_area: Location | None = None) -> RowArea:
         """Return the area of a total: the one that it names, the one beside it, or that of the rows above it."""
         total = TOTAL.fullmatch(text)
         match = total or _WHOLE_AREA_LABEL.fullmatch(text)
-        name = ((match["of"] if match else None) or "").strip().removeprefix("ทั้ง")
-        named = locate(name, (DISTRICT, PROVINCE), self._provinces)
+        name = match["of"] if match and match["of"] else ""  # น่าน in รวมน่าน (total of Nan)
+        named = locate(name.strip().removeprefix("ทั้ง"), (DISTRICT, PROVINCE), self._provinces)
         district = self._district if self._district and self._closes_block(locate_code(self._district), text) else None
         heading_area = self._heading_area
         if heading_area and not self._closes_block(heading_area, text):
@@ -169,24 +167,22 @@ class RowAreas:
         self._provinces_since_total = {}
         if self._are_totals_below is None:
             self._are_totals_below = bool(summed)
+        is_grand_total = GRAND_TOTAL_WORDS.search(text) is not None
+        mentions_province = "จังหวัด" in text
         if named.is_certain:
             location = named
-        elif adjacent_area and not (GRAND_TOTAL_WORDS.search(text) and adjacent_area.level in ABOVE_PROVINCE):
-            location = (
-                locate_code(adjacent_area.province) if "จังหวัด" in text and adjacent_area.province else adjacent_area
-            )
+        elif adjacent_area and not (is_grand_total and adjacent_area.level in ABOVE_PROVINCE):
+            province = adjacent_area.province if mentions_province else None
+            location = locate_code(province) if province else adjacent_area
         elif _LARGER_AREA_LABEL.search(text):
-            around = (heading_area, self._subtotal(text, summed), self.table_area)
-            location = next(
-                (candidate for candidate in around if candidate and candidate.level in ABOVE_PROVINCE), Location()
-            )
-        elif "จังหวัด" in text and (province := (heading_area or self.table_area).province):
+            location = _first_above_province(heading_area, self._subtotal(text, summed), self.table_area)
+        elif mentions_province and (province := (heading_area or self.table_area).province):
             location = locate_code(province)
         elif text == "จังหวัด" and len(self._provinces) == 1:  # "province", compared with the country
             location = locate_code(self._provinces[0])
-        elif district and field not in (OF_DISTRICT, OF_PROVINCE) and not GRAND_TOTAL_WORDS.search(text):
+        elif district and field not in (OF_DISTRICT, OF_PROVINCE) and not is_grand_total:
             location = locate_code(district)
-        elif heading_area and (heading_area.province or (self._has_subtotals and not GRAND_TOTAL_WORDS.search(text))):
+        elif heading_area and (heading_area.province or (self._has_subtotals and not is_grand_total)):
             location = heading_area
         else:
             subtotal = self._subtotal(text, summed) if total else None
@@ -309,6 +305,24 @@ def _with_code(named: Location, code: str | None, *, adjacent_area: Location | N
         or adjacent_area.area in (area.province, area.district)
     )
     return area if area.area and is_inside else named
+
+
+def _needs_no_translation(location: Location | None, translated: Location) -> bool:
+    """Return whether a row's area so far is certain, or the cell that translates it gives no code either."""
+    return location is not None and (location.is_certain or not translated.area)
+
+
+def _place_inside(outer: Location, text: str, field: str) -> Location:
+    """Return a district or tambon as a place without a code, because its name matched no area smaller than `outer`."""
+    if not outer.place:
+        return Location(place=text)
+    level = LocationLevel.TAMBON if field == OF_TAMBON else outer.level
+    return Location(None, level, f"{outer.place} {text}", outer.within)
+
+
+def _first_above_province(*areas: Location | None) -> Location:
+    """Return the first of some areas that is larger than a province, or else an unknown area."""
+    return next((area for area in areas if area and area.level in ABOVE_PROVINCE), Location())
 
 
 def _is_no_smaller(area: Location, other: Location) -> bool:

@@ -38,45 +38,49 @@ class LabelTracker:
         self._last |= {position: text} | {other: "" for other in layout.sublabel_columns if other > position}
 
     def labels_of_row(self, cells: RowCells, layout: Layout) -> dict[int, str]:
-        """Return the labels of a row by column. An empty cell repeats the one above it while the group continues."""
+        """Return the labels of a row by column. An empty cell repeats the one above it while the group continues.
+
+        Below `rice | irrigated`, the row `(empty) | rain-fed` is about rice. But `maize | (empty)` begins a new group,
+        and is not about irrigated maize.
+        """
         labels: dict[int, str] = {}
+        # Both describe the columns to the left of the current one.
         has_new_label = has_typed_label = False
-        last_label_column = max(
-            (position for position in cells.texts if layout.label_fields.get(position, SOURCE) not in (SOURCE, STATUS)),
-            default=-1,
-        )
+        last_label_column = _last_typed_label_column(cells, layout)
         for position, field in layout.label_fields.items():
             if field == ROW_NUMBER:
                 continue
             text = self._rows.text(cells, position, field)
-            if (
-                text is None
-                and position not in cells.texts
-                and field != STATUS
-                and position not in layout.indented_area_columns
-                and self._rows.may_fill_down(position, names_owner=field == OF_PROVINCE)
-            ):
-                continues = not has_new_label and (
-                    field in (UNIT, SOURCE) or (position < last_label_column and not has_typed_label)
-                )
-                if position in layout.fill_down_columns and not any(map(TOTAL.fullmatch, cells.texts.values())):
-                    continues = True
-                is_required = field in (MEASURE, YEAR) and not (has_typed_label and position in layout.sublabel_columns)
-                text = self._last.get(position) if continues or is_required else None
-                text = text if text and self._rows.repeats_above(cells.at, position) else None
+            is_typed = position in cells.texts
+            if text is None and not is_typed and self._may_fill_down(position, field, layout):
+                precedes_typed_labels = position < last_label_column and not has_typed_label
+                continues_group = not has_new_label and (field in (UNIT, SOURCE) or precedes_typed_labels)
+                is_empty_sublabel = has_typed_label and position in layout.sublabel_columns
+                is_required = field in (MEASURE, YEAR) and not is_empty_sublabel
+                if continues_group or is_required or _is_filled_down(position, cells, layout):
+                    text = self._label_above(cells, position)
             if field in (MEASURE, DIMENSION) or position in layout.area_columns:
-                # "ไม่ระบุ" (unspecified) is a label.
-                text = text or (cells.texts[position] if cells.texts.get(position, "").startswith("ไม่") else None)
-                has_new_label = has_new_label or (text or "") != self._last.get(position)
-                has_typed_label = has_typed_label or position in cells.texts
-            has_typed_label = has_typed_label or (position + 1 in layout.sublabel_columns and position in cells.texts)
-            is_only_total = position + 1 in layout.sublabel_columns and all(
-                map(BARE_TOTAL.fullmatch, layout.column_meanings.samples[position])
-            )
-            self._last[position] = "" if is_only_total else text or ""
+                text = text or _unspecified_label(cells, position)
+                has_new_label |= text != self._last.get(position)
+                has_typed_label |= is_typed
+            has_sublabels = position + 1 in layout.sublabel_columns
+            has_typed_label |= has_sublabels and is_typed
+            has_only_totals = has_sublabels and all(map(BARE_TOTAL.fullmatch, layout.column_meanings.samples[position]))
+            self._last[position] = text if text and not has_only_totals else ""
             if text:
                 labels[position] = text
         return self._without_foreign_labels(labels, cells, layout)
+
+    def _may_fill_down(self, position: int, field: str, layout: Layout) -> bool:
+        """Return whether an empty cell of a column can mean "as above" at all."""
+        if field == STATUS or position in layout.indented_area_columns:
+            return False
+        return self._rows.may_fill_down(position, names_owner=field == OF_PROVINCE)
+
+    def _label_above(self, cells: RowCells, position: int) -> str | None:
+        """Return the last label of a column, unless the user has chosen that its empty cells repeat nothing."""
+        text = self._last.get(position)
+        return text if text and self._rows.repeats_above(cells.at, position) else None
 
     def _without_foreign_labels(self, labels: dict[int, str], cells: RowCells, layout: Layout) -> dict[int, str]:
         """Remove from a total the labels that it took from the row above, if it adds up several labels."""
@@ -95,6 +99,24 @@ class LabelTracker:
             if not groups.close(value, is_grand_total=bool(WHOLE_TABLE_WORD.search(total))) and not is_stated:
                 del labels[position]
         return labels
+
+
+def _last_typed_label_column(cells: RowCells, layout: Layout) -> int:
+    """Return the rightmost column in which a row has a label other than its source or status, or else -1."""
+    fields = layout.label_fields
+    typed = (position for position in cells.texts if position in fields and fields[position] not in (SOURCE, STATUS))
+    return max(typed, default=-1)
+
+
+def _is_filled_down(position: int, cells: RowCells, layout: Layout) -> bool:
+    """Return whether a column repeats its label even in a new group. It does not do so in the row of a total."""
+    return position in layout.fill_down_columns and not any(map(TOTAL.fullmatch, cells.texts.values()))
+
+
+def _unspecified_label(cells: RowCells, position: int) -> str:
+    """Return a text such as ไม่ระบุ (unspecified), which is a label although it counts as a blank elsewhere."""
+    text = cells.texts.get(position, "")
+    return text if text.startswith("ไม่") else ""
 
 
 def join_wrapped_labels(rows: Sequence[RowCells], layout: Layout, interpreter: Interpreter) -> list[RowCells]:

@@ -5,7 +5,8 @@ A measure is the statistic that is reported, and a dimension is a category such 
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from itertools import starmap
 from typing import NamedTuple
 
 from saanphaen.workflows.core.places.area_names import PROVINCE
@@ -76,39 +77,31 @@ class RowSubjects:
         """Read the name, dimensions, unit, area and source from the labels of a row."""
         name_parts: list[tuple[str | None, str]] = []
         location = area.location
-        unit = stated_unit = next(
-            (labels[position] for position in layout.columns_of(UNIT) if position in labels), None
-        )
-        for position, text in labels.items():
-            field = layout.label_fields[position]
-            if field not in (MEASURE, DIMENSION, LOCAL_GOVERNMENT) or position in layout.area_columns or not text:
-                continue
+        unit = stated_unit = _first_label(labels, layout, UNIT)
+        for position, field, text in _naming_labels(labels, layout):
             name = text
             if layout.nested_labels and canonical(text) not in layout.nested_labels:
                 self._outer_label = text
             if field == MEASURE and not layout.area_columns:
                 name = self._without_area(text, layout)
                 location = self._row_area or location
-            if field == MEASURE and not _is_category_label(name):
+            if _names_measure(field, name):
                 self.parent_measure = name
-            if field == LOCAL_GOVERNMENT and locate(text, (PROVINCE,), ()).level is LocationLevel.LOCAL_GOVERNMENT:
-                location = location._replace(level=LocationLevel.LOCAL_GOVERNMENT) if location.area else location
-            name, named_unit = (name, None) if stated_unit else split_unit(name)
-            unit = named_unit or unit
+            if field == LOCAL_GOVERNMENT and location.area and _is_local_government(text):
+                location = location._replace(level=LocationLevel.LOCAL_GOVERNMENT)
+            if not stated_unit:
+                name, named_unit = split_unit(name)
+                unit = named_unit or unit
             if not unit and position in layout.column_meanings.english_columns:
                 unit = layout.column_meanings.translated_units.get((position, canonical(text)))
             if name:
-                name_parts.append(
-                    (None if field == MEASURE and not _is_category_label(name) else layout.column_names[position], name)
-                )
+                dimension = None if _names_measure(field, name) else layout.column_names[position]
+                name_parts.append((dimension, name))
         if area.part:
             name_parts.append((AREA_PART_DIMENSION, area.part))
-        is_total = area.is_total or any(
-            (TOTAL if dimension else BARE_TOTAL).fullmatch(text) for dimension, text in name_parts
-        )
-        source = next((labels[position] for position in layout.columns_of(SOURCE) if position in labels), None)
+        is_total = area.is_total or any(starmap(_is_total_label, name_parts))
         span = "".join(split_span(labels.get(position, ""))[1] for position in layout.periods_by_column)
-        return RowLabels(tuple(name_parts), unit, location, is_total, source, span)
+        return RowLabels(tuple(name_parts), unit, location, is_total, _first_label(labels, layout, SOURCE), span)
 
     def _without_area(self, text: str, layout: Layout) -> str:
         """Note the area that a cell among the measures names. If it names only an area, return the measure above."""
@@ -192,6 +185,33 @@ def _without_repeat(name: str, heading: str, layout: Layout) -> str:
         and all(column.measure == heading for column in layout.value_headings.values())
     )
     return name.removesuffix(f" {heading}") if is_repeat else name
+
+
+def _first_label(labels: Mapping[int, str], layout: Layout, field: str) -> str | None:
+    return next((labels[position] for position in layout.columns_of(field) if position in labels), None)
+
+
+def _naming_labels(labels: Mapping[int, str], layout: Layout) -> Iterator[tuple[int, str, str]]:
+    """Yield the column, field and text of each label that is a part of the measure's full name."""
+    for position, text in labels.items():
+        field = layout.label_fields[position]
+        if text and field in (MEASURE, DIMENSION, LOCAL_GOVERNMENT) and position not in layout.area_columns:
+            yield position, field, text
+
+
+def _names_measure(field: str, text: str) -> bool:
+    """Return whether a label is a measure. A column of measures can also hold categories, such as ชาย (male)."""
+    return field == MEASURE and not _is_category_label(text)
+
+
+def _is_local_government(text: str) -> bool:
+    return locate(text, (PROVINCE,), ()).level is LocationLevel.LOCAL_GOVERNMENT
+
+
+def _is_total_label(dimension: str | None, text: str) -> bool:
+    """Return whether a part of a name marks a total. A measure does so only if it says nothing but "total"."""
+    pattern = TOTAL if dimension else BARE_TOTAL
+    return pattern.fullmatch(text) is not None
 
 
 def _is_category_label(text: str) -> bool:
