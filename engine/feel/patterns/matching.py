@@ -36,8 +36,14 @@ _META: Final = frozenset("\\|.?*+(){}[]^$")
 class Op(IntEnum):
     """The operation of an instruction, which is followed by up to two operands.
 
-    `CHARACTER` consumes a character of a set. `SPLIT` tries its first target and backtracks to its second. `SAVE`
-    stores the text position in a slot, of which each group has two. `AGAIN` matches a back-reference.
+    - `CHARACTER` consumes a character of a set.
+    - `SPLIT` tries its first target, and backtracks to its second.
+    - `JUMP` goes to its first target. At the end of a repetition, its second target is the way out.
+    - `SAVE` stores the text position in a slot, of which each group has two.
+    - `ANCHOR` matches `^` or `$`, and `AGAIN` matches a back-reference.
+
+    Within the two `SAVE` instructions of the whole match, `a*` becomes `1: SPLIT 2, 4`, `2: CHARACTER a` and
+    `3: JUMP 1, 4`.
     """
 
     CHARACTER = 0
@@ -101,7 +107,12 @@ class Pattern:
     def _match_at(  # noqa: C901, PLR0912 - a single loop is faster
         self, text: str, start: int, seen: set[int] | None, spend: Spend
     ) -> list[int] | None:
-        """Try to match at `start`, and return the start and end positions of the groups."""
+        """Try to match at `start`, and return the start and end positions of the groups.
+
+        The inner loop follows one path through the program until it fails, which `break` stands for. The outer loop
+        then backtracks to the last alternative on the stack. `seen` has each pair of text position and instruction that
+        has been tried. It is None if back-references can make a second try end differently.
+        """
         program = self.program
         program_size = len(self.program)
         slots = [-1] * (2 * (self.groups + 1))
@@ -134,11 +145,10 @@ class Pattern:
                     counter = first
                 elif op is Op.JUMP:
                     # An iteration that consumed nothing ends the repetition, as in Java and Python.
-                    counter = (
-                        first
-                        if second is None or seen is None or position * program_size + first not in seen
-                        else second
+                    is_empty_iteration = (
+                        second is not None and seen is not None and position * program_size + first in seen
                     )
+                    counter = second if is_empty_iteration else first
                 elif op is Op.SAVE:
                     stack.append((counter, slots[first], first))
                     slots[first] = position

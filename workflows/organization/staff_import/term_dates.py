@@ -114,12 +114,9 @@ def _merge_lines_into_terms(
         end = end_of_day(line.end) if line.end else None
         job = " ".join((line.position or "").split())
         previous = merged[-1] if merged else None
-        starts_in_future = (
-            start is not None and start > now and (previous is None or previous.start is None or previous.start < start)
-        )
-        if allows_several_holders and previous and starts_in_future and _is_different_job(job, previous.title):
-            previous.end = min(filter(None, (previous.end, start)))
-        if previous is None or (previous.end is not None and start is not None and previous.end <= start):
+        if previous and start and allows_several_holders and _is_future_change_of_job(previous, job, start, now):
+            previous.end = min(previous.end or start, start)
+        if previous is None or _ends_by(previous, start):
             merged.append(ProposedTerm(who=listed, position=position, lines=[number], start=start, end=end, title=job))
             continue
         previous.lines.append(number)
@@ -128,6 +125,15 @@ def _merge_lines_into_terms(
         if _is_different_job(job, previous.title):
             previous.title = JOB_SEPARATOR.join(filter(None, (previous.title, job)))
     yield from merged
+
+
+def _is_future_change_of_job(previous: ProposedTerm, job: str, start: dt.datetime, now: dt.datetime) -> bool:
+    starts_later = previous.start is None or previous.start < start
+    return start > now and starts_later and _is_different_job(job, previous.title)
+
+
+def _ends_by(term: ProposedTerm, moment: dt.datetime | None) -> bool:
+    return term.end is not None and moment is not None and term.end <= moment
 
 
 def _resolve_single_holder_positions(
@@ -162,11 +168,14 @@ def _resolve_holder_conflict(
         [*conflicting, *claimed], key=lambda tenure: tenure.start or register.today
     )
     starts = [tenure.start or register.today for tenure in timeline]
-    if all(tenure.end and tenure.end <= next_start for tenure, next_start in zip(timeline, starts[1:], strict=False)):
+    next_starts = zip(timeline, starts[1:], strict=False)
+    each_ends_before_next = all(tenure.end and tenure.end <= next_start for tenure, next_start in next_starts)
+    if each_ends_before_next:
         return
     key = f"holder:{position}"
-    # People can hold the position in turn only if no two of them start at the same time.
-    options = [*([IN_TURN] if len(set(starts)) == len(starts) else []), *(f"line:{term.lines[0]}" for term in claimed)]
+    options = [f"line:{term.lines[0]}" for term in claimed]
+    if len(set(starts)) == len(starts):  # People can hold the position in turn only if they start at different times.
+        options.insert(0, IN_TURN)
     answer = answers.get(key, "")
     numbers = [number for term in claimed for number in term.lines]
     held_by = [other.person for other in conflicting]
@@ -193,21 +202,29 @@ def _resolve_holder_conflict(
         terms.rejected_lines.update(
             dict.fromkeys(other_lines, LineIssue(StaffImportReason.ALONE, "position", position, chosen.lines[0]))
         )
-        chosen_id = chosen.who.person.id if chosen.who.person else ""
-        for other in register.terms_by_position.get(position, ()):
-            if other.person == chosen_id or not other.overlaps(chosen.start or register.today, chosen.end):
-                continue
-            if chosen.end and chosen.end <= register.now:  # An import does not rewrite the past.
-                terms.rejected_lines.update(
-                    dict.fromkeys(chosen.lines, LineIssue(StaffImportReason.HELD, "position", position))
-                )
-                return
-            if other.start > max(chosen.start or register.now, register.now):
-                chosen.end = min(chosen.end or other.start, other.start)  # A future appointment is kept.
-                continue
-            if chosen.start and other.start <= register.now and chosen.start <= other.start:
-                chosen.start = None  # Both cannot have held the position, so the chosen person starts today.
-            _end_term_at_succession(other, chosen, terms, max(other.start, chosen.start or register.today))
+        _make_sole_holder(chosen, terms, register)
+
+
+def _make_sole_holder(chosen: ProposedTerm, terms: ProposedTerms, register: RegisterSnapshot) -> None:
+    """Fit a term between the appointments that other people have in its position, by ending it or them earlier."""
+    now = register.now
+    chosen_id = chosen.who.person.id if chosen.who.person else ""
+    for other in register.terms_by_position.get(chosen.position, ()):
+        if other.person == chosen_id or not other.overlaps(chosen.start or register.today, chosen.end):
+            continue
+        is_over = chosen.end is not None and chosen.end <= now
+        if is_over:  # An import does not rewrite the past.
+            issue = LineIssue(StaffImportReason.HELD, "position", chosen.position)
+            terms.rejected_lines.update(dict.fromkeys(chosen.lines, issue))
+            return
+        is_future_successor = other.start > max(chosen.start or now, now)
+        if is_future_successor:
+            chosen.end = min(chosen.end or other.start, other.start)
+            continue
+        covers_others_start = chosen.start is not None and chosen.start <= other.start <= now
+        if covers_others_start:
+            chosen.start = None  # Both cannot have held the position, so the chosen person starts today.
+        _end_term_at_succession(other, chosen, terms, max(other.start, chosen.start or register.today))
 
 
 def _conflicts_with(other: KnownTerm, term: ProposedTerm, now: dt.datetime) -> bool:

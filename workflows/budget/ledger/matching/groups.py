@@ -91,16 +91,29 @@ def group_lines(
     for member in lines:
         line = member.line
         kind = LineKind.NAMED if line.id in clear_matches else classify_line(line)
-        is_pooled = kind is LineKind.POOLED and line.paid is None and line.committed is None
-        is_open = bool(member.remainder) and (not member.shares or (is_pooled and not member.version))
-        key = (ComparableName(line.umbrella).key, is_open) if is_pooled else line.id
-        group = groups.setdefault(key, LineGroup(kind, is_open))
+        reports_spending = line.paid is not None or line.committed is not None
+        is_pooled = kind is LineKind.POOLED and not reports_spending
+        needs_matching = _needs_matching(member, is_pooled=is_pooled)
+        key = (ComparableName(line.umbrella).key, needs_matching) if is_pooled else line.id
+        group = groups.setdefault(key, LineGroup(kind, needs_matching))
         group.members.append(member)
         group.needs_matching |= is_pooled and line.id == reopened_line_id
         if line.id in clear_matches:
             group.propose([clear_matches[line.id]], matcher.suggest(line)[0].reasons)
     _Proposer(targets, matcher).propose([group for group in groups.values() if group.needs_matching])
     return sorted(groups.values(), key=lambda group: (not group.needs_matching, not group.remainder))
+
+
+def _needs_matching(member: AssignedLine, *, is_pooled: bool) -> bool:
+    """Return whether a line has money that belongs to no activity, and the planner should be asked about it.
+
+    A line that is partly assigned is left as it is. The exception is a pooled line whose shares were carried over from
+    another line, because nobody has confirmed them for this one.
+    """
+    if not member.remainder:
+        return False
+    has_confirmed_shares = bool(member.version)
+    return not member.shares or (is_pooled and not has_confirmed_shares)
 
 
 def proposed_shares(

@@ -283,89 +283,125 @@ def _propose_projects_and_indicators(
     strategies: Sequence[TreeNode] | None,
     earlier_lists: EarlierLists,
 ) -> ListImportProposal:
-    projects = ProjectRowMatcher(content, office_and_area_matcher, parsed_list.confirmed, strategies)
-    former_name_matchers: dict[ListKind, _RowMatcher] = (
-        {
-            ListKind.PROJECTS: ProjectRowMatcher(edits.former_content, office_and_area_matcher),
-            ListKind.INDICATORS: IndicatorRowMatcher(edits.former_content, office_and_area_matcher),
-        }
-        if edits
-        else {}
+    """Match each row with an object of the plan, pair the remaining ones, and collect the changes."""
+    matcher = _ListMatcher(
+        content, parsed_list, office_and_area_matcher, share=share, edits=edits, strategies=strategies
     )
-    matchers: dict[ListKind, _RowMatcher] = {
-        ListKind.PROJECTS: projects,
-        ListKind.INDICATORS: IndicatorRowMatcher(content, office_and_area_matcher, parsed_list.confirmed),
-    }
-    findings_by_row = _by_row(parsed_list.findings)
-    rows_by_uid = _rows_by_uid(content, parsed_list.lines)
-    claimed: set[str] = set()
-    referenced_uids: set[str] = set()
-    lines: list[ProposedRow] = []
-    items: dict[str, Item[Body]] = {}
-    removed_parts: list[str] = []
-    outcomes: list[tuple[ListRow, RowOutcome]] = []
-
-    def restrict_outcome(row: ListRow, outcome: RowOutcome, cleared: Collection[str] = ()) -> RowOutcome:
-        referenced_uids.add(outcome.uid)
-        if edits and not row.uid and outcome.changed and outcome.uid in content.items and not row.overwrites:
-            recalculate = partial(matchers[row.kind].outcome, existing=content.items[outcome.uid])
-            editors = {cell: name for cell, name in edits.editors_by_cell(outcome.uid).items() if cell not in cleared}
-            outcome = keep_manual_edits(row, outcome, editors, recalculate)
-        return restrict_to_share(outcome, share, content, name=NAME_CELLS[row.kind]) if share else outcome
-
-    for source_row in parsed_list.lines:
-        row = source_row if rows_by_uid.get(source_row.uid) is source_row else replace(source_row, uid=None)
-        row = projects.reclassify_programme(row)
-        matcher = matchers[row.kind]
-        if row.uid:
-            row, outcome = _outcome_by_uid(row, matcher, content)
-        else:
-            outcome = _outcome_by_name(row, matcher, claimed, rows_by_uid)
-        if edits and not row.uid and outcome.adds_to(content):
-            former_uids = [
-                item.uid
-                for item in former_name_matchers[row.kind].matching_items(row)
-                if item.uid not in claimed and item.uid not in rows_by_uid
-            ]
-            outcome = _outcome_by_former_name(row, former_uids, matcher, content, edits) or outcome
-        outcome = restrict_outcome(row, outcome)
-        claimed.add(outcome.uid)
-        outcomes.append((row, outcome))
+    outcomes = [matcher.match(row) for row in parsed_list.lines]
     # After every row has claimed its object, pair the new rows with the objects that are left.
     gone, pairs = pair_new_rows(outcomes, content, share, earlier_lists, office_and_area_matcher)
     paired: list[tuple[ListRow, RowOutcome, Pair | None]] = []
-    for row, outcome_as_new in outcomes:
-        pair = pairs.get(outcome_as_new.uid)
-        outcome = _paired_outcome(row, outcome_as_new, pair, matchers[row.kind], content) if pair else outcome_as_new
-        paired.append((row, restrict_outcome(row, outcome) if pair and pair.is_same else outcome, pair))
+    for row, outcome in outcomes:
+        pair = pairs.get(outcome.uid)
+        paired.append((row, matcher.with_pair(row, outcome, pair) if pair else outcome, pair))
     year_question = ask_about_years(((row, outcome) for row, outcome, _pair in paired), parsed_list.answers)
     clears_years = year_question is not None and year_question.choice.value == CLEAR
+    findings_by_row = _by_row(parsed_list.findings)
+    lines: list[ProposedRow] = []
+    items: dict[str, Item[Body]] = {}
+    removed_parts: list[str] = []
     for listed_row, listed_outcome, pair in paired:
         if listed_row.at in without:
             continue
         row, outcome = listed_row, listed_outcome
-        if clears_years and (cleared := cells_to_clear(row, outcome)):
-            row = replace(row, cells={**row.cells, **dict.fromkeys(cleared)})
-            outcome = restrict_outcome(row, matchers[row.kind].outcome(row, content.items[outcome.uid]), cleared)
+        if clears_years:
+            row, outcome = matcher.without_unlisted_years(row, outcome)
         items |= {item.uid: item for item in outcome.items if item != content.items.get(item.uid)}
         removed_parts += outcome.removed_parts
         proposed = _build_proposed_row(row, outcome, findings_by_row[row.at], is_new=outcome.uid not in content.items)
         lines.append(replace(proposed, pair=pair) if pair else proposed)
     removed = [outcome.uid for row, outcome in outcomes if outcome.removes and row.at not in without] + removed_parts
     after = _content_after(content, items.values(), removed)
-    lacking = [kind for kind in projects.missing_kinds if any(row.text(kind) for row, _outcome in outcomes)]
+    lacking = [kind for kind in matcher.projects.missing_kinds if any(row.text(kind) for row, _outcome in outcomes)]
     return ListImportProposal(
         lines=lines,
         findings=parsed_list.findings,
         items=list(items.values()),
         after=after,
-        meant=referenced_uids,
+        meant=matcher.referenced_uids,
         missing_kinds=lacking,
         removed=removed,
         confirmed=parsed_list.confirmed,
         gone=gone,
         year_question=year_question,
     )
+
+
+class _ListMatcher:
+    """Works out what the rows of one list do to a plan's projects and indicators. An object goes to one row only."""
+
+    def __init__(
+        self,
+        content: Content,
+        parsed_list: ParsedList,
+        names: OfficeAndAreaMatcher,
+        *,
+        share: OfficeShare | None,
+        edits: ManualEdits | None,
+        strategies: Sequence[TreeNode] | None,
+    ) -> None:
+        self._content = content
+        self._share = share
+        self._edits = edits
+        self.projects = ProjectRowMatcher(content, names, parsed_list.confirmed, strategies)
+        self._matchers: dict[ListKind, _RowMatcher] = {
+            ListKind.PROJECTS: self.projects,
+            ListKind.INDICATORS: IndicatorRowMatcher(content, names, parsed_list.confirmed),
+        }
+        self._former_name_matchers: dict[ListKind, _RowMatcher] = {}
+        if edits:
+            self._former_name_matchers = {
+                ListKind.PROJECTS: ProjectRowMatcher(edits.former_content, names),
+                ListKind.INDICATORS: IndicatorRowMatcher(edits.former_content, names),
+            }
+        self._rows_by_uid = _rows_by_uid(content, parsed_list.lines)
+        self._claimed: set[str] = set()
+        self.referenced_uids: set[str] = set()
+
+    def match(self, row: ListRow) -> tuple[ListRow, RowOutcome]:
+        """Match the next row by its ID, by its name, or by the name that an object had before somebody edited it."""
+        owns_its_uid = self._rows_by_uid.get(row.uid) is row
+        row = self.projects.reclassify_programme(row if owns_its_uid else replace(row, uid=None))
+        matcher = self._matchers[row.kind]
+        if row.uid:
+            row, outcome = _outcome_by_uid(row, matcher, self._content)
+        else:
+            outcome = _outcome_by_name(row, matcher, self._claimed, self._rows_by_uid)
+        if self._edits and not row.uid and outcome.adds_to(self._content):
+            namesakes = (item.uid for item in self._former_name_matchers[row.kind].matching_items(row))
+            free_uids = [uid for uid in namesakes if uid not in self._claimed and uid not in self._rows_by_uid]
+            outcome = _outcome_by_former_name(row, free_uids, matcher, self._content, self._edits) or outcome
+        outcome = self._restricted(row, outcome)
+        self._claimed.add(outcome.uid)
+        return row, outcome
+
+    def with_pair(self, row: ListRow, outcome_as_new: RowOutcome, pair: Pair) -> RowOutcome:
+        """Return the outcome of a new row that may be an object which the list lacks."""
+        outcome = _paired_outcome(row, outcome_as_new, pair, self._matchers[row.kind], self._content)
+        return self._restricted(row, outcome) if pair.is_same else outcome
+
+    def without_unlisted_years(self, row: ListRow, outcome: RowOutcome) -> tuple[ListRow, RowOutcome]:
+        """Return a row and its outcome with empty cells for the years that the list lacks, which clears them."""
+        cleared = cells_to_clear(row, outcome)
+        if not cleared:
+            return row, outcome
+        row = replace(row, cells={**row.cells, **dict.fromkeys(cleared)})
+        outcome = self._matchers[row.kind].outcome(row, self._content.items[outcome.uid])
+        return row, self._restricted(row, outcome, cleared)
+
+    def _restricted(self, row: ListRow, outcome: RowOutcome, cleared: Collection[str] = ()) -> RowOutcome:
+        """Keep an outcome from overwriting manual edits, except in `cleared`, and from leaving the office's share."""
+        self.referenced_uids.add(outcome.uid)
+        existing = self._content.items.get(outcome.uid)
+        may_overwrite = row.uid or row.overwrites
+        if self._edits and existing is not None and not may_overwrite and outcome.changed:
+            recalculate = partial(self._matchers[row.kind].outcome, existing=existing)
+            all_editors = self._edits.editors_by_cell(outcome.uid)
+            editors = {cell: name for cell, name in all_editors.items() if cell not in cleared}
+            outcome = keep_manual_edits(row, outcome, editors, recalculate)
+        if self._share:
+            return restrict_to_share(outcome, self._share, self._content, name=NAME_CELLS[row.kind])
+        return outcome
 
 
 def _by_row(findings: Iterable[ReaderFinding]) -> defaultdict[RowLocation | None, list[ReaderFinding]]:
