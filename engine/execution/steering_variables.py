@@ -119,31 +119,43 @@ def _assignments(process: Process) -> Iterator[tuple[str | None, Expression | No
 
 
 def _related_processes(instance: LockedInstance) -> list[Process]:
-    """Return the instance's process, its callers, and every version to which these can pass variables."""
+    """Return the instance's process, its callers, and every version to which these can pass variables.
+
+    A process passes variables to those that it calls, to those that receive its messages or signals, and back to its
+    callers. The instance's own callers are known. Those of a receiver are not, so all versions that can call it count.
+    """
     tx = instance.tx
     related = [instance.deployed.process, *calling_processes(tx, instance.parent_id)]
-    # The callers of a process that a message reaches are unknown, so all versions that can call it count.
-    pending = [(process, False) for process in related]
+    pending = [(process, False) for process in related]  # each with whether its callers are unknown
     seen: set[tuple[int, bool]] = set()
     versions = cache(lambda: tx.connection.execute(select(DefinitionRow.id, DefinitionRow.key)).all())
     protected_ids = set(protected_process_ids(tx))
     while pending:
         process, has_unknown_callers = pending.pop()
         calls = _calls(process)
+        # An unprotected process reaches a protected one only through a call that names it literally.
+        literal_calls = [call for call in calls if not call.is_feel]
         sent = list(_event_names(process, sends=True))
-        for definition_id, process_id in versions() if calls or sent or has_unknown_callers else ():
+        reaches_beyond_calls = bool(sent) or has_unknown_callers
+        if not calls and not reaches_beyond_calls:
+            continue
+        for definition_id, process_id in versions():
             is_reachable = process_id not in protected_ids or process.id in protected_ids
-            is_called = any(_may_evaluate_to(call, process_id) for call in calls if is_reachable or not call.is_feel)
-            if not (is_called or (is_reachable and (sent or has_unknown_callers))):
+            is_called = _may_call(calls if is_reachable else literal_calls, process_id)
+            if not is_called and not (is_reachable and reaches_beyond_calls):
                 continue
             other = tx.models.get(tx.connection, definition_id).process
-            is_caller = has_unknown_callers and any(_may_evaluate_to(call, process.id) for call in _calls(other))
-            is_separate = is_caller or _receives(other, sent)
-            if (is_called or is_separate) and (definition_id, is_separate) not in seen:
-                seen.add((definition_id, is_separate))
+            is_caller = has_unknown_callers and _may_call(_calls(other), process.id)
+            is_caller_or_receiver = is_caller or _receives(other, sent)
+            if (is_called or is_caller_or_receiver) and (definition_id, is_caller_or_receiver) not in seen:
+                seen.add((definition_id, is_caller_or_receiver))
                 related.append(other)
-                pending.append((other, is_separate))
+                pending.append((other, is_caller_or_receiver))
     return related
+
+
+def _may_call(calls: Collection[Expression], process_id: str) -> bool:
+    return any(_may_evaluate_to(call, process_id) for call in calls)
 
 
 def _calls(process: Process) -> list[Expression]:

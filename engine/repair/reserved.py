@@ -23,7 +23,7 @@ from saanphaen.engine.execution.reserved import (
 from saanphaen.engine.execution.transaction import LockedInstance
 from saanphaen.engine.migration.plan import Obstacle, ObstacleCode
 from saanphaen.engine.migration.rows import load_entry_times
-from saanphaen.engine.ports import SYSTEM
+from saanphaen.engine.ports import SYSTEM, Reserved
 from saanphaen.engine.repair.plan import RepairAct, RepairStep
 from saanphaen.engine.views import Token
 
@@ -38,53 +38,69 @@ def find_decision_obstacles(
     `calls` are the call activities that lead to processes containing a decision.
     """
     reserved = instance.tx.ports.reserved
-    process = instance.deployed.process
     if reserved is None:
         yield from (Obstacle(ObstacleCode.CANNOT_SKIP) for step in steps if step.act is RepairAct.LEAVE_OUT)
         return
-    mandatory_ids = mandatory_steps(reserved, process, calls)
-    bypasses = Bypasses(process)
-    tokens = _tokens_by_id(instance)
-    visited = load_entry_times(instance.tx, instance.id) if mandatory_ids else {}
+    guard = _DecisionGuard(instance, reserved, calls)
     for step in steps:
-        current_ids = [tokens[token_id].element_id for token_id in step.tokens if token_id in tokens]
-        if step.act is RepairAct.SET and (
-            decision_step := find_step_owning_variables(reserved, process, step.variables)
-        ):
-            yield Obstacle(ObstacleCode.DECIDED_THERE, decision_step)
+        yield from guard.obstacles_to(step)
+
+
+class _DecisionGuard:
+    """Checks repair steps against the decision steps of one instance."""
+
+    def __init__(self, instance: LockedInstance, reserved: Reserved, calls: Sequence[str]) -> None:
+        self._reserved = reserved
+        self._calls = calls
+        self._process = instance.deployed.process
+        self._mandatory_ids = mandatory_steps(reserved, self._process, calls)
+        self._bypasses = Bypasses(self._process)
+        self._tokens = _tokens_by_id(instance)
+        self._visited = load_entry_times(instance.tx, instance.id) if self._mandatory_ids else {}
+
+    def obstacles_to(self, step: RepairStep) -> Iterator[Obstacle]:
+        """Yield the obstacles to one repair step."""
+        current_ids = [self._tokens[token_id].element_id for token_id in step.tokens if token_id in self._tokens]
+        if step.act is RepairAct.SET:
+            yield from self._results_set_by(step)
         elif step.act in (RepairAct.SKIP, RepairAct.DROP):
-            affected_decisions = (
-                element_id
-                for current_id in current_ids
-                for element_id in (current_id, *bypasses.nested_element_ids(current_id))
-                if element_id in mandatory_ids
-            )
-            yield from (Obstacle(ObstacleCode.DECIDED_THERE, element_id) for element_id in affected_decisions)
-            if decision_step := find_step_owning_variables(reserved, process, step.variables):
-                yield Obstacle(ObstacleCode.DECIDED_THERE, decision_step)
-        elif step.act in (RepairAct.MOVE, RepairAct.REPEAT) and step.to in process.elements:
-            bypassed = (
-                find_bypassed_step(reserved, process, calls, (current_id, step.to), visited)
-                for current_id in current_ids
-            )
-            yield from (
-                Obstacle(ObstacleCode.DECIDED_THERE, element_id, step.to)
-                for element_id in bypassed
-                if element_id is not None
-            )
+            yield from self._decisions_within(current_ids)
+            yield from self._results_set_by(step)
+        elif step.act in (RepairAct.MOVE, RepairAct.REPEAT) and step.to in self._process.elements:
+            yield from self._decisions_bypassed(current_ids, step.to)
         elif step.act is RepairAct.LEAVE_OUT:
-            tasks = (
-                element_id
-                for element_id in current_ids
-                if element_id in mandatory_ids and process.elements[element_id].kind in _SKIPPABLE_DECISION_KINDS
-            )
-            if len(current_ids) != 1 or not list(tasks):
-                has_missing_tokens = len(current_ids) < len(step.tokens)
-                yield Obstacle(
-                    ObstacleCode.MOVED_ON if has_missing_tokens else ObstacleCode.CANNOT_SKIP, *current_ids[:1]
-                )
-            elif not is_legal_basis(step.basis):
-                yield Obstacle(ObstacleCode.NO_BASIS, *current_ids)
+            yield from self._obstacles_to_leaving_out(step, current_ids)
+
+    def _results_set_by(self, step: RepairStep) -> Iterator[Obstacle]:
+        if decision_step := find_step_owning_variables(self._reserved, self._process, step.variables):
+            yield Obstacle(ObstacleCode.DECIDED_THERE, decision_step)
+
+    def _decisions_within(self, current_ids: Sequence[str]) -> Iterator[Obstacle]:
+        """Yield an obstacle for each of some elements that is a decision step, and for each that they contain."""
+        for current_id in current_ids:
+            for element_id in (current_id, *self._bypasses.nested_element_ids(current_id)):
+                if element_id in self._mandatory_ids:
+                    yield Obstacle(ObstacleCode.DECIDED_THERE, element_id)
+
+    def _decisions_bypassed(self, current_ids: Sequence[str], target_id: str) -> Iterator[Obstacle]:
+        for current_id in current_ids:
+            move = (current_id, target_id)
+            bypassed_id = find_bypassed_step(self._reserved, self._process, self._calls, move, self._visited)
+            if bypassed_id is not None:
+                yield Obstacle(ObstacleCode.DECIDED_THERE, bypassed_id, target_id)
+
+    def _obstacles_to_leaving_out(self, step: RepairStep, current_ids: Sequence[str]) -> Iterator[Obstacle]:
+        """Yield an obstacle unless a step leaves out exactly one decision, and names a legal basis."""
+        if len(current_ids) != 1 or not self._is_skippable_decision(current_ids[0]):
+            has_missing_tokens = len(current_ids) < len(step.tokens)
+            yield Obstacle(ObstacleCode.MOVED_ON if has_missing_tokens else ObstacleCode.CANNOT_SKIP, *current_ids[:1])
+        elif not is_legal_basis(step.basis):
+            yield Obstacle(ObstacleCode.NO_BASIS, *current_ids)
+
+    def _is_skippable_decision(self, element_id: str) -> bool:
+        return (
+            element_id in self._mandatory_ids and self._process.elements[element_id].kind in _SKIPPABLE_DECISION_KINDS
+        )
 
 
 def find_forged_decisions(

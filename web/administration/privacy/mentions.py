@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import reduce
 from itertools import pairwise
@@ -294,7 +294,10 @@ def _may_contain(
 
 
 def _addresses_beside(session: Session, subject: DataSubject, finder: PassageFinder) -> set[str]:
-    """Return the addresses in the person's rows of staff lists and requests, which the register may never have had."""
+    """Return the addresses in the person's rows of staff lists and requests, which the register may never have had.
+
+    A row with many addresses is about several people, so none of them counts.
+    """
     fragments = finder.fragments() | ({subject.id.lower()} if subject.id else set())
     if not fragments:
         return set()
@@ -308,20 +311,35 @@ def _addresses_beside(session: Session, subject: DataSubject, finder: PassageFin
             yield [json.loads(value) if value and is_json(value) else None for value in values]
 
     def own_rows() -> Iterator[list[str]]:
-        imports, requests = table("import_file").c, table("second_person_request").c
+        imports = table("import_file").c
         for sheets in documents(imports.source, imports.content):
-            yield from (row for row in _flat_records(sheets) if any(map(is_person, row)))
+            yield from _own_records(sheets, is_person)
+        requests = table("second_person_request").c
         for fields, differences in documents(requests.sent, requests.differences):
-            own_fields = [record for record in _flat_records(fields) if any(map(is_person, record))]
-            yield from own_fields
-            for difference in differences if isinstance(differences, list) else ():
-                row = [text for record in _flat_records(difference) for text in record]
-                # If a request's fields have the person, all of it is about them. An import has a row for each person.
-                if own_fields or any(map(is_person, row)):
-                    yield row
+            yield from _own_rows_of_request(fields, differences, is_person)
 
     in_rows = ({address.lower() for address in ADDRESS.findall(" ".join(row))} for row in own_rows())
     return {address for addresses in in_rows if len(addresses) <= _MAX_ADDRESSES_IN_ROW for address in addresses}
+
+
+def _own_records(document: object, is_person: Callable[[str], bool]) -> Iterator[list[str]]:
+    """Yield the records of parsed JSON in which one string is the person's name or ID."""
+    return (record for record in _flat_records(document) if any(map(is_person, record)))
+
+
+def _own_rows_of_request(fields: object, differences: object, is_person: Callable[[str], bool]) -> Iterator[list[str]]:
+    """Yield the person's records among a request's fields, and the strings of each difference that is about them.
+
+    If the fields have the person, the whole request is about them. An import has a difference for each person.
+    """
+    own_fields = list(_own_records(fields, is_person))
+    yield from own_fields
+    if not isinstance(differences, list):
+        return
+    for difference in differences:
+        row = [text for record in _flat_records(difference) for text in record]
+        if own_fields or any(map(is_person, row)):
+            yield row
 
 
 def _flat_records(node: object) -> Iterator[list[str]]:

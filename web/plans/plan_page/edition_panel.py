@@ -58,43 +58,27 @@ class EditionPanel:
 def build_edition_panel(page: PlanPage, task: Task, number: int) -> EditionPanel:
     """Build the panel for an edition from the facts that were known while the task was open."""
     ended_at = task.ended_at
+
+    def was_known(moment: dt.datetime) -> bool:
+        return ended_at is None or moment <= ended_at
+
     decisions = [
-        decision
-        for decision in page.decisions
-        if decision.edition and decision.stands and (ended_at is None or decision.at <= ended_at)
+        decision for decision in page.decisions if decision.edition and decision.stands and was_known(decision.at)
     ]
-    sendings = [
-        sending
-        for sending in page.sendings
-        if sending.edition == number and (ended_at is None or sending.at <= ended_at)
-    ]
-    signatures = [
-        decision.at
-        for decision in decisions
-        if decision.body in SIGNERS and decision.edition == number and decision.outcome != DecisionOutcome.RETURN
-    ]
-    # The edition is being signed for submission, or the task belongs to a process outside the plan.
-    leaves_the_unit = task.element_id == SIGN_SUBMISSION_STEP or task.business_key != page.summary.plan_key
+    edition_decisions = [decision for decision in decisions if decision.edition == number]
+    sendings = [sending for sending in page.sendings if sending.edition == number and was_known(sending.at)]
     edition = next((candidate for candidate in page.editions if candidate.number == number), None)
-    latest_resolution = last_unskipped_resolution(decisions) if leaves_the_unit else None
-    committee_skip = _latest_committee_skip(decisions, number) if leaves_the_unit else None
-    resolution = (
-        latest_resolution
-        if latest_resolution
-        and (latest_resolution.edition != number or (committee_skip and not latest_resolution.consents))
-        else None
-    )
-    explained = [
-        sending
-        for sending in _sendings_of_last_pass(sendings)
-        if sending.missing or (sending.reason and resolution is not None)
-    ]
-    if task.element_id == SIGN_SUBMISSION_STEP and ended_at is None and edition is not None and not edition.missing:
+    signs_submission = task.element_id == SIGN_SUBMISSION_STEP
+    is_outside_plan = task.business_key != page.summary.plan_key  # as a task of the national review is
+    resolution: DecisionView | None = None
+    committee_skip: DecisionView | None = None
+    if signs_submission or is_outside_plan:  # The edition leaves the unit.
+        committee_skip = _latest_committee_skip(decisions, number)
+        resolution = _unfollowed_resolution(decisions, number, is_committee_skipped=committee_skip is not None)
+    is_complete_for_signing = signs_submission and ended_at is None and edition is not None and not edition.missing
+    explained = _explained_sendings(sendings, has_resolution=resolution is not None)
+    if is_complete_for_signing:  # The files that the committee lacked have been added since.
         explained = [sending for sending in explained if sending.element_id != COMMITTEE_STEP]
-    signed = latest_valid_decision([decision for decision in decisions if decision.edition == number], SIGNERS)
-    is_unsigned = (
-        signed is not None and signed.outcome == DecisionOutcome.SKIPPED and task.element_id != SIGN_SUBMISSION_STEP
-    )
     return EditionPanel(
         number=number,
         edition=edition,
@@ -104,16 +88,44 @@ def build_edition_panel(page: PlanPage, task: Task, number: int) -> EditionPanel
         committee_skip=committee_skip,
         unchanged_submission=_unchanged_sending(page, task) if edition is not None else None,
         unapplied_opinion_count=_count_unapplied_opinions(page, task, number),
-        unconsulted_sectors=find_unconsulted_sectors(page.consultations, number)
-        if task.element_id == SIGN_SUBMISSION_STEP
-        else {},
-        signature_skip=signed if is_unsigned and leaves_the_unit else None,
+        unconsulted_sectors=find_unconsulted_sectors(page.consultations, number) if signs_submission else {},
+        signature_skip=_signature_skip(edition_decisions) if is_outside_plan and not signs_submission else None,
         correction_request=_returning_body_and_deadline(page, task, decisions),
-        signed_at=signatures[-1] if signatures else None,
+        signed_at=_last_signed_at(edition_decisions),
         ended_at=ended_at,
-        has_later_decision=ended_at is not None
-        and any(decision.edition == number and decision.at > ended_at for decision in page.decisions),
+        has_later_decision=any(
+            decision.edition == number and not was_known(decision.at) for decision in page.decisions
+        ),
     )
+
+
+def _unfollowed_resolution(
+    decisions: Sequence[DecisionView], number: int, *, is_committee_skipped: bool
+) -> DecisionView | None:
+    """Return the committee's last resolution if it is on another edition, or is a refusal that a skip bypassed."""
+    resolution = last_unskipped_resolution(decisions)
+    if resolution is None:
+        return None
+    is_bypassed = is_committee_skipped and not resolution.consents
+    return resolution if resolution.edition != number or is_bypassed else None
+
+
+def _explained_sendings(sendings: Sequence[SendingView], *, has_resolution: bool) -> list[SendingView]:
+    """Return the sendings of the last pass that lacked files, or that give a reason for departing from a resolution."""
+    last_pass = _sendings_of_last_pass(sendings)
+    return [sending for sending in last_pass if sending.missing or (has_resolution and sending.reason)]
+
+
+def _signature_skip(edition_decisions: Sequence[DecisionView]) -> DecisionView | None:
+    latest = latest_valid_decision(edition_decisions, SIGNERS)
+    return latest if latest is not None and latest.outcome == DecisionOutcome.SKIPPED else None
+
+
+def _last_signed_at(edition_decisions: Sequence[DecisionView]) -> dt.datetime | None:
+    for decision in reversed(edition_decisions):
+        if decision.body in SIGNERS and decision.outcome != DecisionOutcome.RETURN:
+            return decision.at
+    return None
 
 
 def sendings_with_missing_files(sendings: Sequence[SendingView], number: int) -> list[SendingView]:

@@ -41,28 +41,43 @@ def plan_process_map(
         tasks.setdefault((task.process_id, task.element_id), []).append(task)
     waits = {wait.deadline_task_id: wait for wait in plan_waits}
     phases = {phase.code: phase for phase in plan_phases}
+    # The steps after the first open one may have been done before a return opened it again.
     reopened_at: dt.datetime | None = None
     for column in plan_map.columns:
         if column.code in phases and not column.is_alongside:
             _mark_stage(column, phases[column.code])
         for card in column.cards:
-            element = card.step.element
-            step_tasks = tasks.get((card.step.process.id, element.id), [])
-            instance = newest.get(card.step.process.id)
-            position = instance.current_position if instance and _needs_position(card, column, step_tasks) else None
-            if wait := next((waits[task.task_id] for task in step_tasks if task.task_id in waits), None):
-                _mark_open(card, wait)
-                reopened_at = reopened_at or (None if wait.is_side else wait.since)
-            elif position and element.id in position.skipped:
-                card.notes.append(Note(position.skipped[element.id], "due"))
-            elif position and element.id in position.here:
-                card.state = "current"
-            elif element.user_task is not None:
-                _mark_done(card, step_tasks, None if column.is_alongside else reopened_at)
-            elif position and element.id in position.done and column.state == StageState.DONE:
-                card.state = "done"
+            process_id = card.step.process.id
+            step_tasks = tasks.get((process_id, card.step.element.id), [])
+            wait = next((waits[task.task_id] for task in step_tasks if task.task_id in waits), None)
+            if wait is None:
+                _mark_without_wait(card, column, step_tasks, newest.get(process_id), reopened_at)
+                continue
+            _mark_open(card, wait)
+            if reopened_at is None and not wait.is_side:
+                reopened_at = wait.since
     _mark_waits_for_others(plan_map, plan_waits)
     return plan_map
+
+
+def _mark_without_wait(
+    card: StepCard,
+    column: StageColumn,
+    tasks: Sequence[StepView],
+    instance: PlanInstanceView | None,
+    reopened_at: dt.datetime | None,
+) -> None:
+    """Mark a step that has no open task as skipped, current or done, if it is one of these."""
+    element = card.step.element
+    position = instance.current_position if instance and _needs_position(card, column, tasks) else None
+    if position and element.id in position.skipped:
+        card.notes.append(Note(position.skipped[element.id], "due"))
+    elif position and element.id in position.here:
+        card.state = "current"
+    elif element.user_task is not None:
+        _mark_done(card, tasks, None if column.is_alongside else reopened_at)
+    elif position and element.id in position.done and column.state == StageState.DONE:
+        card.state = "done"
 
 
 def _needs_position(card: StepCard, column: StageColumn, tasks: Sequence[StepView]) -> bool:

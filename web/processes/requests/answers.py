@@ -107,9 +107,7 @@ class RequestAnswers:
             is_quoted = bool(entry.details.get(_COMMENT))
             quoted = {reason_key or _COMMENT} if is_quoted else set()
             answers = (
-                answer
-                for answer in answers
-                if answer.key not in quoted and (lists_blanks or answer.text or answer.rows)
+                answer for answer in answers if answer.key not in quoted and (lists_blanks or _is_filled(answer))
             )
         return [self._with_file(answer, given.get(answer.key)) for answer in answers]
 
@@ -157,20 +155,32 @@ def _is_earlier_decision(completion: Completion, task: Task) -> bool:
 def _describe_controls(controls: Sequence[Control], given: Mapping[str, object]) -> Iterator[Answer]:
     """Yield the answers in the order of their form. A blank is listed too, because an approver must notice it."""
     for control in controls:
-        field = control.field
-        is_given = given.get(field.key) not in (None, "", [])
-        if field.type is FieldType.GROUP:
+        if control.field.type is FieldType.GROUP:
             answers = _describe_controls(control.children, given)
-            yield from (answer for answer in answers if not control.hidden or answer.text or answer.rows)
-        elif not field.has_value or field.shown or field.outcome or (control.hidden and not is_given):
-            continue
-        elif field.type is FieldType.LIST:
-            yield _describe_table(control) if is_given else Answer(field.key, field.label or field.key)
-        elif field.type is FieldType.CHECKBOX:
-            yield Answer(field.key, field.label or field.key, _("Yes") if given.get(field.key) else _("No"))
-        elif is_given or field.key != _COMMENT:
-            text = (_describe_value(control) or str(given[field.key])) if is_given else ""
-            yield Answer(field.key, field.label or field.key, text)
+            yield from filter(_is_filled, answers) if control.hidden else answers
+        elif answer := _describe_control(control, given.get(control.field.key)):
+            yield answer
+
+
+def _describe_control(control: Control, value: object) -> Answer | None:
+    """Return a field's answer. There is none for a field that asks nothing, or for a blank that nobody would miss."""
+    field = control.field
+    is_question = field.has_value and not field.shown and not field.outcome
+    is_given = value not in (None, "", [])
+    if not is_question or (control.hidden and not is_given):
+        return None
+    label = field.label or field.key
+    if field.type is FieldType.CHECKBOX:
+        return Answer(field.key, label, _("Yes") if value else _("No"))
+    if field.type is FieldType.LIST:
+        return _describe_table(control) if is_given else Answer(field.key, label)
+    if is_given:
+        return Answer(field.key, label, _describe_value(control) or str(value))
+    return None if field.key == _COMMENT else Answer(field.key, label)
+
+
+def _is_filled(answer: Answer) -> bool:
+    return bool(answer.text or answer.rows)
 
 
 def _describe_table(control: Control) -> Answer:
@@ -189,7 +199,7 @@ def _compared(answers: Sequence[Answer], earlier: Sequence[Answer]) -> list[Answ
     """Attach to each answer the earlier one, if that differs. An answer that was removed stays in the list."""
     before = {answer.key: replace(answer, before=None) for answer in earlier}
     keys = {answer.key for answer in answers}
-    removed = [Answer(old.key, old.label) for old in earlier if old.key not in keys and (old.text or old.rows)]
+    removed = [Answer(old.key, old.label) for old in earlier if old.key not in keys and _is_filled(old)]
     compared = []
     for answer in (*answers, *removed):
         old = before.get(answer.key, Answer(answer.key, answer.label))

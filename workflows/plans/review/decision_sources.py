@@ -58,25 +58,25 @@ def ensure_decided(context: HandlerContext, target: DecisionTarget, is_recorded:
     query = select(PlanStep).where(PlanStep.cycle_id == target.cycle.id, PlanStep.process_id == context.process_id)
     query = query.where(PlanStep.element_id.in_(deciding_elements)).order_by(PlanStep.id.desc())
     query = query.where(PlanStep.document_id.is_(None) | (PlanStep.document_id == document_id))
-    if context.after is not None and (step := session.scalar(query.where(PlanStep.task_id == context.after.id))):
-        chosen = context.after.outcome
-        # A refusal in the task must not be recorded as a signature or an approval.
-        is_reversed = chosen in _REFUSALS and (
-            variable in _LETTER_VARIABLES or (outcome != chosen and outcome in ADVANCING_OUTCOMES)
-        )
+    preceding = context.after
+    if preceding is not None and (step := session.scalar(query.where(PlanStep.task_id == preceding.id))):
+        # The deciding task led directly to this step.
+        is_reversed = _reverses_refusal(variable, chosen=preceding.outcome, recorded=outcome)
         if not is_reversed and has_authority(session, step, position, context.actor, context.now):
             return context.actor
-    # National review has many plans, so any unrecorded task of the cycle may be the source.
     elif target.document is not None and target.document.plan_key != context.business_key:
-        steps = session.scalars(query.limit(_MAX_STEPS)).all()
-        if unrecorded := [
+        # National review has many plans, so any unrecorded task of the cycle may be the source.
+        unrecorded = [
             candidate
-            for candidate in steps
+            for candidate in session.scalars(query.limit(_MAX_STEPS)).all()
             if _is_unrecorded(session, candidate, target) and _was_authorised(context, candidate, position)
-        ]:
+        ]
+        if unrecorded:
             return _identify_decider(context, unrecorded, target.document)
     elif step := session.scalar(query.where(PlanStep.document_id == document_id).limit(1)):
-        is_void = (variable in _LETTER_VARIABLES and step.outcome in _REFUSALS) or (is_recorded and is_recorded(step))
+        # Otherwise, as on a retry, only the latest deciding task can be the source.
+        is_unsigned_letter = variable in _LETTER_VARIABLES and step.outcome in _REFUSALS
+        is_void = is_unsigned_letter or (is_recorded is not None and is_recorded(step))
         is_source = (
             not is_void
             and _ended_with_outcome(session, step, target, outcome)
@@ -85,6 +85,13 @@ def ensure_decided(context: HandlerContext, target: DecisionTarget, is_recorded:
         if is_source and _was_authorised(context, step, position):
             return Actor.recorded(step.actor, step.capacity or "") if step.actor else context.actor
     raise _no_decision_error(context, target)
+
+
+def _reverses_refusal(variable: str, *, chosen: str | None, recorded: str) -> bool:
+    """Return whether a refusal that was chosen in a task would be recorded as a signature or an approval."""
+    if chosen not in _REFUSALS:
+        return False
+    return variable in _LETTER_VARIABLES or (recorded != chosen and recorded in ADVANCING_OUTCOMES)
 
 
 def _was_authorised(context: HandlerContext, step: PlanStep, position: str | None) -> bool:

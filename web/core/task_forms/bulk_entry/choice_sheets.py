@@ -134,64 +134,90 @@ def read_sheet(lines: Sequence[PastedLine], question: RowQuestion) -> PastedShee
     lines, sheet.continuation_lines = rejoin_paragraphs(
         lines[first:], lambda line: _starts_new_row(line, question), has_header=is_headed
     )
-    is_attendance_list = bool(question.default_code) and any(
-        question.rows.match_full_name(line.cells) for line in lines
-    )
-    # A heading may be just an answer.
-    has_answer_headings = is_attendance_list and bool(question.choice(lines[0].text))
-    headings: Sequence[str] = ()
-    columns: Sequence[PastedColumn] = ()
-    previous_entry: SheetEntry | None = None
-    for index, line in enumerate(lines):
-        if question.default_code and sheet.entries and _END_OF_ATTENDANCE.match(line.text):
-            sheet.ignored_lines = lines[index:]
-            break
-        # A line is a section heading, a header, a title, a continuation of the last entry, or a new entry.
-        if inline_section := _split_inline_section(line, question):
-            section, first_entry_line = inline_section
-            previous_entry = SheetEntry(first_entry_line, columns, bool(columns), section)
-            sheet.entries.append(previous_entry)
-        elif new_section := _section_answer(line, question) or (
-            _section_from_bare_answer(
-                line, lines[index + 1 : index + 2], question, has_answer_headings=has_answer_headings
-            )
-            if is_attendance_list
-            else ""
-        ):
-            if new_section == UNKNOWN and previous_entry and question.choice(line.text):
-                sheet.entries[-1] = replace(previous_entry, section=UNKNOWN)
-            section = new_section
-            previous_entry = None
-        elif _is_header_line(line, question) or (
-            previous_entry is None and _is_subheader_line(line, headings, question)
-        ):
-            headings = (
-                line.cells
-                if previous_entry or not _is_subheader_line(line, headings, question)
-                else _merge_headings(headings, line)
-            )
-            columns = _classify_columns(headings, lines[index + 1 :], question)
-            previous_entry = None
-        elif is_attendance_list and (not line.text or (_has_single_text(line) and _TITLE.match(line.text))):
-            sheet.titles.append(line)
-        elif (
-            is_attendance_list
-            and previous_entry
-            and _continues_entry(line, previous_entry, lines[index + 1 : index + 2], question)
-        ):
-            extended_line = PastedLine(
-                previous_entry.line.number,
-                [*previous_entry.line.cells, line.text],
-                [*previous_entry.line.original_cells, line.text],
-            )
-            previous_entry = sheet.entries[-1] = replace(previous_entry, line=extended_line)
-        else:
-            if section not in {"", question.default_code} and _leaves_section(line, previous_entry, question):
-                section = UNKNOWN
-            previous_entry = SheetEntry(line, columns, bool(columns), section)
-            sheet.entries.append(previous_entry)
+    _SheetReader(sheet, lines, question, section).read()
     sheet.entries = _infer_columns(sheet.entries, question)
     return sheet
+
+
+class _SheetReader:
+    """Adds the lines below the titles to a sheet, and remembers the section and the columns that apply to the next."""
+
+    def __init__(self, sheet: PastedSheet, lines: Sequence[PastedLine], question: RowQuestion, section: str) -> None:
+        self._sheet = sheet
+        self._lines = lines
+        self._question = question
+        self._is_attendance_list = bool(question.default_code) and any(
+            question.rows.match_full_name(line.cells) for line in lines
+        )
+        # A section heading may be just an answer, such as มา (present).
+        self._has_answer_headings = self._is_attendance_list and bool(question.choice(lines[0].text))
+        self._section = section
+        self._headings: Sequence[str] = ()
+        self._columns: Sequence[PastedColumn] = ()
+        self._last_entry: SheetEntry | None = None  # None directly below a section heading or a header
+
+    def read(self) -> None:
+        """Read all lines, or those before the meeting opens if they are minutes."""
+        for index, line in enumerate(self._lines):
+            if self._question.default_code and self._sheet.entries and _END_OF_ATTENDANCE.match(line.text):
+                self._sheet.ignored_lines = self._lines[index:]
+                return
+            self._read_line(line, index)
+
+    def _read_line(self, line: PastedLine, index: int) -> None:
+        """Read a line as a section heading, a header, a title, a continuation of the last entry, or a new entry."""
+        question = self._question
+        last_entry = self._last_entry
+        below = self._lines[index + 1 : index + 2]
+        if inline_section := _split_inline_section(line, question):
+            self._section, first_entry_line = inline_section
+            self._add_entry(first_entry_line)
+        elif section := self._section_begun_by(line, below):
+            self._begin_section(section, line)
+        elif last_entry is None and _is_subheader_line(line, self._headings, question):
+            self._use_headings(_merge_headings(self._headings, line), index)
+        elif _is_header_line(line, question):
+            self._use_headings(line.cells, index)
+        elif self._is_attendance_list and _is_title_or_blank(line):
+            self._sheet.titles.append(line)
+        elif self._is_attendance_list and last_entry and _continues_entry(line, last_entry, below, question):
+            self._extend_entry(last_entry, line.text)
+        else:
+            is_in_other_section = self._section not in {"", question.default_code}
+            if is_in_other_section and _leaves_section(line, last_entry, question):
+                self._section = UNKNOWN
+            self._add_entry(line)
+
+    def _section_begun_by(self, line: PastedLine, below: Sequence[PastedLine]) -> str:
+        """Return the answer that a line gives to the lines below it, or an empty string if it is no section heading."""
+        section = _section_answer(line, self._question)
+        if section or not self._is_attendance_list:
+            return section
+        return _section_from_bare_answer(line, below, self._question, has_answer_headings=self._has_answer_headings)
+
+    def _begin_section(self, section: str, heading: PastedLine) -> None:
+        # A bare answer may belong to the entry above instead, which makes that entry doubtful too.
+        if section == UNKNOWN and self._last_entry and self._question.choice(heading.text):
+            self._sheet.entries[-1] = replace(self._last_entry, section=UNKNOWN)
+        self._section = section
+        self._last_entry = None
+
+    def _use_headings(self, headings: Sequence[str], index: int) -> None:
+        self._headings = headings
+        self._columns = _classify_columns(headings, self._lines[index + 1 :], self._question)
+        self._last_entry = None
+
+    def _add_entry(self, line: PastedLine) -> None:
+        self._last_entry = SheetEntry(line, self._columns, bool(self._columns), self._section)
+        self._sheet.entries.append(self._last_entry)
+
+    def _extend_entry(self, entry: SheetEntry, text: str) -> None:
+        line = PastedLine(entry.line.number, [*entry.line.cells, text], [*entry.line.original_cells, text])
+        self._last_entry = self._sheet.entries[-1] = replace(entry, line=line)
+
+
+def _is_title_or_blank(line: PastedLine) -> bool:
+    return not line.text or (_has_single_text(line) and _TITLE.match(line.text) is not None)
 
 
 def _first_heading(lines: Sequence[PastedLine], question: RowQuestion) -> int:

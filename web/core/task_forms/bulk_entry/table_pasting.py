@@ -168,26 +168,27 @@ def add_rows(
             report.repeated_count += 1
             report.remarks += filter(None, [duplicate_message])
             continue
-        if not any(cell for cell, column in zip(merged_cells, columns, strict=False) if column):
-            message = _("“%(text)s” appears in no column of this list and was left out.", text=line.text)
-            report.remarks += [] if is_running_number(line.text) else [message]
+        fills_a_column = any(cell and column for cell, column in zip(merged_cells, columns, strict=False))
+        if not fills_a_column:
+            if not is_running_number(line.text):
+                message = _("“%(text)s” appears in no column of this list and was left out.", text=line.text)
+                report.remarks.append(message)
             continue
-        if not empty_rows and len(rows) >= MAX_ROWS:
+        if empty_rows:
+            row = empty_rows.pop(0)
+        elif len(rows) < MAX_ROWS:
+            last_new_row_number += 1
+            row = f"n{last_new_row_number}"
+            rows.append(row)
+        else:
             report.overflow.append(line)
             continue
-        if not empty_rows:
-            last_new_row_number += 1
-            rows.append(f"n{last_new_row_number}")
-        row = empty_rows.pop(0) if empty_rows else rows[-1]
         report.count += 1
         filled_rows.append(row)
-        report.remarks += names.add(merged_cells, columns, rows.index(row) + 1)
-        for column_index, cell in enumerate(merged_cells):
-            column = columns[column_index] if column_index < len(columns) else None
-            field_inputs = convert_cell(column.in_row(parent, row), cell) if column and cell else {}
-            inputs.update(field_inputs)
-            if cell and not field_inputs and not (column_index == 0 and column is None and is_running_number(cell)):
-                rejected_cells.setdefault(column_index, []).append((rows.index(row) + 1, cell))
+        row_number = rows.index(row) + 1
+        report.remarks += names.add(merged_cells, columns, row_number)
+        for column_index, cell in _write_cells(merged_cells, columns, inputs, convert_cell, parent=parent, row=row):
+            rejected_cells.setdefault(column_index, []).append((row_number, cell))
     autofill_messages = [
         message
         for source in known_values
@@ -202,11 +203,34 @@ def add_rows(
             heading = "".join(headings[column_index : column_index + 1]) or str(column_index + 1)
             report.remarks.append(_describe_skipped_column(cells, heading))
         else:
-            _report_rejected_cells(
-                cells, [column.in_row(parent, rows[number - 1]) for number, _text in cells], inputs, report
-            )
+            fields = [column.in_row(parent, rows[row_number - 1]) for row_number, _text in cells]
+            _report_rejected_cells(cells, fields, inputs, report)
     inputs[f"{parent.name}:row"] = rows
     return report
+
+
+def _write_cells(
+    cells: Sequence[str],
+    columns: Sequence[Field | None],
+    inputs: FormInputs,
+    convert_cell: CellConverter,
+    *,
+    parent: Field,
+    row: str,
+) -> list[tuple[int, str]]:
+    """Write a line's cells into a row. Return the column index and text of those that no field accepts."""
+    rejected = []
+    for index, cell in enumerate(cells):
+        if not cell:
+            continue
+        column = columns[index] if index < len(columns) else None
+        if column is None and index == 0 and is_running_number(cell):
+            continue
+        if column and (field_inputs := convert_cell(column.in_row(parent, row), cell)):
+            inputs.update(field_inputs)
+        else:
+            rejected.append((index, cell))
+    return rejected
 
 
 def _read_columns(

@@ -89,91 +89,115 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
     )
     entries = plan_entries or read.history.latest(instance_id, limit=MAX_ENTRIES + 1, kinds=tuple(labels.HISTORY_KINDS))
     shown_entries = _with_withdrawals_once(_without_agenda_repairs(entries[:MAX_ENTRIES]))
-    senders = _plan_titles_by_key(read, shown_entries) if is_review else {}
-    people = directory().names_then(
-        read.session, sorted({person for entry in shown_entries for person in _people_in_entry(entry)})
-    )
-    task_ids = {str(entry.details["task"]) for entry in shown_entries if "task" in entry.details}
-    mentioned_tasks = read.tasks.named(task_ids).values()
-    hidden_task_ids = {task.id for task in mentioned_tasks if is_partner and is_anothers_opinion(task)}
-    candidate_groups_by_task = {
-        task.id: task.candidate_groups for task in mentioned_tasks if task.id not in hidden_task_ids
-    }
-    # One review instance covers many plans, so the task's name is shown instead of the step's.
-    review_task_names = {
-        task.id: translated(task.name) for task in mentioned_tasks if task.process_id == NATIONAL_REVIEW_PROCESS
-    }
-    entry_groups = [
-        list(group)
-        for _same, group in groupby(shown_entries, key=lambda entry: _grouping_key(entry, review_task_names))
-    ]
-    titles = directory().group_titles(
-        read.session, {group for groups in candidate_groups_by_task.values() for group in groups}
-    )
-    capacities = {
-        capacity: directory().capacity_title(read.session, capacity)
-        for capacity in {entry.capacity for entry in shown_entries}
-    }
-    lines = []
-    skipped = label_skipped_entries(read, shown_entries)
-    paper_ids = paper_record_ids_by_task(
-        read.session, {text(entry.details, "task") for entry in shown_entries if entry.kind == _COMPLETED}
-    )
-    for group in entry_groups:
-        entry = group[0]
-        group_task_ids = [str(member.details.get("task")) for member in reversed(group)]
-        positions = list(
-            dict.fromkeys(
-                position for task_id in group_task_ids for position in candidate_groups_by_task.get(task_id, ())
-            )
-        )
-        if split_capacity(entry.capacity)[0] in positions or entry.kind == _ASSIGNED:
-            positions = []  # The position is already shown beside the actor, or the line names people.
-        step = names.get(entry.element_id or "", "")
-        is_hidden = group_task_ids[0] in hidden_task_ids
-        message, message_comment = _describe_message(read, entry)
-        subject_parts = [
-            message or review_task_names.get(group_task_ids[0], step),
-            senders.get(_message_key(entry), ""),
-            _combined_plan_titles(read, entry),
-            "" if is_hidden else _describe_reassignment(entry, people),
-            ", ".join(abbreviate_positions(positions, titles)),
-        ]
-        is_system_repair = _is_system_repair(entry)
-        action = skipped.get((entry.instance_id, entry.seq)) or labels.history_entry_label(
-            entry.kind, entry.actor, details=entry.details
-        )
-        actor_parts = [] if is_hidden else [people.at(entry.actor, entry.at), capacities[entry.capacity]]
-        # For work that was done on paper and entered later, the record's origin replaces the actor.
-        if actor_parts and entry.kind == _COMPLETED and group_task_ids[0] in paper_ids:
-            actor_parts = [describe_provenance_for_staff(read, paper_ids[group_task_ids[0]])]
-        outcome = labels.outcome_word(entry.details, step)
-        has_reason = entry.kind in {_CANCELLED, _ASSIGNED, "task_repeated"} or (
-            entry.kind in {"instance_repaired", _REOPENED} and entry.actor != SYSTEM.id
-        )
-        comment = labels.shown_reason(
-            entry.details.get("reason" if is_system_repair or has_reason else "comment") or message_comment
-        )
-        lines.append(
-            HistoryLine(
-                at=entry.at,
-                text=": ".join(filter(None, [action, " · ".join(filter(None, subject_parts))])),
-                actor_name=" · ".join(filter(None, actor_parts)),
-                outcome=outcome,
-                comment=comment,
-                offices=[titles[position] for position in positions] if len(positions) > MAX_NAMED else (),
-                alike="" if outcome or comment or entry.actor == SYSTEM.id else step,
-            )
-        )
+    describer = _EntryDescriber(read, shown_entries, names, is_review=is_review, is_partner=is_partner)
+    lines = describer.lines()
     if any("review" in mapping(entry.details.get("variables")) for entry in shown_entries):
         lines = sorted(
             [*lines, *_corrected_decision_lines(read, instance_id, shown_entries[-1].at)],
             key=lambda line: line.at,
             reverse=True,
         )
-    if not is_partner and _is_another_offices_case([current_task, *mentioned_tasks]):
+    if not is_partner and _is_another_offices_case([current_task, *describer.mentioned_tasks]):
         lines = [replace(line, outcome="", comment="") for line in lines]
     return RecentHistory(lines, len(entries) > MAX_ENTRIES, bool(plan_entries))
+
+
+class _EntryDescriber:
+    """Turns entries into lines. It reads the names, tasks and records that they mention once for all of them."""
+
+    def __init__(
+        self,
+        read: Reading,
+        entries: Sequence[HistoryEntry],
+        step_names: Mapping[str, str],
+        *,
+        is_review: bool,
+        is_partner: bool,
+    ) -> None:
+        self._read = read
+        self._entries = entries
+        self._step_names = step_names
+        self._senders = _plan_titles_by_key(read, entries) if is_review else {}
+        self._people = directory().names_then(
+            read.session, sorted({person for entry in entries for person in _people_in_entry(entry)})
+        )
+        task_ids = {str(entry.details["task"]) for entry in entries if "task" in entry.details}
+        tasks = self.mentioned_tasks = list(read.tasks.named(task_ids).values())
+        self._hidden_task_ids = {task.id for task in tasks if is_partner and is_anothers_opinion(task)}
+        self._positions_by_task = {
+            task.id: task.candidate_groups for task in tasks if task.id not in self._hidden_task_ids
+        }
+        # One review instance covers many plans, so the task's name is shown instead of the step's.
+        self._review_task_names = {
+            task.id: translated(task.name) for task in tasks if task.process_id == NATIONAL_REVIEW_PROCESS
+        }
+        self._position_titles = directory().group_titles(
+            read.session, {position for positions in self._positions_by_task.values() for position in positions}
+        )
+        self._capacity_titles = {
+            capacity: directory().capacity_title(read.session, capacity)
+            for capacity in {entry.capacity for entry in entries}
+        }
+        self._skip_labels = label_skipped_entries(read, entries)
+        self._paper_ids = paper_record_ids_by_task(
+            read.session, {text(entry.details, "task") for entry in entries if entry.kind == _COMPLETED}
+        )
+
+    def lines(self) -> list[HistoryLine]:
+        """Return one line for each entry, or for each run of entries about parallel tasks."""
+        groups = groupby(self._entries, key=lambda entry: _grouping_key(entry, self._review_task_names))
+        return [self._line(list(group)) for _key, group in groups]
+
+    def _line(self, group: Sequence[HistoryEntry]) -> HistoryLine:
+        entry = group[0]
+        task_ids = [str(member.details.get("task")) for member in reversed(group)]
+        positions = self._positions_to_name(entry, task_ids)
+        step = self._step_names.get(entry.element_id or "", "")
+        is_hidden = task_ids[0] in self._hidden_task_ids
+        message, message_comment = _describe_message(self._read, entry)
+        subject_parts = [
+            message or self._review_task_names.get(task_ids[0], step),
+            self._senders.get(_message_key(entry), ""),
+            _combined_plan_titles(self._read, entry),
+            "" if is_hidden else _describe_reassignment(entry, self._people),
+            ", ".join(abbreviate_positions(positions, self._position_titles)),
+        ]
+        action = self._skip_labels.get((entry.instance_id, entry.seq)) or labels.history_entry_label(
+            entry.kind, entry.actor, details=entry.details
+        )
+        outcome = labels.outcome_word(entry.details, step)
+        comment = labels.shown_reason(entry.details.get(_comment_key(entry)) or message_comment)
+        is_unique = outcome or comment or entry.actor == SYSTEM.id
+        return HistoryLine(
+            at=entry.at,
+            text=": ".join(filter(None, [action, " · ".join(filter(None, subject_parts))])),
+            actor_name="" if is_hidden else self._actor_name(entry, task_ids[0]),
+            outcome=outcome,
+            comment=comment,
+            offices=[self._position_titles[position] for position in positions] if len(positions) > MAX_NAMED else (),
+            alike="" if is_unique else step,
+        )
+
+    def _positions_to_name(self, entry: HistoryEntry, task_ids: Sequence[str]) -> list[str]:
+        """Return the positions that some tasks were for, unless the line shows one beside its actor or names people."""
+        positions = [position for task_id in task_ids for position in self._positions_by_task.get(task_id, ())]
+        if split_capacity(entry.capacity)[0] in positions or entry.kind == _ASSIGNED:
+            return []
+        return list(dict.fromkeys(positions))
+
+    def _actor_name(self, entry: HistoryEntry, task_id: str) -> str:
+        """Return who acted and in which capacity, or the origin of work that was done on paper and entered later."""
+        if entry.kind == _COMPLETED and task_id in self._paper_ids:
+            return describe_provenance_for_staff(self._read, self._paper_ids[task_id])
+        parts = (self._people.at(entry.actor, entry.at), self._capacity_titles[entry.capacity])
+        return " · ".join(filter(None, parts))
+
+
+def _comment_key(entry: HistoryEntry) -> str:
+    """Return the key of the detail that explains an entry. An intervention has a reason, and other work a comment."""
+    is_manual_repair = entry.kind in {"instance_repaired", _REOPENED} and entry.actor != SYSTEM.id
+    has_reason = entry.kind in {_CANCELLED, _ASSIGNED, "task_repeated"} or is_manual_repair or _is_system_repair(entry)
+    return "reason" if has_reason else "comment"
 
 
 def _is_another_offices_case(tasks: Sequence[Task]) -> bool:
