@@ -33,7 +33,7 @@ def test_one_module_writes_spreadsheets():
     assert modules_with(r"csv\.(writer|DictWriter)|openpyxl import .*Workbook|xlsxwriter") == {
         "workflows/core/spreadsheets.py",
         "workflows/plans/documents/rendering/excel.py",  # lays out the official forms, and fills cells with write_cell
-        "workflows/deadlines/holidays/imports.py",  # converts an upload to text for the importer
+        "workflows/imports/readers/kinds/holidays/reader.py",  # converts an upload to text for the importer
         "workflows/data/subscriptions/ckan.py",  # converts DataStore records to text for the importer
     }
 

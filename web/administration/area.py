@@ -11,7 +11,6 @@ from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.administration.access_table import blueprint as access_table_blueprint
 from saanphaen.web.administration.audit import blueprint as audit_blueprint
-from saanphaen.web.administration.first_steps import blueprint as first_steps_blueprint
 from saanphaen.web.administration.operations import blueprint as operations_blueprint
 from saanphaen.web.administration.operations.healthz import blueprint as healthz_blueprint
 from saanphaen.web.administration.operations.metrics import blueprint as metrics_blueprint
@@ -30,7 +29,6 @@ AREA: Final = WebArea(
         healthz_blueprint,
         metrics_blueprint,
         setup_blueprint,
-        first_steps_blueprint,
         service_accounts_blueprint,
         access_table_blueprint,
     ),
@@ -56,17 +54,6 @@ AREA: Final = WebArea(
             section=SETUP,
             order=145,
             keywords="settings configuration options ตั้งค่าระบบ",
-        ),
-        NavigationPage(
-            endpoint="first_steps.index",
-            label=_l("Getting started"),
-            icon="list-check",
-            key="KeyF",
-            about=_l("From an empty installation to the first task"),
-            section=SETUP,
-            order=150,
-            keywords="checklist install first steps เริ่มใช้งาน ติดตั้ง",
-            template="first_steps/index.html",
         ),
         NavigationPage(
             endpoint="operations.index",

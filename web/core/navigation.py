@@ -6,7 +6,7 @@ Templates call the main menu the "rail". A user's `capacity` is the position in 
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import Any, Final, NamedTuple
 
@@ -267,3 +267,12 @@ def _current_page() -> NavigationPage | None:
     exact = next((page for page in navigation_pages() if page.is_requested), None)
     related = (page for page in navigation_pages() if name in (page.endpoint.partition(".")[0], *page.blueprints))
     return exact or next(related, None)
+
+
+def select_tab(tabs: Mapping[str, Link], current: str) -> list[Link]:
+    """Mark the open tab. Only the overview lists the unused ones under More."""
+    return [
+        replace(tab, is_current=code == current)
+        for code, tab in tabs.items()
+        if current in (code, "overview") or not tab.is_folded
+    ]

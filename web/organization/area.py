@@ -7,10 +7,11 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.core.declarations.web_area import WebArea
-from saanphaen.web.core.navigation import PEOPLE, NavigationPage
+from saanphaen.web.core.navigation import PEOPLE, SETUP, NavigationPage
 from saanphaen.web.organization.accounts import BLUEPRINTS as ACCOUNTS_BLUEPRINTS
 from saanphaen.web.organization.accounts import install_accounts
 from saanphaen.web.organization.approvals import blueprint as approvals_blueprint
+from saanphaen.web.organization.first_steps import blueprint as first_steps_blueprint
 from saanphaen.web.organization.search import SOURCES as SEARCH_SOURCES
 from saanphaen.web.organization.staffing import blueprint as staffing_blueprint
 from saanphaen.web.organization.subpages import SUBPAGES
@@ -18,9 +19,26 @@ from saanphaen.web.organization.substitutes import blueprint as substitutes_blue
 from saanphaen.web.organization.withdrawable import WITHDRAWABLE
 
 AREA: Final = WebArea(
-    blueprints=(*ACCOUNTS_BLUEPRINTS, staffing_blueprint, substitutes_blueprint, approvals_blueprint),
+    blueprints=(
+        *ACCOUNTS_BLUEPRINTS,
+        staffing_blueprint,
+        substitutes_blueprint,
+        approvals_blueprint,
+        first_steps_blueprint,
+    ),
     withdrawable=WITHDRAWABLE,
     navigation=(
+        NavigationPage(
+            endpoint="first_steps.index",
+            label=_l("Getting started"),
+            icon="list-check",
+            key="KeyF",
+            about=_l("From an empty installation to the first task"),
+            section=SETUP,
+            order=150,
+            keywords="checklist install first steps เริ่มใช้งาน ติดตั้ง",
+            template="first_steps/index.html",
+        ),
         NavigationPage(
             endpoint="staffing.offices",
             label=_l("Offices and people"),

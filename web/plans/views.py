@@ -12,7 +12,6 @@ from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
 from saanphaen.web.core.composition import Reading, directory, reading
-from saanphaen.web.core.display.skipped_step_labels import skipped_step_labels_by_plan
 from saanphaen.web.core.inputs import Code, Query, SearchText
 from saanphaen.web.core.pagination import Page, page_number
 from saanphaen.web.core.permissions import expect
@@ -24,6 +23,7 @@ from saanphaen.web.core.task_panels.briefing import Concern, Fact, Severity
 from saanphaen.web.core.text.areas import cluster_name, is_within, region_name
 from saanphaen.web.core.text.escalation import diagram_for_reader
 from saanphaen.web.core.text.labels import pending_step_label
+from saanphaen.web.plans.cycles.skipped_step_labels import skipped_step_labels_by_plan
 from saanphaen.web.plans.plan_page.header import plan_header
 from saanphaen.web.plans.plan_page.overview import find_file
 from saanphaen.web.plans.plan_page.page import (

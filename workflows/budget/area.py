@@ -44,13 +44,12 @@ from saanphaen.workflows.plans.content.linking.offices import LEDGER_LINKER
 from saanphaen.workflows.plans.content.linking.planned_projects import PROPOSAL_LINKER
 from saanphaen.workflows.plans.content.new_plan.previous_results import RESULT_SOURCE, ResultSource
 from saanphaen.workflows.plans.content.storage.sealing import ACTION_PLAN_CHECKER
-from saanphaen.workflows.plans.declarations import HandlerTable, PlanningArea
+from saanphaen.workflows.plans.declarations import HandlerTable, PlanningArea, only_reads
 from saanphaen.workflows.plans.documents.annual_editions import READ_ANNUAL_EDITION, AnnualEdition
 from saanphaen.workflows.plans.editions.generated_files import FILE_VALIDATORS
 from saanphaen.workflows.plans.models import Document, Edition
 from saanphaen.workflows.plans.paper_records.external_decisions import SCREENING_LETTER
 from saanphaen.workflows.plans.process.cancellation import HAS_OBJECTIONS
-from saanphaen.workflows.plans.process.undo_handlers import only_reads
 from saanphaen.workflows.plans.states import FileRole
 
 if TYPE_CHECKING:

@@ -7,6 +7,7 @@ together.
 from __future__ import annotations
 
 from enum import StrEnum
+from typing import Final
 
 
 class AreaLevel(StrEnum):
@@ -67,3 +68,7 @@ class VersionKind(StrEnum):
     CHOSEN = "chosen"  # a copy of the version that the owner chose
     RESTORED = "restored"  # a copy of the version that an undo brought back
     WITHDRAWN = "withdrawn"  # an undo or a withdrawal left the period without a value
+
+
+REPEAT_DIMENSION: Final = "แถวซ้ำ"
+"""The dimension that separates rows with the same labels and different numbers."""

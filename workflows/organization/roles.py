@@ -17,7 +17,7 @@ from enum import StrEnum
 from typing import Final
 
 from saanphaen.workflows.core.errors import DomainError
-from saanphaen.workflows.core.places.geography import NATION, areas_of_code, cluster_of, province_of
+from saanphaen.workflows.core.places.geography import NATION, areas_of_code, cluster_of, clusters, province_of
 from saanphaen.workflows.organization.errors import UnknownRole
 
 
@@ -359,3 +359,8 @@ def needs_known_identity(position: str) -> bool:
     """Return whether a position is protected, regional or national, so that its account must be the right person's."""
     code = split_group(position)[0]
     return code in PROTECTED_ROLES or (code in ROLES and ROLES[code].level in {UnitKind.REGION, UnitKind.NATION})
+
+
+def chair_position(unit: str) -> str:
+    """Return the position that chairs a committee."""
+    return group("cluster_head" if unit in clusters() else "governor", unit)

@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import PreparedOfSome
 from saanphaen.workflows.core.places import geography
 from saanphaen.workflows.core.places.errors import UnknownUnit
+from saanphaen.workflows.core.places.geography import NATION, clusters, province_of, regions
 from saanphaen.workflows.organization.errors import GroupingFixed, PeriodRefused
 from saanphaen.workflows.organization.models import ClusterMembership, Position, Unit, covers
 from saanphaen.workflows.organization.roles import ROLES, UnitKind, group
@@ -310,3 +311,14 @@ def _positions(unit: Unit) -> list[Position]:
         for role in ROLES.values()
         if role.level == unit.kind
     ]
+
+
+def unit_of_instance(variables: Mapping[str, object], business_key: str | None) -> str | None:
+    """Return the unit in the variable `unit`, or else the one at the end of a plan's key.
+
+    The engine stores it as the tenant of a new process instance.
+    """
+    for code in (variables.get("unit"), (business_key or "").partition("/")[2]):
+        if isinstance(code, str) and (code == NATION or code in clusters() or code in regions() or province_of(code)):
+            return code
+    return None

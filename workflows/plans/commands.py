@@ -35,13 +35,12 @@ from saanphaen.workflows.plans.models import Cycle, CycleRescheduling, Document,
 from saanphaen.workflows.plans.review import batches, decisions
 from saanphaen.workflows.plans.review.answering_editions import find_answering_editions
 from saanphaen.workflows.plans.review.cancelled_cycles import clear_cancelled_work
-from saanphaen.workflows.plans.review.national_review import plans_of_cycle
 from saanphaen.workflows.plans.review.postponements import complete_task_after_last_remark
 from saanphaen.workflows.plans.rules.plan_types import remark_concerns_plan
 from saanphaen.workflows.plans.schedule import cycles
 from saanphaen.workflows.plans.schedule.contract import ADOPT_CRITERIA, DRAFT_CRITERIA, PLANNING_CYCLE
 from saanphaen.workflows.plans.schedule.cycle_permissions import as_cycle_manager, ensure_served
-from saanphaen.workflows.plans.schedule.cycles import NewCycle, get_cycle
+from saanphaen.workflows.plans.schedule.cycles import NewCycle, get_cycle, plans_of_cycle
 from saanphaen.workflows.plans.schedule.local_calendar import proposed_calendar
 from saanphaen.workflows.plans.schedule.rescheduling import (
     DATE_RESCHEDULED,

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, TypeAlias
 
+from saanphaen.engine import HandlerContext
 from saanphaen.workflows.core.ordering import Ordered
 from saanphaen.workflows.organization.declarations import AreaDeclarations
 from saanphaen.workflows.plans.consultation.parties import Parties
@@ -35,3 +36,10 @@ class PlanningArea(AreaDeclarations):
     bindings: Sequence[Ordered[Binding[Any]]] = ()
     contracts: Sequence[Ordered[Contract]] = ()
     """The contracts of the area's processes that have no binding."""
+
+
+HandlerResult = Mapping[str, object] | None
+
+
+def only_reads(_context: HandlerContext) -> None:
+    """Do nothing, because a handler that only reads leaves nothing to undo."""

@@ -7,10 +7,10 @@ import pytest
 from saanphaen.web.core.text.areas import find_area
 from saanphaen.workflows.core.calendar import CalendarChange
 from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
-from saanphaen.workflows.deadlines.holidays.imports import open_holidays
 from saanphaen.workflows.deadlines.holidays.stored_imports import HolidayReader, load_holidays
 from saanphaen.workflows.imports.errors import QuestionsOpen
 from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.readers.kinds.holidays.reader import open_holidays
 from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
 from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 from saanphaen.workflows.imports.reading import read_table

@@ -7,7 +7,6 @@ import pytest
 from sqlalchemy import delete, select
 
 from saanphaen.engine import Actor, Base, NotAuthorized
-from saanphaen.web.administration.first_steps.views import AddFirstColleague
 from saanphaen.web.administration.privacy.person import find_subject, named_subject
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.organization.accounts.address_changes import StoredAccounts
@@ -18,6 +17,7 @@ from saanphaen.web.organization.accounts.commands import (
     UnlinkIdentity,
 )
 from saanphaen.web.organization.accounts.models import Account, AccountAction, Identity, OneTimeLink, SecondFactor
+from saanphaen.web.organization.first_steps.views import AddFirstColleague
 from saanphaen.web.organization.staffing.staff_import.command import ImportStaffList, Selection, StaffImportPreview
 from saanphaen.web.organization.staffing.staff_import.store import dump_staff, load_staff, save_choice
 from saanphaen.workflows.imports.models import ImportKind, StoredImport

@@ -6,7 +6,7 @@ import pytest
 from openpyxl import Workbook
 
 from saanphaen.web.core.text.areas import find_area
-from saanphaen.workflows.deadlines.holidays.imports import decode, read_lines
+from saanphaen.workflows.imports.readers.kinds.holidays.reader import decode, read_lines
 
 
 def read(text):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from saanphaen.web.core.text.areas import find_area
-from saanphaen.workflows.deadlines.holidays.imports import HolidayLine, HolidayProblem, decode, read_lines
+from saanphaen.workflows.imports.readers.kinds.holidays.reader import HolidayLine, HolidayProblem, decode, read_lines
 
 
 def read(*entries: str) -> list[HolidayLine]:

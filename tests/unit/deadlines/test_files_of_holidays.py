@@ -15,14 +15,14 @@ from saanphaen.workflows.core.calendar import HolidayKind, NonWorkingDay
 from saanphaen.workflows.core.calendar.queries import StoredHoliday
 from saanphaen.workflows.core.typed_values.dates import read_date
 from saanphaen.workflows.deadlines.holidays.exports import as_csv, as_icalendar
-from saanphaen.workflows.deadlines.holidays.imports import (
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.kinds.holidays.reader import (
     HolidayLine,
     HolidayProblem,
     decode,
     read_lines,
     text_of_workbook,
 )
-from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.values.holiday_dates import read_days, writes_month_first
 
 SONGKRAN = dt.date(2027, 4, 13)

@@ -3,7 +3,7 @@
 import pytest
 
 from saanphaen.web.core.text.areas import find_area
-from saanphaen.workflows.deadlines.holidays.imports import decode, read_holidays, read_lines
+from saanphaen.workflows.imports.readers.kinds.holidays.reader import decode, read_holidays, read_lines
 from tests.support.imports.list_files import struck_out, workbook
 
 HEADS = ("ที่", "วันที่", "ชื่อวันหยุด")

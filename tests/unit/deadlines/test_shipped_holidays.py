@@ -17,7 +17,7 @@ from saanphaen.workflows.core.calendar.shipped_holidays import (
 )
 from saanphaen.workflows.core.places.geography import areas_or_nation, provinces, regions
 from saanphaen.workflows.deadlines.holidays.exports import as_csv, as_icalendar
-from saanphaen.workflows.deadlines.holidays.imports import read_holidays
+from saanphaen.workflows.imports.readers.kinds.holidays.reader import read_holidays
 
 FROM_LIBRARY = f"{UNCONFIRMED}: ข้อมูลจากไลบรารี holidays รุ่น 0.111"
 HOLIDAYS = shipped_holidays()

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from saanphaen.web.core.text.areas import find_area
-from saanphaen.workflows.deadlines.holidays.imports import read_holidays
+from saanphaen.workflows.imports.readers.kinds.holidays.reader import read_holidays
 from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
 from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 from tests.support.imports.list_files import workbook

@@ -3,7 +3,7 @@
 import pytest
 
 from saanphaen.web.core.text.areas import find_area
-from saanphaen.workflows.deadlines.holidays.imports import read_holidays
+from saanphaen.workflows.imports.readers.kinds.holidays.reader import read_holidays
 from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
 from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 from saanphaen.workflows.imports.readers.values.dates import read_date_cell

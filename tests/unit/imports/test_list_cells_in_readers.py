@@ -5,8 +5,8 @@ from decimal import Decimal
 import pytest
 
 from saanphaen.web.core.text.areas import find_area
-from saanphaen.workflows.deadlines.holidays.imports import read_holidays
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.kinds.holidays.reader import read_holidays
 from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
 from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from saanphaen.workflows.imports.readers.kinds.staff import read_staff

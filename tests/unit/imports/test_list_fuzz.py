@@ -14,11 +14,11 @@ from zipfile import ZIP_DEFLATED, ZipFile
 import pytest
 
 from saanphaen.web.core.text.areas import find_area
-from saanphaen.workflows.deadlines.holidays.imports import decode, read_lines
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
 from saanphaen.workflows.imports.readers.kinds.budget.spending.reader import read_spending
 from saanphaen.workflows.imports.readers.kinds.budget.statements.reader import read_budget
+from saanphaen.workflows.imports.readers.kinds.holidays.reader import decode, read_lines
 from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
 from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from saanphaen.workflows.imports.readers.kinds.staff import read_staff

@@ -4,12 +4,12 @@ import pytest
 
 from saanphaen.workflows.budget.action_plans.screening.reader import read_screening
 from saanphaen.workflows.core.typed_values.numbers import parse_baht
-from saanphaen.workflows.deadlines.holidays.imports import read_holidays
 from saanphaen.workflows.imports.readers.formats.format_codes import printed_unit
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
 from saanphaen.workflows.imports.readers.kinds.budget.progress.reader import read_progress
 from saanphaen.workflows.imports.readers.kinds.budget.statements.reader import read_budget
 from saanphaen.workflows.imports.readers.kinds.goal_trees.reader import read_tree
+from saanphaen.workflows.imports.readers.kinds.holidays.reader import read_holidays
 from saanphaen.workflows.imports.readers.kinds.participation.opinions import read_opinions
 from saanphaen.workflows.imports.readers.kinds.participation.stakeholders import read_stakeholders
 from saanphaen.workflows.imports.readers.kinds.projects import read_projects

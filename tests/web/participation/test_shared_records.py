@@ -6,6 +6,7 @@ from io import BytesIO
 import pytest
 from lxml import html
 
+from saanphaen.workflows.budget.action_plans.basis import update_basis
 from saanphaen.workflows.budget.ledger.models import YearProject
 from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
 from saanphaen.workflows.data.models import Measure
@@ -22,7 +23,6 @@ from saanphaen.workflows.participation.stakeholders.queries import invitation_ad
 from saanphaen.workflows.participation.surveys.invitees import invite
 from saanphaen.workflows.participation.surveys.models import SurveyInvitee
 from saanphaen.workflows.plans.commands import begin_edition
-from saanphaen.workflows.plans.content.annual.basis import update_basis
 from saanphaen.workflows.plans.content.objects.kinds import Indicator, Need, Project
 from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.objects.values import Party

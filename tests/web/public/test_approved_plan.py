@@ -21,6 +21,7 @@ from saanphaen.workflows.core.richtext.grid import build_table
 from saanphaen.workflows.data.models import Series
 from saanphaen.workflows.data.releases.commands import withdraw
 from saanphaen.workflows.participation.documents.public_books import PublicBookPrinter
+from saanphaen.workflows.participation.opinions.answers.public_book_recall import recall_public_books
 from saanphaen.workflows.participation.surveys.models import SurveyReply
 from saanphaen.workflows.participation.surveys.queries import open_surveys
 from saanphaen.workflows.plans.content.objects.citations import baseline_from
@@ -31,7 +32,6 @@ from saanphaen.workflows.plans.content.publication.decisions import confirm_pict
 from saanphaen.workflows.plans.content.storage.images import add_image
 from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
 from saanphaen.workflows.plans.documents.models import BookPrinting
-from saanphaen.workflows.plans.documents.public_book_recall import recall_public_books
 from saanphaen.workflows.plans.documents.render_job import FormRenderer
 from saanphaen.workflows.plans.references.names import ReferenceNames
 from saanphaen.workflows.plans.references.shipped import shipped_trees

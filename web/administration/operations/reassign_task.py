@@ -13,6 +13,7 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import Instance
 from saanphaen.web.administration.operations.views import blueprint
 from saanphaen.web.core.composition import Reading, composition, directory, reading
+from saanphaen.web.core.display.instance_labels import title_of_plan_or_instance
 from saanphaen.web.core.forms.page_forms import POSITIONS
 from saanphaen.web.core.forms.people_picker import People, Positions, anybody
 from saanphaen.web.core.forms.repair_fields import reason_problem
@@ -22,7 +23,6 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import requires_role
 from saanphaen.web.core.record_forms import Form, LongText, Search
 from saanphaen.web.organization.accounts.unattended_tasks import UnattendedTask, unattended_in
-from saanphaen.web.processes.repairs.page import instance_title
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.core.places.geography import NATION, cluster_of
 from saanphaen.workflows.notifications.new_tasks.unassignable import people_named_by_task
@@ -152,7 +152,7 @@ def _load_page(read: Reading, instance_id: str) -> ReassignmentPage:
     nearby_units = tuple(dict.fromkeys((unit, cluster_of(unit) or unit, NATION)))
     return ReassignmentPage(
         instance=instance,
-        title=instance_title(read, instance),
+        title=title_of_plan_or_instance(read, instance),
         task=task,
         step_position_titles=", ".join(position_titles),
         is_reserved=task is not None and read.tasks.get(task.task_id).element_id in reserved,

@@ -15,10 +15,10 @@ from flask_babel import gettext as _
 
 from saanphaen.web.core.composition import Reading, composition, directory
 from saanphaen.web.core.display.acting_orders import no_signer_message, requester_left_message
+from saanphaen.web.core.display.instance_labels import title_of_plan_or_instance
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.withdrawals.kinds import withdrawal_url
 from saanphaen.web.organization.accounts.unattended_tasks import UnattendedTask, find_unattended_tasks
-from saanphaen.web.processes.repairs.page import instance_title
 from saanphaen.web.processes.repairs.values import InstanceValues
 from saanphaen.workflows.notifications.new_tasks.unsignable import (
     excludes_all_candidates,
@@ -134,7 +134,7 @@ def _unsignable_task_row(read: Reading, task: Task) -> StrandedPlanRow:
     page_url = url_for("processes.instance", instance_id=instance.id)
     if has_lost_requester(read, task):
         return StrandedPlanRow(
-            instance_title(read, instance),
+            title_of_plan_or_instance(read, instance),
             page_url,
             task.created_at,
             requester_left_message(task.name),
@@ -151,7 +151,13 @@ def _unsignable_task_row(read: Reading, task: Task) -> StrandedPlanRow:
     remedy_url = url_for("staffing.show", position=position, order=1)
     remedy = _("Record an acting order")
     return StrandedPlanRow(
-        instance_title(read, instance), page_url, task.created_at, reason, remedy, remedy_url, remedy_is_post=False
+        title_of_plan_or_instance(read, instance),
+        page_url,
+        task.created_at,
+        reason,
+        remedy,
+        remedy_url,
+        remedy_is_post=False,
     )
 
 
@@ -164,7 +170,13 @@ def _absent_people_row(read: Reading, task: Task) -> StrandedPlanRow:
         remedy, remedy_url = _("Record an acting order"), _order_url(task.candidate_groups[0])
     page_url = url_for("processes.instance", instance_id=instance.id)
     return StrandedPlanRow(
-        instance_title(read, instance), page_url, task.created_at, reason, remedy, remedy_url, remedy_is_post=False
+        title_of_plan_or_instance(read, instance),
+        page_url,
+        task.created_at,
+        reason,
+        remedy,
+        remedy_url,
+        remedy_is_post=False,
     )
 
 
@@ -180,7 +192,13 @@ def _unavailable_assignee_row(read: Reading, task: UnattendedTask) -> StrandedPl
     remedy_url = _reassign_url(task.instance_id, task.task_id)
     page_url = url_for("processes.instance", instance_id=instance.id)
     return StrandedPlanRow(
-        instance_title(read, instance), page_url, task.since, reason, _("Assign"), remedy_url, remedy_is_post=False
+        title_of_plan_or_instance(read, instance),
+        page_url,
+        task.since,
+        reason,
+        _("Assign"),
+        remedy_url,
+        remedy_is_post=False,
     )
 
 
@@ -218,7 +236,7 @@ def _no_position_row(read: Reading, task_id: str) -> StrandedPlanRow:
     page_url = url_for("processes.instance", instance_id=instance.id)
     remedy_url = url_for("processes.repair", instance_id=instance.id, value=next(iter(empty_variables), None))
     return StrandedPlanRow(
-        title=instance_title(read, instance),
+        title=title_of_plan_or_instance(read, instance),
         url=page_url,
         since=task.created_at,
         reason=reason,

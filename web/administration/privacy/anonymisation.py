@@ -31,7 +31,7 @@ from saanphaen.workflows.core.names.name_order import name_order
 from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment, overlaps
 from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
 from saanphaen.workflows.organization.staffing.undo_record import erase_records
-from saanphaen.workflows.plans.documents.public_book_recall import recall_public_books
+from saanphaen.workflows.participation.opinions.answers.public_book_recall import recall_public_books
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork

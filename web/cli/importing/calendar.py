@@ -162,11 +162,11 @@ def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note
     from saanphaen.web.core.text.imports.causes import file_notices
     from saanphaen.workflows.core.calendar import CalendarChange, day_of
     from saanphaen.workflows.core.places.geography import areas_of_code
-    from saanphaen.workflows.deadlines.holidays.imports import HolidayProblem, open_holidays
     from saanphaen.workflows.deadlines.holidays.stored_imports import HolidayReader, close_import, load_holidays
     from saanphaen.workflows.imports.models import ImportKind
     from saanphaen.workflows.imports.readers.formats.format_detection import load_file
     from saanphaen.workflows.imports.readers.interpretation.choices import reads_hidden
+    from saanphaen.workflows.imports.readers.kinds.holidays.reader import HolidayProblem, open_holidays
 
     # Raises an error for an unknown area.
     areas_of_code(area)

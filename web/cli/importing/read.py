@@ -19,11 +19,11 @@ from saanphaen.workflows.core.numbers import format_trimmed
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
-    from saanphaen.workflows.deadlines.holidays.imports import HolidayList
     from saanphaen.workflows.imports.readers.errors import FileUnreadable
     from saanphaen.workflows.imports.readers.findings import ReaderFinding, RowLocation
     from saanphaen.workflows.imports.readers.interpretation.choices import Choices
     from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
+    from saanphaen.workflows.imports.readers.kinds.holidays.reader import HolidayList
     from saanphaen.workflows.imports.readers.kinds.participation.opinions import OpinionLine, OpinionList
     from saanphaen.workflows.imports.readers.kinds.projects import ProjectLine, ProjectList
     from saanphaen.workflows.imports.readers.kinds.staff import StaffLine, StaffList
@@ -164,7 +164,7 @@ def holidays(*, file: Path, province: str | None, **options: Any) -> None:
     """Preview a holiday list or an iCalendar file."""
     from saanphaen.web.cli.importing.read_holidays import holiday_as_json, show_holidays
     from saanphaen.web.core.text.areas import find_area
-    from saanphaen.workflows.deadlines.holidays.imports import read_holidays
+    from saanphaen.workflows.imports.readers.kinds.holidays.reader import read_holidays
 
     def read(content: bytes, choices: Choices) -> HolidayList:
         return read_holidays(content, area_of=find_area, area=province, choices=choices)

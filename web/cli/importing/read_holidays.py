@@ -8,7 +8,7 @@ from flask_babel import gettext as _
 
 from saanphaen.web.cli.output import print_table
 from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
-from saanphaen.workflows.deadlines.holidays.imports import HolidayLine
+from saanphaen.workflows.imports.readers.kinds.holidays.reader import HolidayLine
 
 
 def holiday_as_json(line: HolidayLine) -> Mapping[str, str | None]:

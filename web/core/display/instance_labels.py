@@ -16,7 +16,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from saanphaen.engine import Incident, Instance, Process
-from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.composition import Reading, composition
 from saanphaen.web.core.text import labels
 from saanphaen.web.core.text.step_names import DiagramStep, step_display_names
 from saanphaen.web.core.text.translated_names import translated
@@ -203,3 +203,12 @@ def instance_title(read: Reading, instance: Instance) -> str:
     definition = read.deployments.get(instance.definition_id)
     identifier = instance.business_key or _("case number %(number)s", number=instance.id)
     return f"{translated(definition.name) or definition.key} · {identifier}"
+
+
+def title_of_plan_or_instance(read: Reading, instance: Instance) -> str:
+    """Return the title of an instance's plan, or else its business key or the name of its process."""
+    subjects = composition().panels.subjects(read, [instance.business_key]) if instance.business_key else {}
+    if instance.business_key and instance.business_key in subjects:
+        return subjects[instance.business_key].title
+    definition = read.deployments.get(instance.definition_id)
+    return instance.business_key or definition.name or definition.key

@@ -13,7 +13,7 @@ from urllib.parse import quote
 
 from saanphaen.web.core.task_forms.checks import Check
 from saanphaen.web.core.task_forms.date_limits import Limit
-from saanphaen.workflows.processes.deploy_rules.form_patterns import SafePattern
+from saanphaen.workflows.core.typed_values.safe_patterns import SafePattern
 
 CHOSEN = "chosen"  # The input name suffix that remembers which outcome button was pressed last.
 UPLOAD = "upload"  # The kind of record to which an upload field refers.

@@ -16,7 +16,7 @@ from saanphaen.web.core.task_forms.date_limits import NOT_PAST, read_limits
 from saanphaen.web.core.task_forms.schema import UPLOAD, Field, FieldType, FormSchema, FormSchemaError, Option
 from saanphaen.workflows.core.form_values import rows
 from saanphaen.workflows.core.numbers import without_exponent
-from saanphaen.workflows.processes.deploy_rules.form_patterns import SafePattern
+from saanphaen.workflows.core.typed_values.safe_patterns import SafePattern
 from saanphaen.workflows.processes.deploy_rules.form_rules import (
     FILE_PICKER,
     FORM_FIELD_TYPE,

@@ -375,3 +375,8 @@ def install_formatting(app: Flask) -> None:
 def quantity(number: str, unit: str) -> str:
     """Return a formatted number with its unit. Thai writes "per cent" before the number."""
     return str(_("%(number)s%%", number=number)) if unit == "ร้อยละ" else f"{number} {unit}".rstrip()
+
+
+def format_capped_count(count: int, limit: int) -> str:
+    """Format a count. One above the limit is shown as the limit with a plus sign."""
+    return str(count) if count <= limit else f"{limit}+"

@@ -44,7 +44,6 @@ from saanphaen.workflows.core.calendar.queries import holidays_between
 from saanphaen.workflows.core.places.geography import NATION, areas_of_code
 from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
 from saanphaen.workflows.deadlines.holidays.exports import as_csv
-from saanphaen.workflows.deadlines.holidays.imports import HolidayLine, HolidayProblem, decode, open_holidays
 from saanphaen.workflows.deadlines.holidays.stored_imports import HolidayReader, load_holidays
 from saanphaen.workflows.deadlines.recalculation.commands import FIRST_DAY, LAST_DAY, MAX_NAME_LENGTH
 from saanphaen.workflows.imports.drafts import draft_of, record_keys, update_draft
@@ -52,6 +51,7 @@ from saanphaen.workflows.imports.errors import PreviewOutdated, QuestionsOpen
 from saanphaen.workflows.imports.models import ImportKind, ImportState, StoredImport
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, too_large
 from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.imports.readers.kinds.holidays.reader import HolidayLine, HolidayProblem, decode, open_holidays
 from saanphaen.workflows.imports.readers.personal_numbers import mask_numbers
 from saanphaen.workflows.imports.reading import read_table
 from saanphaen.workflows.imports.store import ParsedFile, choices_of, options_of, outcome_of, require_preview

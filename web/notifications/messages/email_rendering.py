@@ -52,7 +52,7 @@ from saanphaen.workflows.notifications.template_syntax import DIGEST, NEW_TASKS
 from saanphaen.workflows.notifications.templates import MESSAGE
 from saanphaen.workflows.organization.approvals.notices import NOT_INDEPENDENT
 from saanphaen.workflows.organization.custom_cases import parse_case_key
-from saanphaen.workflows.plans.queries.names import subjects as plan_and_cycle_names
+from saanphaen.workflows.plans.queries import subjects as plan_and_cycle_names
 
 MAX_LIST_LINES: Final = 100
 """The maximum number of lines in an email's list. Further items are only counted."""

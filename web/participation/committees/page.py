@@ -16,10 +16,11 @@ from saanphaen.web.participation.committees.resolution_task import resolution_sl
 from saanphaen.web.participation.stakeholders.layout import unit_frame
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.roles import chair_position
 from saanphaen.workflows.participation.committees import possible_actions
 from saanphaen.workflows.participation.committees.minutes_signer import chair_of, minutes_signer_position
 from saanphaen.workflows.participation.committees.models import Meeting
-from saanphaen.workflows.participation.committees.permissions import chair_position, readable_meeting
+from saanphaen.workflows.participation.committees.permissions import readable_meeting
 from saanphaen.workflows.participation.committees.process import CALL, HOLD, MEETING, SIGN, why_not_complete
 from saanphaen.workflows.participation.committees.seats import committee_name
 from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess

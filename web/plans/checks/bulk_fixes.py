@@ -38,11 +38,11 @@ from saanphaen.web.plans.working_copy import load_workspace, plan_to_write
 from saanphaen.workflows.core.money import is_implausible
 from saanphaen.workflows.core.thai import shortened
 from saanphaen.workflows.core.typed_values.numbers import parse_baht
-from saanphaen.workflows.plans.content.checks.finding_responses import FindingGone
 from saanphaen.workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS, Gap
 from saanphaen.workflows.plans.content.checks.fixes.command import FixRefused, apply_bulk_fix, rows_to_fix
 from saanphaen.workflows.plans.content.checks.fixes.edits import FixAction, FixInputProblem
 from saanphaen.workflows.plans.content.checks.fixes.table import CORRECTION, DISMISSAL, LIKENESS, FixRow
+from saanphaen.workflows.plans.content.errors import FindingGone
 
 PROBLEMS: Final[Mapping[FixInputProblem, LazyString]] = {
     FixInputProblem.AMOUNT: INVALID_AMOUNT,

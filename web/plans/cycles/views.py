@@ -17,7 +17,6 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from saanphaen.web.core.composition import Reading, current_or_new_reading, directory, reading
-from saanphaen.web.core.display.skipped_step_labels import skipped_step_labels_by_plan
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -26,6 +25,7 @@ from saanphaen.web.core.text.areas import cluster_name, region_name
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.plans.cycles.board import BoardFilter, BoardQuery, BoardView, build_board_view
 from saanphaen.web.plans.cycles.labels import STATUS_TONES, CellLabeller, current_step_label, set_back_lines
+from saanphaen.web.plans.cycles.skipped_step_labels import skipped_step_labels_by_plan
 from saanphaen.web.processes.tasks.assignees import describe_candidate_positions
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.organization.authority import may_perform

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 
 from flask import url_for
@@ -11,7 +10,7 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from saanphaen.web.core.navigation import Link
+from saanphaen.web.core.navigation import Link, select_tab
 from saanphaen.workflows.plans.queries import PlanPage
 from saanphaen.workflows.plans.states import PlanLevel, RemarkState, is_action_key
 
@@ -39,15 +38,6 @@ def plan_tabs(page: PlanPage, current: str, *, reads_working_copy: bool) -> list
         "documents": Link(_("Documents"), url("plans.plan", tab="documents")),
     }
     return select_tab(tabs, current)
-
-
-def select_tab(tabs: Mapping[str, Link], current: str) -> list[Link]:
-    """Mark the open tab. Only the overview lists the unused ones under More."""
-    return [
-        replace(tab, is_current=code == current)
-        for code, tab in tabs.items()
-        if current in (code, "overview") or not tab.is_folded
-    ]
 
 
 def plan_page_parts(page: PlanPage) -> list[PlanPagePart]:

@@ -24,13 +24,14 @@ from saanphaen.engine import (
     RepairVerdict,
     Token,
 )
-from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.display.diagrams import InstancePosition, Step, find_instance_position, steps_of
 from saanphaen.web.core.display.instance_labels import (
     describe_incident,
     distinct_element_names,
     element_names,
     stuck_elements,
+    title_of_plan_or_instance,
 )
 from saanphaen.web.core.task_forms.process_variables import KIND_NAMES, Variable, describe_variables
 from saanphaen.web.core.text.formatting import date_time
@@ -84,15 +85,6 @@ class RepairPage:
     signers: Sequence[Signer]
 
 
-def instance_title(read: Reading, instance: Instance) -> str:
-    """Return the title of an instance's plan, or else its business key or the name of its process."""
-    subjects = composition().panels.subjects(read, [instance.business_key]) if instance.business_key else {}
-    if instance.business_key and instance.business_key in subjects:
-        return subjects[instance.business_key].title
-    definition = read.deployments.get(instance.definition_id)
-    return instance.business_key or definition.name or definition.key
-
-
 def render_repair_page(
     read: Reading, instance_id: str, form: InstanceRepairForm, verdict: RepairVerdict | None = None
 ) -> str:
@@ -105,7 +97,7 @@ def render_repair_page(
     tasks = read.tasks.named([token.task for token in tokens if token.task])
     page = RepairPage(
         instance=instance,
-        title=instance_title(read, instance),
+        title=title_of_plan_or_instance(read, instance),
         names=names,
         tokens_by_step=_group_by_step(
             _token_options(process, tokens, describe_task_holders(read, list(tasks.values())), names)

@@ -19,7 +19,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import ObstacleCode, RepairRefused, UnitOfWork
 from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
-from saanphaen.web.core.display.instance_labels import element_names
+from saanphaen.web.core.display.instance_labels import element_names, title_of_plan_or_instance
 from saanphaen.web.core.forms.change_commands import ACTION_LABELS, register_change_command, register_value_kind
 from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.forms.repair_fields import reason_problem
@@ -33,7 +33,6 @@ from saanphaen.web.core.record_forms.field_set import Submission
 from saanphaen.web.core.task_forms import told
 from saanphaen.web.processes.blueprint import blueprint
 from saanphaen.web.processes.inputs import ReasonForm, RevisionAction, ShowAllQuery
-from saanphaen.web.processes.repairs.page import instance_title
 from saanphaen.web.processes.repairs.preview import RepairSummary, preview_repair_plan, summarize_repair
 from saanphaen.web.processes.repairs.values import InstanceValues
 from saanphaen.web.processes.text.repairs import describe_repair_obstacle, describe_repair_plan
@@ -279,7 +278,7 @@ def _step_names(read: Reading, requested_repair: RepairRequested) -> Mapping[str
 
 
 def _describe_request(read: Reading, requested_repair: RepairRequested) -> RepairRequestRow:
-    title = instance_title(read, read.instances.get(requested_repair.instance_id))
+    title = title_of_plan_or_instance(read, read.instances.get(requested_repair.instance_id))
 
     def describe_values(values: Mapping[str, object]) -> str:
         return InstanceValues.load(read, read.instances.get(requested_repair.instance_id)).describe(values)

@@ -29,7 +29,7 @@ from saanphaen.workflows.core.form_values import mapping
 from saanphaen.workflows.core.job_types import PLAN_TOTAL
 from saanphaen.workflows.core.places.geography import clusters, provinces
 from saanphaen.workflows.organization.assignees import ACTION_CYCLE, ACTION_PLAN
-from saanphaen.workflows.plans.queries.cycle import cycles
+from saanphaen.workflows.plans.queries import cycles
 from saanphaen.workflows.plans.states import CycleKind
 from saanphaen.workflows.simulation.test_runs.autoplay import with_examples
 from saanphaen.workflows.simulation.test_runs.script import Script

@@ -46,7 +46,7 @@ from saanphaen.workflows.organization.bodies import DecisionBody
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.positions.capacities import Directory
 from saanphaen.workflows.organization.roles import split_group
-from saanphaen.workflows.organization.structure.tenants import unit_of_instance
+from saanphaen.workflows.organization.units import unit_of_instance
 from saanphaen.workflows.plans.signing.decision_steps import ReservedDecisionSteps
 from saanphaen.workflows.processes.deploy_rules.required_steps import legally_protected_steps
 

@@ -19,7 +19,7 @@ from saanphaen.workflows.data.errors import InvalidPeriod
 from saanphaen.workflows.data.imports.sources import SourceNotes
 from saanphaen.workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
 from saanphaen.workflows.data.periods import period_kind_of
-from saanphaen.workflows.data.states import Status
+from saanphaen.workflows.data.states import REPEAT_DIMENSION, Status
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
@@ -36,8 +36,6 @@ from saanphaen.workflows.imports.readers.kinds.statistics.series import ValueCel
 from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
-REPEAT_DIMENSION: Final = "แถวซ้ำ"
-"""The dimension that separates rows with the same labels and different numbers."""
 _MIN_REGIONS: Final = 3  # Fewer regions do not show how a table divides the country.
 
 

@@ -13,10 +13,15 @@ from dataclasses import replace
 from typing_extensions import override
 
 from saanphaen.workflows.core.calendar.shipped_holidays import SeedHoliday
-from saanphaen.workflows.deadlines.holidays.imports import HolidayLine, HolidayList, HolidayProblem, read_holidays
 from saanphaen.workflows.imports.codec import build, dump, parse
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.kinds.holidays.reader import (
+    HolidayLine,
+    HolidayList,
+    HolidayProblem,
+    read_holidays,
+)
 from saanphaen.workflows.imports.readers.sheets import OpenedFile
 from saanphaen.workflows.imports.reading import TableReader
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied

@@ -9,11 +9,11 @@ from saanphaen.workflows.core.calendar import BANGKOK
 from saanphaen.workflows.core.names.name_keys import name_key
 from saanphaen.workflows.core.places.geography import provinces
 from saanphaen.workflows.organization.positions.capacities import Holder, holders_of
-from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.organization.roles import chair_position, group
 from saanphaen.workflows.organization.safeguards.last_administrator import can_sign_in
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
 from saanphaen.workflows.participation.committees.models import Committee, Meeting, Member
-from saanphaen.workflows.participation.committees.permissions import chair_position, secretary_position
+from saanphaen.workflows.participation.committees.permissions import secretary_position
 
 
 def chair_of(meeting: Meeting) -> Member | None:

@@ -22,11 +22,6 @@ def secretary_position(unit: str) -> str:
     return group("cluster_committee" if unit in clusters() else "province_committee", unit)
 
 
-def chair_position(unit: str) -> str:
-    """Return the position that chairs a committee."""
-    return group("cluster_head" if unit in clusters() else "governor", unit)
-
-
 def readable_pack(session: Session, meeting: Meeting, access: ParticipationAccess) -> Pack | None:
     """Return a meeting's pack (the PDF of its documents), but only to the unit's own staff.
 

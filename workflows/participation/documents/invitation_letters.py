@@ -8,6 +8,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.richtext.line_breaks import mark_word_boundaries
 from saanphaen.workflows.participation.opinions.rounds import Round
 from saanphaen.workflows.plans.documents.official_letters.context import format_date_with_weekday, format_meeting_time
 from saanphaen.workflows.plans.documents.official_letters.printing import build_letter_order, letters_of_task
@@ -15,7 +16,6 @@ from saanphaen.workflows.plans.documents.print_data import render_with_fallback
 from saanphaen.workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Forms, Imprint
 from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
 from saanphaen.workflows.plans.documents.rendering.letter_layout import Letter, LetterBlock, build_letter
-from saanphaen.workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
 from saanphaen.workflows.plans.documents.rendering.pdf import as_pdf_copies, letter_blocks, qr_code
 from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
 from saanphaen.workflows.plans.queries.letters import find_invitation_signing_task, invitation_of

@@ -6,10 +6,10 @@ import datetime as dt
 from collections.abc import Sequence
 from pathlib import Path
 
+from saanphaen.workflows.core.richtext.line_breaks import mark_word_boundaries
 from saanphaen.workflows.participation.surveys.models import Survey
 from saanphaen.workflows.participation.surveys.questions import SurveyQuestion
 from saanphaen.workflows.participation.surveys.results import SurveyResults
-from saanphaen.workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
 from saanphaen.workflows.plans.documents.rendering.pdf import qr_code, render_builtin_template
 from saanphaen.workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable
 

@@ -12,8 +12,7 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.participation.invitations.queries import list_invitees, list_walk_ins, name_key, presences
 from saanphaen.workflows.participation.opinions.rounds import Round
 from saanphaen.workflows.participation.stakeholders.coverage import previous_consultation
-from saanphaen.workflows.plans.models import Attendance, Opinion
-from saanphaen.workflows.plans.models.opinion import IS_COUNTED
+from saanphaen.workflows.plans.models import IS_COUNTED, Attendance, Opinion
 from saanphaen.workflows.plans.states import Presence, Sector
 
 

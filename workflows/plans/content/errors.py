@@ -101,3 +101,10 @@ class SealBroken(DomainError):
 
     code = "seal_broken"
     user_message = N_("This content is no longer the one that was submitted. Ask the operator to restore a backup.")
+
+
+class FindingGone(DomainError):
+    """Expected the finding that the page showed, but it was fixed, changed or answered meanwhile."""
+
+    code = "finding_gone"
+    user_message = N_("This finding was fixed, changed or answered in the meantime. Check the current list.")

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from pathlib import Path
 
-from saanphaen.workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
+from saanphaen.workflows.core.richtext.line_breaks import mark_word_boundaries
 from saanphaen.workflows.plans.documents.rendering.pdf import qr_code, render_builtin_template
 
 

@@ -7,7 +7,6 @@ the diagrams call "bundles". A body is a committee or official who decides.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from functools import partial
 
 from sqlalchemy.orm import Session
@@ -19,6 +18,7 @@ from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcom
 from saanphaen.workflows.plans.consultation.parties import Parties
 from saanphaen.workflows.plans.content.offers.follow_up import follow_changed_money
 from saanphaen.workflows.plans.data_requests import inputs
+from saanphaen.workflows.plans.declarations import HandlerResult
 from saanphaen.workflows.plans.editions import lifecycle
 from saanphaen.workflows.plans.editions.printed_documents import queue_signed_documents
 from saanphaen.workflows.plans.editions.submission_package import build_submission_package
@@ -37,8 +37,6 @@ from saanphaen.workflows.plans.review.delivery import deliver
 from saanphaen.workflows.plans.schedule import cycles
 from saanphaen.workflows.plans.signing.decision_authority import ensure_review_recorded
 from saanphaen.workflows.plans.states import CycleState, DecisionSubject, DocumentState, PlanLevel
-
-HandlerResult = Mapping[str, object] | None
 
 
 class Handlers:

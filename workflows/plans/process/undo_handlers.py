@@ -17,15 +17,12 @@ from saanphaen.engine import HandlerContext, Inverse
 from saanphaen.workflows.core.form_values import mapping, number, text
 from saanphaen.workflows.core.job_types import PLAN_FACTS
 from saanphaen.workflows.plans.data_requests import inputs
+from saanphaen.workflows.plans.declarations import only_reads
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.models import CycleDue, CycleRescheduling
 from saanphaen.workflows.plans.review import batches, national_review
 from saanphaen.workflows.plans.schedule import cycles
 from saanphaen.workflows.processes.final_steps import Dependent, built_on
-
-
-def only_reads(_context: HandlerContext) -> None:
-    """Do nothing, because a handler that only reads leaves nothing to undo."""
 
 
 def _drop_batch(context: HandlerContext) -> None:

@@ -17,8 +17,7 @@ from saanphaen.workflows.core.form_values import mapping, rows, text
 from saanphaen.workflows.plans.errors import AgendasChanged
 from saanphaen.workflows.plans.models import Document, PlanStep
 from saanphaen.workflows.plans.review import batches
-from saanphaen.workflows.plans.review.national_review import plans_of_cycle
-from saanphaen.workflows.plans.schedule.cycles import get_cycle
+from saanphaen.workflows.plans.schedule.cycles import get_cycle, plans_of_cycle
 from saanphaen.workflows.plans.states import StepState
 from saanphaen.workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 

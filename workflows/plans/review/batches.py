@@ -21,9 +21,9 @@ from saanphaen.workflows.core.places.geography import regions
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
 from saanphaen.workflows.plans.editions.edition_status import last_outcomes
 from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Cycle, Decision, Document, PlanStep
-from saanphaen.workflows.plans.review.national_review import agenda_items, plan_message, plans_of_cycle
+from saanphaen.workflows.plans.review.national_review import agenda_items, plan_message
 from saanphaen.workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
-from saanphaen.workflows.plans.schedule.cycles import units_of
+from saanphaen.workflows.plans.schedule.cycles import plans_of_cycle, units_of
 from saanphaen.workflows.plans.states import ReviewStage, StepState
 from saanphaen.workflows.plans.tracking.decision_notifications import (
     notify_intake_closed,

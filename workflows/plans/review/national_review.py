@@ -26,7 +26,7 @@ from saanphaen.workflows.plans.editions.lifecycle import get_document, get_editi
 from saanphaen.workflows.plans.editions.submission_package import SIGNED_LETTER
 from saanphaen.workflows.plans.models import Cycle, Decision, Document, Edition
 from saanphaen.workflows.plans.review.decisions import DecisionTarget, record_decision
-from saanphaen.workflows.plans.schedule.cycles import units_of
+from saanphaen.workflows.plans.schedule.cycles import plans_of_cycle, units_of
 from saanphaen.workflows.plans.states import (
     ADVANCING_OUTCOMES,
     CONSENTING_OUTCOMES,
@@ -233,11 +233,6 @@ def plan_message(document: Document, decision: Decision) -> dict[str, object]:
 def count_rest(session: Session, cycle: Cycle) -> dict[str, object]:
     """Return in `more` whether another batch is needed for plans whose review is unfinished."""
     return {"more": any(document.review_stage != ReviewStage.FINAL for document in plans_of_cycle(session, cycle))}
-
-
-def plans_of_cycle(session: Session, cycle: Cycle) -> Sequence[Document]:
-    """Return the plans of a cycle."""
-    return session.scalars(select(Document).where(Document.cycle_id == cycle.id).order_by(Document.unit)).all()
 
 
 def record_agenda_item(

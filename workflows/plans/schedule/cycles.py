@@ -404,3 +404,8 @@ def _title(cycle: Cycle, unit: CycleUnit) -> str:
     if cycle.kind == CycleKind.ACTION_PLAN:
         return f"แผนปฏิบัติราชการประจำปีของ{name} ปีงบประมาณ พ.ศ. {cycle.fiscal_year}"
     return f"แผนพัฒนา{name} {cycle.name.removeprefix('แผนพัฒนา ')}"
+
+
+def plans_of_cycle(session: Session, cycle: Cycle) -> Sequence[Document]:
+    """Return the plans of a cycle."""
+    return session.scalars(select(Document).where(Document.cycle_id == cycle.id).order_by(Document.unit)).all()

@@ -9,7 +9,7 @@ from typing import Final
 
 from saanphaen.engine import Rule, form_ids
 from saanphaen.workflows.core.form_values import mapping
-from saanphaen.workflows.processes.deploy_rules.form_patterns import SafePattern, UnsafePattern
+from saanphaen.workflows.core.typed_values.safe_patterns import SafePattern, UnsafePattern
 
 FORM_SHAPE: Final = Rule(
     "form_shape",

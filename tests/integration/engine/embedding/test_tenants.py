@@ -4,7 +4,7 @@ import pytest
 
 from saanphaen.engine import InvalidArgument, Tenancy
 from saanphaen.engine.store import schema
-from saanphaen.workflows.organization.structure.tenants import unit_of_instance
+from saanphaen.workflows.organization.units import unit_of_instance
 from tests.support.engine.bpmn import process
 
 EVENTS = [{"message": "paid", "key_": '= "k"'}, {"signal": "paid"}]

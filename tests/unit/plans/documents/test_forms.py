@@ -15,6 +15,7 @@ from lxml import etree
 from openpyxl import load_workbook
 
 from saanphaen.workflows.core.places.geography import provinces
+from saanphaen.workflows.core.richtext.line_breaks import WORD_BOUNDARY, mark_word_boundaries
 from saanphaen.workflows.core.typed_values.funding_sources import Funder
 from saanphaen.workflows.plans.content.objects import kinds
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
@@ -23,7 +24,6 @@ from saanphaen.workflows.plans.documents.errors import FontRefused, NotPrinted, 
 from saanphaen.workflows.plans.documents.forms import Format, fill_forms, render_forms
 from saanphaen.workflows.plans.documents.rendering import pdf
 from saanphaen.workflows.plans.documents.rendering.filled_forms import Imprint
-from saanphaen.workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
 from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle, MoneyUnit, shipped_source
 from tests.support.plans.printing import DRAFT, FILE, FONT, ODD, SEALED, as_file, texts
 from tests.unit.plans.content.plans import FRAME, OFFICE, plan

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 import pytest
 
+from saanphaen.workflows.core.richtext.line_breaks import WORD_BOUNDARY, mark_word_boundaries
 from saanphaen.workflows.plans.documents.errors import EmblemRefused, NotPrinted, PrintProblem
 from saanphaen.workflows.plans.documents.forms import render_letter
 from saanphaen.workflows.plans.documents.official_letters.facts import format_letter_number
@@ -21,7 +22,6 @@ from saanphaen.workflows.plans.documents.rendering.letter_layout import (
     parse_letter_layout,
     sample_facts,
 )
-from saanphaen.workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
 from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_source
 from tests.support.files.letters import docx_text
 from tests.support.plans.printing import PICTURE

@@ -16,6 +16,7 @@ from pypdf import PdfReader
 
 from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, NumberFormat
 from saanphaen.workflows.core.richtext.grid import build_cell
+from saanphaen.workflows.core.richtext.line_breaks import WORD_BOUNDARY, mark_word_boundaries
 from saanphaen.workflows.core.richtext.numbering import format_number, list_labels
 from saanphaen.workflows.plans.content.objects.issue_numbers import without_number
 from saanphaen.workflows.plans.documents.errors import PrintProblem
@@ -34,7 +35,6 @@ from saanphaen.workflows.plans.documents.plan_book.word import as_word_book
 from saanphaen.workflows.plans.documents.posters import Notice, NoticeKind, render_notice
 from saanphaen.workflows.plans.documents.rendering.filled_forms import SMALL_TEXT_SCALE, Cell, Table
 from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
-from saanphaen.workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
 from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle, shipped_source
 from saanphaen.workflows.plans.documents.rendering.text_widths import INSETS, text_width
 from tests.support.plans.printing import ODD, SEALED, file_with, table

@@ -12,9 +12,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import object_session
 
 from saanphaen.web.core.composition import Reading, current_or_new_reading
-from saanphaen.web.core.navigation import Link
+from saanphaen.web.core.navigation import Link, select_tab
 from saanphaen.web.plans.plan_page.page import require_visible_plan
-from saanphaen.web.plans.plan_page.tabs import select_tab
 from saanphaen.web.plans.working_copy import plan_url_arguments
 from saanphaen.workflows.budget.action_plans.replies import recorded_replies
 from saanphaen.workflows.budget.ledger.models import BudgetYear

@@ -22,10 +22,9 @@ from saanphaen.web.budget.monitoring.indicators.labels import STATES
 from saanphaen.web.budget.monitoring.signals.labels import RULES, describe_follow_up, item_name
 from saanphaen.web.core.composition import Reading, composition, current_access, present_user
 from saanphaen.web.core.permissions.visibility import task_filter
-from saanphaen.web.core.text.formatting import number, short_date
+from saanphaen.web.core.text.formatting import format_capped_count, number, short_date
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.text.years import reader_year
-from saanphaen.web.processes.tasks.inbox_page.lists import format_capped_count
 from saanphaen.workflows.budget.ledger.models import BudgetYear
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
 from saanphaen.workflows.budget.monitoring.indicators import IndicatorState, IndicatorStatus

@@ -17,7 +17,7 @@ from saanphaen.workflows.core.calendar import CalendarChange
 from saanphaen.workflows.core.calendar.queries import get_holiday
 from saanphaen.workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
 from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
-from saanphaen.workflows.deadlines.holidays.imports import read_lines
+from saanphaen.workflows.imports.readers.kinds.holidays.reader import read_lines
 from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
 
 

@@ -35,7 +35,6 @@ from saanphaen.workflows.imports.readers.formats.docx.passages import (
     TextFragment,
 )
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
-from saanphaen.workflows.imports.readers.kinds.word_documents.refused_images import without_images
 from saanphaen.workflows.imports.readers.sheets import OpenedFile
 from saanphaen.workflows.imports.reading import TableReader
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied
@@ -49,6 +48,7 @@ from saanphaen.workflows.plans.content.imports.lines import (
     ParsedList,
 )
 from saanphaen.workflows.plans.content.imports.preview import ListImportProposal
+from saanphaen.workflows.plans.content.imports.refused_images import without_images
 from saanphaen.workflows.plans.content.imports.workbook import is_exported_workbook
 from saanphaen.workflows.plans.content.objects.codec import from_plain, to_plain
 from saanphaen.workflows.plans.content.objects.tree import PlanFrame

@@ -36,7 +36,7 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.pagination import CursorPage
 from saanphaen.web.core.permissions.visibility import task_filter
 from saanphaen.web.core.task_panels.registry import Panels, TaskSubject
-from saanphaen.web.core.text.formatting import Urgency, bangkok_date, end_of_week
+from saanphaen.web.core.text.formatting import Urgency, bangkok_date, end_of_week, format_capped_count
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.users.current_user import SignedIn
 from saanphaen.web.core.users.directory_port import DayCounter
@@ -357,11 +357,6 @@ def _with_total_counts(
         if name in totals and totals[name] <= PART_LIMIT:
             totals[name] += change
     return [replace(group, count=totals.get(group.urgency, group.count)) for group in groups]
-
-
-def format_capped_count(count: int, limit: int) -> str:
-    """Format a count. One above the limit is shown as the limit with a plus sign."""
-    return str(count) if count <= limit else f"{limit}+"
 
 
 def _filter_by_urgency(list_filter: InboxFilter, due: Urgency | None, bounds: DueBounds) -> InboxFilter:

@@ -9,17 +9,16 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING
 
+from saanphaen.workflows.budget.action_plans.basis import update_basis
 from saanphaen.workflows.budget.action_plans.proposals.initial_content import start_content
 from saanphaen.workflows.budget.action_plans.rules.versions import pin_tables
 from saanphaen.workflows.organization.assignees import ACTION_CYCLE, ACTION_PLAN
 from saanphaen.workflows.plans.commands import open_cycle
-from saanphaen.workflows.plans.content.annual.basis import update_basis
 from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.errors import PlanNotFound
 from saanphaen.workflows.plans.process.join_open_cycle import join_cycle
-from saanphaen.workflows.plans.review.national_review import plans_of_cycle
-from saanphaen.workflows.plans.schedule.cycles import NewCycle, UnitOfCycle, get_cycle
+from saanphaen.workflows.plans.schedule.cycles import NewCycle, UnitOfCycle, get_cycle, plans_of_cycle
 from saanphaen.workflows.plans.states import FINAL_STATES, CycleKind, is_action_key
 from saanphaen.workflows.processes.definitions import bundle
 from saanphaen.workflows.processes.shipped.commands import deploy_if_missing

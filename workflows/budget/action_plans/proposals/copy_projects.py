@@ -30,6 +30,7 @@ from saanphaen.workflows.plans.content.objects.annual_values import Request
 from saanphaen.workflows.plans.content.objects.funders import funded_amounts, stated_source
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
 from saanphaen.workflows.plans.content.objects.lead_offices import project_lead_offices
+from saanphaen.workflows.plans.content.objects.name_matching import project_name_key
 from saanphaen.workflows.plans.content.objects.project_names import is_administration_name
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Kind, Link, Party, Typed
@@ -37,7 +38,6 @@ from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShar
 from saanphaen.workflows.plans.content.projects.amounts import requested_amounts
 from saanphaen.workflows.plans.content.projects.batches import ProjectBatch
 from saanphaen.workflows.plans.content.projects.served_provinces import provinces_served
-from saanphaen.workflows.plans.content.similarity.similar_pairs import project_name_key
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
 from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, derive_uid
 from saanphaen.workflows.plans.errors import PlanNotFound

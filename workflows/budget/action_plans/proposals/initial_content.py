@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.plans.content.annual.basis import update_basis
+from saanphaen.workflows.budget.action_plans.basis import update_basis
 from saanphaen.workflows.plans.content.annual.requests import basis_of
 from saanphaen.workflows.plans.content.linking.source_editions import SourceEdition, source_for_year
 from saanphaen.workflows.plans.content.objects.kinds import AnnualBasis, Issue, Need, Section

@@ -19,8 +19,7 @@ from saanphaen.workflows.core.calendar import BANGKOK
 from saanphaen.workflows.core.errors import N_, DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.plans.content.annual.requests import request_of
-from saanphaen.workflows.plans.content.checks.finding_responses import FindingGone
-from saanphaen.workflows.plans.content.errors import ContentRefused
+from saanphaen.workflows.plans.content.errors import ContentRefused, FindingGone
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.rule_facts import FLAGS, Facts
 from saanphaen.workflows.plans.content.objects.values import Answer

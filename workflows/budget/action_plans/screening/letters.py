@@ -15,8 +15,7 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.budget.action_plans.screening.results import screening_history
 from saanphaen.workflows.budget.action_plans.screening.submission import find_submission
 from saanphaen.workflows.core.letter_numbers import is_same_letter_number
-from saanphaen.workflows.plans.models import Document
-from saanphaen.workflows.plans.models.paper_record import PaperRecord, PaperRecordKind
+from saanphaen.workflows.plans.models import Document, PaperRecord, PaperRecordKind
 
 # Matches the number of an official letter, such as "นร 0716/4821".
 _LETTER_NUMBER: Final = re.compile(r"[ก-ฮ]{2}\.? ?\d{4}[\d.]* ?/ ?(?:ว\.? ?)?\d+")

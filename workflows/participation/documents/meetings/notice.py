@@ -10,10 +10,10 @@ from collections.abc import Iterator
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.fiscal_years import fiscal_year
-from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.roles import chair_position, split_group
 from saanphaen.workflows.organization.units import get_unit
 from saanphaen.workflows.participation.committees.models import Meeting, MeetingStage
-from saanphaen.workflows.participation.committees.permissions import chair_position, secretary_position
+from saanphaen.workflows.participation.committees.permissions import secretary_position
 from saanphaen.workflows.participation.documents.meetings.minutes import HEADINGS
 from saanphaen.workflows.plans.documents.form_versions import style_in_force
 from saanphaen.workflows.plans.documents.official_letters.context import (

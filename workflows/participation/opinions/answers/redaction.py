@@ -18,10 +18,10 @@ from saanphaen.workflows.participation.opinions.answers.changed_lines import Cha
 from saanphaen.workflows.participation.opinions.answers.effects import effects_of
 from saanphaen.workflows.participation.opinions.answers.groups import get_group
 from saanphaen.workflows.participation.opinions.answers.lost_effects import list_lost_effects
+from saanphaen.workflows.participation.opinions.answers.public_book_recall import recall_public_books
 from saanphaen.workflows.participation.opinions.answers.report import REDACTED, serialise_proof, stored_proof
 from saanphaen.workflows.participation.opinions.models import AnswerCorrection, LossReason
 from saanphaen.workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
-from saanphaen.workflows.plans.documents.public_book_recall import recall_public_books
 from saanphaen.workflows.plans.models import Observation, Opinion, OpinionGroup
 
 if TYPE_CHECKING:

@@ -34,11 +34,10 @@ from saanphaen.workflows.plans.consultation.answer_notifications import (
 )
 from saanphaen.workflows.plans.consultation.consultations import BEFORE, MEETING
 from saanphaen.workflows.plans.consultation.parties import Parties
+from saanphaen.workflows.plans.declarations import HandlerResult, only_reads
 from saanphaen.workflows.plans.editions import lifecycle
 from saanphaen.workflows.plans.handover.seal_on_send import has_newer_draft
 from saanphaen.workflows.plans.models import Opinion
-from saanphaen.workflows.plans.process.handlers import HandlerResult
-from saanphaen.workflows.plans.process.undo_handlers import only_reads
 from saanphaen.workflows.plans.review.decision_sources import ensure_authorised_once, has_invited
 from saanphaen.workflows.plans.states import EditionState, OpinionChannel, OpinionState, Sector
 from saanphaen.workflows.processes.final_steps import Dependent, built_on

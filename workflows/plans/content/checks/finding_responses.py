@@ -21,6 +21,7 @@ from saanphaen.workflows.plans.content.checks.funding_findings import funding_fi
 from saanphaen.workflows.plans.content.checks.lesson_findings import lesson_findings
 from saanphaen.workflows.plans.content.checks.live_findings import live_findings
 from saanphaen.workflows.plans.content.commands import version_digest
+from saanphaen.workflows.plans.content.errors import FindingGone
 from saanphaen.workflows.plans.content.objects.kinds import Body
 from saanphaen.workflows.plans.content.objects.values import Alignment, Answer, Likeness
 from saanphaen.workflows.plans.content.offers.merged import find_stray_offer_parts
@@ -29,13 +30,6 @@ from saanphaen.workflows.plans.errors import PlanNotFound, ReasonRequired
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
-
-
-class FindingGone(DomainError):
-    """Expected the finding that the page showed, but it was fixed, changed or answered meanwhile."""
-
-    code = "finding_gone"
-    user_message = N_("This finding was fixed, changed or answered in the meantime. Check the current list.")
 
 
 class NodeRefused(DomainError):

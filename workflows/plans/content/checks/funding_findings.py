@@ -15,7 +15,7 @@ from saanphaen.workflows.plans.content.errors import SealBroken
 from saanphaen.workflows.plans.content.linking.planned_projects import find_development_plan, planned_projects
 from saanphaen.workflows.plans.content.objects.funders import funded_amounts, satang_of
 from saanphaen.workflows.plans.content.objects.kinds import Project
-from saanphaen.workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key, project_name_key
 from saanphaen.workflows.plans.content.objects.tree import Content, PlanFrame
 from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTIONS, Act, Requested, Side
 from saanphaen.workflows.plans.content.offers.funding import PlanRequests
@@ -25,7 +25,6 @@ from saanphaen.workflows.plans.content.offers.record import (
     open_disagreements,
     proposals_in_period,
 )
-from saanphaen.workflows.plans.content.similarity.similar_pairs import project_name_key
 from saanphaen.workflows.plans.data_requests.inputs import is_signed
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.models import Document

@@ -24,11 +24,11 @@ from saanphaen.workflows.plans.content.linking.source_editions import NOT_IN_FOR
 from saanphaen.workflows.plans.content.models import ContentObject
 from saanphaen.workflows.plans.content.objects.funders import funded_amounts, satang_of
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.name_matching import project_name_key
 from saanphaen.workflows.plans.content.objects.rows import content_from_file
 from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from saanphaen.workflows.plans.content.objects.values import Kind
 from saanphaen.workflows.plans.content.projects.amounts import requested_amounts
-from saanphaen.workflows.plans.content.similarity.similar_pairs import project_name_key
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
 from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
 from saanphaen.workflows.plans.data_requests.inputs import is_signed

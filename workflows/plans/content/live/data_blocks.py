@@ -16,12 +16,11 @@ from saanphaen.workflows.core.charts import Area, AreaMap, Bar, BarChart, Break,
 from saanphaen.workflows.core.numbers import format_trimmed
 from saanphaen.workflows.core.richtext.blocks import Live, Table
 from saanphaen.workflows.core.typed_values.missing_values import Missing
-from saanphaen.workflows.data.imports.conversion import REPEAT_DIMENSION
 from saanphaen.workflows.data.periods import first_day, last_day
 from saanphaen.workflows.data.releases.models import ReleasedSeries
 from saanphaen.workflows.data.releases.queries import PublicValue
 from saanphaen.workflows.data.releases.suppression import HIDDEN
-from saanphaen.workflows.data.states import Status
+from saanphaen.workflows.data.states import REPEAT_DIMENSION, Status
 from saanphaen.workflows.plans.content.live.building import (
     MAX_ROWS,
     UNAVAILABLE,

@@ -28,7 +28,7 @@ DATA_QUERIES: Final[Mapping[str, tuple[View, ...]]] = {
 
 def series_by_relevance(dataset: Dataset, unit: str) -> list[ReleasedSeries]:
     """Return all series, beginning with those of the unit and then those inside it."""
-    from saanphaen.workflows.data.imports.conversion import REPEAT_DIMENSION
+    from saanphaen.workflows.data.states import REPEAT_DIMENSION
 
     inside = tuple(code.removeprefix("TH-") for code in provinces_overlapping(unit))
     # Series from imported rows that repeat the labels of another row come last.

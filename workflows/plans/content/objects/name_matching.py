@@ -148,3 +148,8 @@ def _prefixed_area_names(address: str) -> list[tuple[re.Match[str], str]]:
 def _similarity(first: str, second: str) -> float:
     matcher = SequenceMatcher(None, first, second, autojunk=False)
     return matcher.ratio() if matcher.quick_ratio() >= _MIN_SIMILARITY - _MIN_LEAD else 0.0
+
+
+def project_name_key(_content: Content, project: Item[Project]) -> str:
+    """Return a project's normalised name. Pass this function to `Content.map_projects`."""
+    return matching_key(project.body.name)

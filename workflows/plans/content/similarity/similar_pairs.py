@@ -24,7 +24,7 @@ from saanphaen.workflows.imports.readers.kinds.projects.duplicates import (
 )
 from saanphaen.workflows.imports.readers.values.areas import AreaLookup
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
-from saanphaen.workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.plans.content.objects.name_matching import project_name_key
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Likeness, Part, Place
 
@@ -90,11 +90,6 @@ def find_similar_pairs(content: Content, project_uids: Collection[str] | None = 
 def work_description(name: str) -> str:
     """Return the work that a project name describes, without road sections, numbers and village names."""
     return _SECTION_DETAILS.sub("", name_without_places(name))
-
-
-def project_name_key(_content: Content, project: Item[Project]) -> str:
-    """Return a project's normalised name. Pass this function to `Content.map_projects`."""
-    return matching_key(project.body.name)
 
 
 def _project_work(_content: Content, project: Item[Project]) -> str:

@@ -31,10 +31,10 @@ import orjson
 from saanphaen.workflows.core.files.limited_process import LimitedScript
 from saanphaen.workflows.core.files.scratch import scratch_folder
 from saanphaen.workflows.core.richtext.blocks import Run
+from saanphaen.workflows.core.richtext.line_breaks import mark_word_boundaries
 from saanphaen.workflows.plans.documents.errors import FontRefused, NotPrinted, PrintProblem
 from saanphaen.workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Row, Sheet, Table
 from saanphaen.workflows.plans.documents.rendering.letter_layout import Letter, LetterBlock
-from saanphaen.workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
 from saanphaen.workflows.plans.documents.rendering.paragraphs import Paragraph, encoded_url
 from saanphaen.workflows.plans.documents.rendering.style import (
     BUNDLED_FONT,

@@ -8,7 +8,7 @@ from functools import cache, lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from saanphaen.workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
+from saanphaen.workflows.core.richtext.line_breaks import WORD_BOUNDARY, mark_word_boundaries
 
 if TYPE_CHECKING:
     from PIL.ImageFont import FreeTypeFont

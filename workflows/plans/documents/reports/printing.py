@@ -7,6 +7,7 @@ from dataclasses import replace
 from itertools import chain
 from typing import Final
 
+from saanphaen.workflows.core.richtext.line_breaks import mark_word_boundaries
 from saanphaen.workflows.plans.documents.plan_book.word import book_styles
 from saanphaen.workflows.plans.documents.plan_book.word_text import WordText
 from saanphaen.workflows.plans.documents.rendering import word
@@ -19,7 +20,6 @@ from saanphaen.workflows.plans.documents.rendering.filled_forms import (
     Imprint,
     Table,
 )
-from saanphaen.workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
 from saanphaen.workflows.plans.documents.rendering.paragraphs import Paragraph
 from saanphaen.workflows.plans.documents.rendering.passages import Passage
 from saanphaen.workflows.plans.documents.rendering.pdf import as_pdf_report, as_pngs

@@ -9,11 +9,12 @@ from typing import Final
 from saanphaen.engine import Actor, ProcessEngine, UnitOfWork
 from saanphaen.workflows.core.calendar import day_of, moment_of, read_calendar
 from saanphaen.workflows.core.places.geography import areas_or_nation
+from saanphaen.workflows.organization.roles import chair_position
 from saanphaen.workflows.participation.committees import agenda, meetings
 from saanphaen.workflows.participation.committees.errors import NotWaiting
 from saanphaen.workflows.participation.committees.models import Committee, Meeting
 from saanphaen.workflows.participation.committees.pending_items import list_pending_items, pending_items_of
-from saanphaen.workflows.participation.committees.permissions import chair_position, secretary_position
+from saanphaen.workflows.participation.committees.permissions import secretary_position
 from saanphaen.workflows.participation.committees.process import MEETING, SIGN
 from saanphaen.workflows.participation.committees.quorum_and_votes import Rules
 from saanphaen.workflows.participation.committees.resolutions import Attendance, record_attendance, resolve

@@ -13,10 +13,10 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.errors import N_, DomainError
 from saanphaen.workflows.plans.content.checks.blocking_rules import filter_blocking, strictest_rules
-from saanphaen.workflows.plans.content.checks.finding_responses import FindingGone
 from saanphaen.workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS, Gap, all_findings
 from saanphaen.workflows.plans.content.checks.fixes.edits import Editor, FixInputProblem, InvalidValue
 from saanphaen.workflows.plans.content.checks.fixes.table import FixCell, FixRow, FixTableBuilder
+from saanphaen.workflows.plans.content.errors import FindingGone
 from saanphaen.workflows.plans.content.objects.codec import clean_content_text
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.offers.merged import find_stray_offer_parts

@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from saanphaen.web.administration.first_steps.views import blueprint
+from saanphaen.web.organization.first_steps.views import blueprint
 
 __all__ = ["blueprint"]

@@ -57,10 +57,9 @@ from saanphaen.workflows.organization.models import Person, Unit
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from saanphaen.workflows.organization.positions.capacities import holders_of
 from saanphaen.workflows.organization.positions.start_times import earliest_start_today
-from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.organization.roles import chair_position, group
 from saanphaen.workflows.organization.staffing.preview import StaffingCommand
 from saanphaen.workflows.organization.structure.installation_scope import planner_of, served_holiday_areas
-from saanphaen.workflows.participation.committees.permissions import chair_position
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.queries import any_cycle
 from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
