@@ -190,7 +190,7 @@ if TYPE_CHECKING:
         renamed_variables,
     )
     from saanphaen.engine.process_engine import ProcessEngine
-    from saanphaen.engine.process_engine.duties import ApprovedDrafts, BatchedMigrations
+    from saanphaen.engine.process_engine.scheduled_jobs import ApprovedDrafts, BatchedMigrations
     from saanphaen.engine.rehearsal import Rehearsal
     from saanphaen.engine.services.bundles import Bundle, BundleFile, form_ids
     from saanphaen.engine.services.checked_variables import PreparedVariables

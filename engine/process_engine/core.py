@@ -29,7 +29,7 @@ from saanphaen.engine.errors import (
 from saanphaen.engine.execution.model_cache import ModelCache
 from saanphaen.engine.logs import EventLog
 from saanphaen.engine.ports import SYSTEM, Actor, Clock, Ports
-from saanphaen.engine.process_engine.duties import DueTimes, ScheduledJobRunner
+from saanphaen.engine.process_engine.scheduled_jobs import DueTimes, ScheduledJobRunner
 from saanphaen.engine.process_engine.verbs import Verbs, as_actor
 from saanphaen.engine.services.job_failures import JobFailure
 from saanphaen.engine.services.jobs import Outcome

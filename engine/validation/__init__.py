@@ -22,8 +22,8 @@ from saanphaen.engine.validation.catalogue.settings import START_EVENT_VALUE
 from saanphaen.engine.validation.catalogue.structure import EVENT_WITHOUT_OUTGOING, PATH_WITHOUT_END
 from saanphaen.engine.validation.checked_file import executable_processes
 from saanphaen.engine.validation.expressions import is_variable_path
-from saanphaen.engine.validation.gate import GateResult, forms_inside, is_decision, is_resource, validate
 from saanphaen.engine.validation.unrelated_files import validate_each
+from saanphaen.engine.validation.validator import GateResult, forms_inside, is_decision, is_resource, validate
 
 OPEN_WAYS = frozenset({PATH_WITHOUT_END.code, EVENT_WITHOUT_OUTGOING.code})
 """The rule codes for paths that stop without an end event. The standard allows them, but they block approval."""

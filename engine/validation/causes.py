@@ -20,7 +20,7 @@ from saanphaen.engine.bpmn.limits import Limits
 from saanphaen.engine.bpmn.rules import UnreadableXml
 from saanphaen.engine.problems import Problem, Severity, StuckProblem
 from saanphaen.engine.validation.gaps import Gap, Graph, find_deletion_gaps, guess_gaps
-from saanphaen.engine.validation.gate import is_resource
+from saanphaen.engine.validation.validator import is_resource
 
 _MAX_GAPS: Final = 6  # each one costs a validation
 _DISCONNECTED_RULES: Final = frozenset({"implicit_start", "unreachable"})

@@ -13,7 +13,8 @@ from saanphaen.engine.decisions.rules import NOT_DMN
 from saanphaen.engine.ports import DefinitionRule
 from saanphaen.engine.validation.bundle import Known, called_by
 from saanphaen.engine.validation.checked_file import CheckedFile, check_file, executable_processes_in
-from saanphaen.engine.validation.gate import (
+from saanphaen.engine.validation.messages import sent_message_names
+from saanphaen.engine.validation.validator import (
     GateResult,
     Resources,
     check_across_files,
@@ -21,7 +22,6 @@ from saanphaen.engine.validation.gate import (
     is_resource,
     read_resources,
 )
-from saanphaen.engine.validation.messages import sent_message_names
 
 _DEFAULT_LIMITS: Final = Limits()
 _IMPORT: Final = b"import"

@@ -16,7 +16,7 @@ import time
 from contextlib import closing, contextmanager, suppress
 
 HOST = "127.0.0.1"
-PATIENCE = 40  # seconds
+TIMEOUT = 40  # seconds
 # Firefox contacts nothing but the page's server. Marionette switches off further services when it starts.
 FIREFOX_PREFERENCES = {
     "app.normandy.enabled": False,
@@ -55,7 +55,7 @@ class DriverError(Exception):
 
 def wait_for(condition, what):
     """Return the first true result of `condition`. A refused command counts as false, because a page may be loading."""
-    deadline = time.monotonic() + PATIENCE
+    deadline = time.monotonic() + TIMEOUT
     refusal = ""
     while time.monotonic() < deadline:
         try:
@@ -64,7 +64,7 @@ def wait_for(condition, what):
         except (DriverError, ConnectionRefusedError) as error:
             refusal = f" The last error was: {error}"
         time.sleep(0.1)
-    raise AssertionError(f"Expected {what} within {PATIENCE} seconds.{refusal}")
+    raise AssertionError(f"Expected {what} within {TIMEOUT} seconds.{refusal}")
 
 
 class Marionette:
@@ -114,7 +114,7 @@ class WebKitDriver:
         return self._call("POST", f"{self._session}/{path}", parameters)
 
     def _call(self, method, path, body=None):
-        with closing(http.client.HTTPConnection(HOST, self._port, timeout=2 * PATIENCE)) as connection:
+        with closing(http.client.HTTPConnection(HOST, self._port, timeout=2 * TIMEOUT)) as connection:
             connection.request(method, path, None if body is None else json.dumps(body))
             response = connection.getresponse()
             value = json.load(response)["value"]
@@ -175,7 +175,7 @@ def _running(command, home):
 
 
 def _connect(port):
-    return socket.create_connection((HOST, port), timeout=2 * PATIENCE)
+    return socket.create_connection((HOST, port), timeout=2 * TIMEOUT)
 
 
 def _free_port():

@@ -69,21 +69,21 @@ class UndoForm(RecordWithdrawalForm):
 def confirmation_page(importer: Importer, import_id: int, form: UndoForm | None = None) -> str:
     """Render what an undo would change, or the work that prevents it."""
     # This transaction is rolled back, so nothing changes.
-    with trying() as trial_run:
-        stored = importer.find(trial_run, import_id)
+    with trying() as test_run:
+        stored = importer.find(test_run, import_id)
         command = undo_command(stored)
         context: dict[str, object] = {}
         preview = Preview()
         requires_approval = False
         try:
-            requires_approval = needs_approval(trial_run, command)
-            rows = command.differences(trial_run)
+            requires_approval = needs_approval(test_run, command)
+            rows = command.differences(test_run)
             page = offset_page("page", len(rows))
             context = {
                 "page": page,
-                "rows": translate_rows(trial_run, page.slice(rows)),
+                "rows": translate_rows(test_run, page.slice(rows)),
             }
-            context["warnings"] = importer.undo_warnings(trial_run, stored)
+            context["warnings"] = importer.undo_warnings(test_run, stored)
         except ImportInUse as error:
             preview = Preview(refusal=user_message(error))
             context = {"dependencies": dependency_sentences(error)}

@@ -226,7 +226,7 @@ def _deadline_url(message: NotificationMessage) -> str:
         deadline_id = read.session.scalar(
             select(TaskDeadline.id).where(TaskDeadline.id == message.facts["clock"], is_visible)
         )
-    return url_for("deadlines.show", clock_id=deadline_id) if deadline_id else _subject_url(message)
+    return url_for("deadlines.show", deadline_id=deadline_id) if deadline_id else _subject_url(message)
 
 
 def _content_url(message: NotificationMessage) -> str:

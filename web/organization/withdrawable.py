@@ -36,10 +36,10 @@ def _changeable_appointment(read: Reading, appointment_id: int) -> PositionAppoi
     return appointment
 
 
-def _try_out(trial_run: UnitOfWork, command: StaffingCommand[Any]) -> None:
-    with as_requester(trial_run):
-        command.check(trial_run)
-        command.differences(trial_run)
+def _try_out(test_run: UnitOfWork, command: StaffingCommand[Any]) -> None:
+    with as_requester(test_run):
+        command.check(test_run)
+        command.differences(test_run)
 
 
 def _submit(command: StaffingCommand[Any], back: str) -> None:

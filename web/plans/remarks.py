@@ -65,24 +65,24 @@ class RemarkCarryingForm(Form):
     )
 
 
-@remarks.post("/<cycle>/<unit>/remarks/<int:observation_id>/close")
+@remarks.post("/<cycle>/<unit>/remarks/<int:remark_id>/close")
 @signed_in
 @describe_route(_l("Close a remark with evidence"), expect.REMARK_EDITORS)
-def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
+def close(cycle: str, unit: str, remark_id: int) -> AnyResponse:
     """Close a remark."""
     key = plan_key(cycle, unit)
     with reading() as read:
-        document = _plan_for_remark(read, key, observation_id)
-        remark = read.session.get_one(Observation, observation_id)
+        document = _plan_for_remark(read, key, remark_id)
+        remark = read.session.get_one(Observation, remark_id)
         eligible = find_answering_editions(read.session, document).of(remark)
-        form = RemarkClosingForm(observation_id, PlanView(read, current_user, document), eligible)
+        form = RemarkClosingForm(remark_id, PlanView(read, current_user, document), eligible)
 
     def close_remark(uow: UnitOfWork) -> None:
-        commands.close_remark(uow, observation_id, plan_key=key, edition=int(form.edition), proof=form.proof)
+        commands.close_remark(uow, remark_id, plan_key=key, edition=int(form.edition), proof=form.proof)
 
     if form.submit(close_remark):
         flash(_("The remark is closed, answered in edition %(edition)s.", edition=form.edition), "done")
-    elif isinstance(form.refusal, RemarkClosed) and _stored_proof(observation_id) == form.proof:
+    elif isinstance(form.refusal, RemarkClosed) and _stored_proof(remark_id) == form.proof:
         # "due" is the warning style.
         flash(_("Someone has already closed this remark. Their evidence is kept."), "due")
     else:
@@ -90,35 +90,35 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="remarks", _anchor="parts"), code=303)
 
 
-@remarks.post("/<cycle>/<unit>/remarks/<int:observation_id>/carry")
+@remarks.post("/<cycle>/<unit>/remarks/<int:remark_id>/carry")
 @signed_in
 @describe_route(_l("Carry a remark over with a reason"), expect.REMARK_EDITORS)
-def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
+def carry(cycle: str, unit: str, remark_id: int) -> AnyResponse:
     """Carry a remark forward to the next edition."""
     key = plan_key(cycle, unit)
     with reading() as read:
-        _plan_for_remark(read, key, observation_id)
-    form = RemarkCarryingForm(instance=f"carry-{observation_id}")
-    if not form.submit(lambda uow: commands.carry_remark(uow, observation_id, plan_key=key, reason=form.reason)):
+        _plan_for_remark(read, key, remark_id)
+    form = RemarkCarryingForm(instance=f"carry-{remark_id}")
+    if not form.submit(lambda uow: commands.carry_remark(uow, remark_id, plan_key=key, reason=form.reason)):
         return _refused_page(key, form)
     flash(_("The remark is carried over to the next edition; decision makers read your reason."), "done")
     return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="remarks", _anchor="parts"), code=303)
 
 
-def _plan_for_remark(read: Reading, key: str, observation_id: int) -> Document:
+def _plan_for_remark(read: Reading, key: str, remark_id: int) -> Document:
     """Return the plan, after checking that the user is its planner and that the remark concerns it."""
     document = visible_document(read, current_user, key)
     if not may_draft(current_user, document):
         raise NotAuthorized
-    observation = read.session.get(Observation, observation_id)
-    if observation is None or not remark_concerns_plan(read.session, observation, document):
-        raise PlanNotFound(f"Expected a remark on {key}, but {observation_id} is not one.", observation=observation_id)
+    remark = read.session.get(Observation, remark_id)
+    if remark is None or not remark_concerns_plan(read.session, remark, document):
+        raise PlanNotFound(f"Expected a remark on {key}, but {remark_id} is not one.", observation=remark_id)
     return document
 
 
-def _stored_proof(observation_id: int) -> str | None:
+def _stored_proof(remark_id: int) -> str | None:
     with reading() as read:
-        return read.session.get_one(Observation, observation_id).proof
+        return read.session.get_one(Observation, remark_id).proof
 
 
 def _refused_page(key: str, form: Form) -> AnyResponse:

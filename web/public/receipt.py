@@ -85,18 +85,18 @@ def receipt(code: str) -> Response:
         return private_response(_render_receipt(read, code, OpinionForm()))
 
 
-@blueprint.post("/receipt/<code>/<any(correct, withdraw, tell, forget):act>")
+@blueprint.post("/receipt/<code>/<any(correct, withdraw, tell, forget):action_name>")
 @public
 @csrf.exempt  # type: ignore[untyped-decorator]  # the code is the token: no other site knows it
 @describe_route(_l("Correct or withdraw an opinion by its receipt"), expect.PUBLIC_RECORD)
-def change(code: str, act: str) -> Response:
+def change(code: str, action_name: str) -> Response:
     """Correct or withdraw an opinion, or add ("tell") or remove ("forget") an email address.
 
     If a correction comes too late, the form for a new opinion is shown instead.
     """
     form = OpinionForm()
     try:
-        transact(lambda uow: _apply_action(uow, format_code(code), act, form), actor=SYSTEM)
+        transact(lambda uow: _apply_action(uow, format_code(code), action_name, form), actor=SYSTEM)
     except RoundNotOpen:
         with reading() as read:
             round_, opinion = public_submission.get_by_receipt(read.session, code)
@@ -104,7 +104,7 @@ def change(code: str, act: str) -> Response:
             public_round = public_queries.as_public(read.session, round_, now=read.now)
             return private_response(form_page(read, public_round, form, entry), HTTPStatus.CONFLICT)
     if not form.errors:
-        return redirect(url_for("public.receipt", code=format_code(code), done=act), HTTPStatus.SEE_OTHER)
+        return redirect(url_for("public.receipt", code=format_code(code), done=action_name), HTTPStatus.SEE_OTHER)
     with reading() as read:
         return private_response(_render_receipt(read, code, form), HTTPStatus.UNPROCESSABLE_ENTITY)
 

@@ -20,7 +20,7 @@ from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar, refu
 from saanphaen.workflows.deadlines.holidays.undo import UndoHolidayImport
 from saanphaen.workflows.deadlines.outdated_notifications import settle_notifications
 from saanphaen.workflows.deadlines.recalculation import DueDateRecalculationJob
-from saanphaen.workflows.deadlines.recalculation.reissues import update_rescheduled_deadlines
+from saanphaen.workflows.deadlines.recalculation.reschedulings import update_rescheduled_deadlines
 from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.organization.declarations import AreaDeclarations
 from saanphaen.workflows.organization.directory.position_holders import OrganizationPositions

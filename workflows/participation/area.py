@@ -45,7 +45,7 @@ from saanphaen.workflows.plans.declarations import HandlerTable, PlanningArea
 from saanphaen.workflows.plans.documents.annexes import ANSWERS_ANNEX
 from saanphaen.workflows.plans.editions.generated_minutes import COMMITTEE_MEETINGS
 from saanphaen.workflows.plans.models import Consultation, Edition
-from saanphaen.workflows.plans.process.take_back import DISCARD_OPINIONS, IS_ON_AGENDA
+from saanphaen.workflows.plans.process.withdrawing_answers import DISCARD_OPINIONS, IS_ON_AGENDA
 from saanphaen.workflows.plans.tracking.progress import WorkingDays
 
 if TYPE_CHECKING:

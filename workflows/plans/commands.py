@@ -247,10 +247,10 @@ def reschedule_due_date(
     with as_cycle_manager(uow, cycle):
         for task, due_at in moved_tasks:
             uow.tasks.set_due(task.task_id, due_at, reason=rescheduling.reason, order_ref=rescheduling.order_ref)
-    reissued = RescheduledDate(
+    rescheduled = RescheduledDate(
         rescheduling, due, find_following_tasks(session, cycle, step, unit), [task for task, _moment in moved_tasks]
     )
-    DATE_RESCHEDULED.get()(session, reissued, uow.now)
+    DATE_RESCHEDULED.get()(session, rescheduled, uow.now)
     payload = {"step": step, "unit": unit or None, "old_due": rescheduling.old_due, "new_due": rescheduling.new_due}
     payload |= {"reason": rescheduling.reason, "order_ref": rescheduling.order_ref}
     with as_cycle_manager(uow, cycle):

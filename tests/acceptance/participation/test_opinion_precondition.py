@@ -118,7 +118,7 @@ def test_a_day_that_the_public_was_promised_is_kept(story: Story) -> None:
 
 
 def test_minutes_are_taken_back_with_the_report_and_answers_stay(story: Story) -> None:
-    def take_back(task: str) -> None:
+    def withdraw(task: str) -> None:
         with story.engine.unit_of_work() as uow:
             uow.reopenings.reopen(task, reason="จดผิด")
 
@@ -129,18 +129,18 @@ def test_minutes_are_taken_back_with_the_report_and_answers_stay(story: Story) -
     invite(story)
     task = meet(story)
     assert (story.open(UNIT), of_round(story, "published_at")) == (["committee_resolution"], story.clock.now())
-    take_back(task)
+    withdraw(task)
     assert (of_round(story, "published_at"), of_round(story, "window_closes_at")) == (None, end_of(day_ahead(story, 0)))
 
     meet(story, *(f"ความเห็นข้อที่ {number}" for number in range(1_000)))
     with_many = bytes_of_state()
-    take_back(task)
+    withdraw(task)
     meet(story, "ขอฝาย", "จดเกิน")
     assert abs(with_many - bytes_of_state()) < 50, "the run does not grow with them"
 
     send_opinion(story, "จากเว็บ")
     answer_all(story.engine, PLAN, DECLINED)
-    take_back(task)
+    withdraw(task)
     meet(story, "ขอตลาด", "ขอฝาย")
     assert register(story) == [("ขอฝาย", "declined"), ("จากเว็บ", "declined"), ("ขอตลาด", None)]
 

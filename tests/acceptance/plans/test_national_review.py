@@ -10,7 +10,7 @@ from sqlalchemy import select
 from saanphaen.workflows.core.calendar import end_of
 from saanphaen.workflows.plans import commands
 from saanphaen.workflows.plans.models import Cycle, Decision
-from saanphaen.workflows.plans.queries import board, observations
+from saanphaen.workflows.plans.queries import board, remarks_of_unit
 from saanphaen.workflows.plans.queries.board import CellState
 from saanphaen.workflows.plans.states import CycleState, DocumentState
 from tests.acceptance.story import LETTER, Story
@@ -40,7 +40,7 @@ def test_each_plan_gets_its_own_outcome_and_a_returned_plan_comes_again_in_a_fur
 
     assert story.open("TH-50") == ["announce"]
     with story.engine.reading() as read:
-        assert [row.text for row in observations(read.session, "TH-50", only_open=True)] == ["ระบุข้อมูลฐาน"]
+        assert [row.text for row in remarks_of_unit(read.session, "TH-50", only_open=True)] == ["ระบุข้อมูลฐาน"]
     assert decisions(story, "TH-50")[-1] == ("cabinet", "approve_with_observations", 1)
 
     story.do("correct", {"edition": story.upload("TH-52"), "substance_changed": False}, unit="TH-52")

@@ -10,7 +10,7 @@ import pytest
 from saanphaen.engine import SYSTEM
 from saanphaen.workflows.plans import commands
 from saanphaen.workflows.plans.errors import RemarkNotDue
-from saanphaen.workflows.plans.queries import RemarkView, observations
+from saanphaen.workflows.plans.queries import RemarkView, remarks_of_unit
 from saanphaen.workflows.plans.queries.remarks import DueIn, remarks_for_plans
 from saanphaen.workflows.plans.states import CycleKind
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
@@ -32,7 +32,7 @@ def story(sqlite_url: str, tmp_path: Path) -> Iterator[Story]:
 
 def remark(story: Story) -> RemarkView:
     with story.engine.reading() as read:
-        return observations(read.session, LAMPANG)[0]
+        return remarks_of_unit(read.session, LAMPANG)[0]
 
 
 def standings(story: Story) -> dict[str, str]:

@@ -68,7 +68,7 @@ def test_of_two_who_take_a_date_back_and_give_it_anew_at_the_same_moment_one_is_
         ).id
     start, told = threading.Barrier(2), list[str]()
 
-    def take_back() -> None:
+    def withdraw() -> None:
         start.wait()
         try:
             with story.engine.unit_of_work(NESDC) as uow:
@@ -82,7 +82,7 @@ def test_of_two_who_take_a_date_back_and_give_it_anew_at_the_same_moment_one_is_
         with story.engine.unit_of_work(NESDC) as uow:
             commands.reschedule_due_date(uow, story.cycle, step="draft", due=later, reason="ขยาย", order_ref="ว 2")
 
-    threads = [threading.Thread(target=act) for act in (take_back, give_anew)]
+    threads = [threading.Thread(target=act) for act in (withdraw, give_anew)]
     for thread in threads:
         thread.start()
     for thread in threads:

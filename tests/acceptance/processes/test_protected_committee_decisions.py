@@ -271,4 +271,6 @@ def test_each_deciding_step_can_be_skipped_and_stands_only_as_that(story: Story)
         decided = [one for plan in plans[:2] for one in decisions_of(read.session, plan)]
         assert [one.state for one in plans] == [*[DocumentState.ANNOUNCED] * 2, *[DocumentState.UNCHANGED] * 2]
     assert len(decided) == 14
-    assert {(one.outcome, one.left_out and one.left_out.people) for one in decided} == {("skipped", (ANN.id, BOB.id))}
+    assert {(one.outcome, one.skipped_step and one.skipped_step.people) for one in decided} == {
+        ("skipped", (ANN.id, BOB.id))
+    }

@@ -89,8 +89,8 @@ def test_a_plan_goes_on_without_decisions_and_each_stands_as_left_out_where_it_w
     assert [one.body for one in plan] == bodies
     for one in plan:
         assert one.outcome == DecisionOutcome.SKIPPED
-        assert one.left_out is not None
-        assert (one.left_out.people, one.left_out.reason, one.left_out.legal_basis) == (
+        assert one.skipped_step is not None
+        assert (one.skipped_step.people, one.skipped_step.reason, one.skipped_step.legal_basis) == (
             (ANN.id, BOB.id),
             NO_QUORUM,
             BASIS,
@@ -140,7 +140,7 @@ def test_who_signs_while_the_signature_is_left_out_is_either_first_or_told_so(st
         found = decisions_of(read.session, read.session.merge(story.document("TH-52")))
     (signed,) = (one for one in found if one.body == "governor")
     assert len(refused) == 1, refused
-    assert (signed.outcome == DecisionOutcome.SKIPPED) == (signed.left_out is not None) == (signed.actor == BOB.id)
+    assert (signed.outcome == DecisionOutcome.SKIPPED) == (signed.skipped_step is not None) == (signed.actor == BOB.id)
 
 
 def signatures(story: Story) -> list[tuple[int | None, str]]:

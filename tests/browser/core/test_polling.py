@@ -40,7 +40,7 @@ def page(own_page):
     return page
 
 
-def wait_for_papers(page, product, address):
+def wait_for_documents(page, product, address):
     add_content_object(product, chapter("น้ำ", "ฝาย"))
     product.act(LAMPANG, "draft", {"edition": 1})
     sign_in(page, address, person=PLANNER)
@@ -69,7 +69,7 @@ def come_back(page, address, person):
 @pytest.mark.parametrize("how", ["cookie removed", "timed out", "replaced"])
 def test_a_refused_poll_pauses_without_an_error_and_resumes(page, product, address, how):
     complaints, notice = ConsoleErrors(page), page.locator("#messages [data-error-message]")
-    wait_for_papers(page, product, address)
+    wait_for_documents(page, product, address)
     if how == "timed out":
         product.clock.advance(days=1)
     else:

@@ -64,7 +64,7 @@ NAMED = {
         f"/cycles/{CYCLE}/calendar",
         "/cycles/new",
         *(f"/plans/{CYCLE}/NU1?tab={tab}" for tab in OF_A_CLUSTER),
-        f"/plans/{CYCLE}/NU1?tab=diagram&run=0",  # An unknown instance gives the plan's own diagram.
+        f"/plans/{CYCLE}/NU1?tab=diagram&instance=0",  # An unknown instance gives the plan's own diagram.
     ),
     "system_admin@TH": ("/processes", "/processes/deploy", "/operations", "/users", "/rights", "/privacy"),
     "governor@TH-52": ("/tasks", "/notifications", "/plans"),

@@ -49,7 +49,7 @@ def test_list_and_every_part_are_accessible_quiet_and_within_the_width(
     for path in ("/plans", "/plans?q=ไม่มี", *(f"/plans/{LAMPANG}?tab={tab}" for tab in TABS), f"/plans/{CYCLE}/NU1"):
         phone.goto(f"{site}{path}")
         if "diagram" in path:
-            phone.locator("a[href*='run=']").first.click()
+            phone.locator("a[href*='instance=']").first.click()
             phone.locator("[data-diagram]").scroll_into_view_if_needed()
             expect(phone.locator("[data-diagram]")).to_have_attribute("data-state", "ready")
         findings[path] = flaws(phone)

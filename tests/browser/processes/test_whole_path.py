@@ -45,7 +45,7 @@ def _draw_a_step(page: Page) -> None:
     expect(page.locator("[data-save-state]")).to_have_attribute("data-state", "saved")
 
 
-def _look_at_the_trial(page: Page) -> None:
+def _look_at_the_test_run(page: Page) -> None:
     diagram_variables = {"due"}  # The start form asks for it, and the diagram gives it no label.
     assert set(page.locator("main").evaluate(LATIN)) - NOT_OURS - diagram_variables == set()
     assert_accessible(page, "trial")
@@ -57,12 +57,12 @@ def _try_out(page: Page) -> None:
     page.get_by_label("ชื่อที่ใช้ในแผนภาพ").fill("unit")
     page.get_by_label("ชนิด").select_option("text")
     page.get_by_label("ค่า").fill("TH-52")
-    _look_at_the_trial(page)
+    _look_at_the_test_run(page)
     page.get_by_role("button", name="เริ่มทดลอง").click()
     expect(page.locator("[data-diagram][data-state=ready]")).to_be_visible()
-    _look_at_the_trial(page)
+    _look_at_the_test_run(page)
     page.get_by_role("link", name="ตอบงานนี้").click()
-    _look_at_the_trial(page)
+    _look_at_the_test_run(page)
     page.get_by_role("button", name="เห็นชอบ", exact=True).click()
     expect(page.get_by_text("ดำเนินการ “ยกร่าง” แล้ว")).to_be_visible()
     page.get_by_role("button", name="ดำเนินการต่อจนจบด้วยคำตอบตัวอย่าง").click()

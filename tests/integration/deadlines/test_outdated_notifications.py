@@ -161,7 +161,7 @@ def move_and_move_back(outbox):
         uow.tasks.set_due(outbox.task.id, outbox.task.due_at)
 
 
-def complete_and_take_back(outbox):
+def complete_and_withdraw(outbox):
     officer = outbox.product.holder(AGENCY).actor
     with outbox.product.engine.unit_of_work(officer) as uow, uow.reopenings.keeping(outbox.task.id):
         uow.tasks.complete(outbox.task.id, {})
@@ -178,7 +178,7 @@ def complete_and_repeat_by_repair(outbox):
 
 
 @pytest.mark.both_databases
-@pytest.mark.parametrize("change_and_undo", [move_and_move_back, complete_and_take_back, complete_and_repeat_by_repair])
+@pytest.mark.parametrize("change_and_undo", [move_and_move_back, complete_and_withdraw, complete_and_repeat_by_repair])
 def test_a_dropped_escalation_is_sent_once_if_it_holds_again(outbox, change_and_undo):
     outbox.run(LATE)
 

@@ -56,8 +56,8 @@ def prepare(engine, request):
     command = command_of(request)
     with engine.reading() as read:
         changes.prepare(read, command, request)
-    with engine.trying(SECOND) as trial_run:
-        changes.assess_ahead(trial_run, command, request)
+    with engine.trying(SECOND) as test_run:
+        changes.assess_ahead(test_run, command, request)
     return command
 
 

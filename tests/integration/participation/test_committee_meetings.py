@@ -25,7 +25,7 @@ from saanphaen.workflows.participation.committees.resolutions import Attendance,
 from saanphaen.workflows.participation.committees.seats import save_committee
 from saanphaen.workflows.plans.errors import ReasonRequired
 from saanphaen.workflows.plans.models import Decision
-from saanphaen.workflows.plans.process.take_back import withdraw_answer
+from saanphaen.workflows.plans.process.withdraw import withdraw_answer
 from saanphaen.workflows.simulation.replay.participation.committees import hold_meeting
 from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession, office_with_matters
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
@@ -39,7 +39,7 @@ def office(database_url, tmp_path):
         yield opened
 
 
-def take_back(office, task_id):
+def withdraw(office, task_id):
     with office.engine.unit_of_work(office.actor("secretary")) as uow:
         withdraw_answer(uow, task_id, "ส่งเร็วไป")
 
@@ -64,14 +64,14 @@ def test_resolutions_complete_their_tasks_and_signed_minutes_are_final(office):
     assert office.rows(Evaluation)[0].recorded_by == "secretary"
     with pytest.raises(errors.WrongStage):
         sitting.do(meetings.cancel, "ยกเลิก")
-    take_back(office, sitting.do(meetings.close))
+    withdraw(office, sitting.do(meetings.close))
     assert (sitting.meeting.stage, sitting.waiting) == ("called", [])
     sitting.do(meetings.close)
     assert sitting.waiting == [FREE]
     sitting.sign("return", comment="เพิ่มข้ออภิปราย")
     sitting.do(save_notes, sitting.item(PLAN).id, Notes("อภิปราย", recused=[2]))
     assert sitting.item(PLAN).recused == []
-    take_back(office, sitting.do(meetings.close))
+    withdraw(office, sitting.do(meetings.close))
     assert sitting.meeting.requested_correction == "เพิ่มข้ออภิปราย"
     submission = sitting.do(meetings.close)
     assert sitting.meeting.requested_correction == ""
@@ -79,7 +79,7 @@ def test_resolutions_complete_their_tasks_and_signed_minutes_are_final(office):
         sitting.sign(by="secretary")
     sitting.sign()
     with pytest.raises(TaskFollowed):
-        take_back(office, submission)
+        withdraw(office, submission)
     assert (sitting.meeting.stage, sitting.meeting.signed_by) == ("signed", "governor")
     with pytest.raises(errors.WrongStage):
         sitting.do(save_notes, sitting.item(PLAN).id, Notes("แก้ไข"))
@@ -149,10 +149,10 @@ def test_postponing_and_cancelling(office):
     submission = again.do(meetings.close)
     following = MeetingInSession(office, "2/2569", secretary_signs=True)
     with pytest.raises(TaskFollowed) as refused:
-        take_back(office, submission)
+        withdraw(office, submission)
     assert refused.value.facts["kind"] == "record_used"
     following.do(meetings.cancel, "ยกเลิก")
-    take_back(office, submission)
+    withdraw(office, submission)
     again.do(meetings.close)
     again.sign(by="secretary")
 

@@ -55,7 +55,7 @@ def test_a_date_re_issued_after_it_has_passed_keeps_the_original_and_the_reason(
         if row.step == "submission"
     )
     assert (due.original_due, due.due) == (first, end_of(dt.date(2025, 9, 30)))
-    assert [(row.old_due, row.reason, row.after_expiry) for row in due.reissues] == [(first, "อุทกภัย", True)]
+    assert [(row.old_due, row.reason, row.after_expiry) for row in due.reschedulings] == [(first, "อุทกภัย", True)]
 
 
 @pytest.mark.both_databases
@@ -74,7 +74,7 @@ def test_every_re_issue_is_kept_and_none_can_be_changed(session: Session, cycle:
     session.flush()
 
     page = cycle_page(session, cycle.code, now=NOW, working_days=no_days)
-    assert [len(row.reissues) for row in page.calendar if row.step == "draft"] == [2]
+    assert [len(row.reschedulings) for row in page.calendar if row.step == "draft"] == [2]
     with pytest.raises(DBAPIError, match="append-only"):
         session.execute(text("UPDATE plan_cycle_reissue SET reason = 'x'"))
 

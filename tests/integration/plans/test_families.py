@@ -15,7 +15,7 @@ from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.errors import PlanNotFound
 from saanphaen.workflows.plans.handover.file_copies import last_announced_edition
 from saanphaen.workflows.plans.models import Observation
-from saanphaen.workflows.plans.queries.remarks import observations, remarks_for_plans
+from saanphaen.workflows.plans.queries.remarks import remarks_for_plans, remarks_of_unit
 from saanphaen.workflows.plans.queries.review.dossiers import plan_in_force
 from saanphaen.workflows.plans.registration.commands import RegisterPlan
 from saanphaen.workflows.plans.registration.lists import read_lists
@@ -95,6 +95,6 @@ def test_a_remark_is_due_only_in_the_next_plan_of_its_family(office):
             for one in remarks_for_plans(session, [REVISION, office.key])
         }
         assert due == {REVISION: [], office.key: [CycleKind.ACTION_PLAN]}
-        assert observations(session, "TH-55") == ()
+        assert remarks_of_unit(session, "TH-55") == ()
         with pytest.raises(PlanNotFound):
             commands.close_remark(uow, remark.id, plan_key=REVISION, edition=1, proof="แก้แล้ว")

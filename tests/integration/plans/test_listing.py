@@ -150,5 +150,5 @@ def test_a_date_of_one_s_own_stands_before_that_of_all(session: Session, cycle: 
     others = {due.step: due for due in calendar_of(session, cycle.id, "TH-50")}["draft"]
 
     assert (own.due.day, others.due.day) == (20, 10)
-    assert [change.new_due.day for change in own.reissues] == [10, 20]
-    assert [change.new_due.day for change in others.reissues] == [10]
+    assert [change.new_due.day for change in own.reschedulings] == [10, 20]
+    assert [change.new_due.day for change in others.reschedulings] == [10]

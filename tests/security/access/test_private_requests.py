@@ -145,7 +145,7 @@ def _arguments(read):
         "task_id": tasks,
         "instance_id": cases,
         "request_id": cases,
-        "clock_id": ids(TaskDeadline.id),
+        "deadline_id": ids(TaskDeadline.id),
         "note_id": ids(CaseNote.id),
         "upload_id": ids(CaseFile.id),
         "entry_kind": ["case", "task", "note"],

@@ -10,7 +10,7 @@ from saanphaen.workflows.core.calendar import day_of
 from tests.support.product import Product
 from tests.web.plans.cycles.board import CYCLE
 
-REISSUE = f"/cycles/{CYCLE}/calendar/reissue"
+RESCHEDULE_URL = f"/cycles/{CYCLE}/calendar/reissue"
 
 
 def a_day(product: Product, after: int = 2, **changed: str) -> dict[str, str]:

@@ -93,7 +93,7 @@ def approved_by_committee(product, tmp_path, **where):
     return story, edit, address
 
 
-class Trial:
+class DraftTester:
     """The trial of a draft in one browser."""
 
     def __init__(self, browser: Browser, engine: ProcessEngine, process_id: str) -> None:

@@ -93,7 +93,7 @@ class Route:
     late: tuple[tuple[str, str], ...] = ()  #: The steps, each with its unit, that are done last, in this order.
     joining: tuple[str, ...] = ()  #: The units that join once the plans have begun.
     has_call: bool = False  #: Whether a province calls for projects before its draft.
-    reissues: bool = False  #: Whether a due date changes once the plans have begun.
+    reschedulings: bool = False  #: Whether a due date changes once the plans have begun.
 
 
 @dataclass(frozen=True)
@@ -192,7 +192,7 @@ class PlanningCase:
                 units = install.units_for_cycle(uow.session, self.route.joining, uow.now)
                 dates = proposed_dates(uow.session, get_cycle(uow.session, self.cycle), uow.now)
                 add_to_cycle(uow, self.cycle, units, dates)
-            if self.route.reissues:
+            if self.route.reschedulings:
                 due = day_of(uow.now) + dt.timedelta(days=300)
                 commands.reschedule_due_date(
                     uow, self.cycle, step="announcement", due=due, reason=COMMENT, order_ref="ว 2"

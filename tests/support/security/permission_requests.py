@@ -166,21 +166,21 @@ def _url_replacements(
         if "<int:file_id>" in address:
             plan, part = FILES[thing]
             part += "-content" if "/content" in address or "/papers" in address else ""
-        if "<int:observation_id>" in address:
+        if "<int:remark_id>" in address:
             plan, part = REMARKS[thing]
         yield "<cycle>/<unit>", plan
         yield "/opinions/<int:number>", "/opinions/1"
         yield "<int:group_id>", world.rounds.get(plan, UNKNOWN_ID)
         yield "<int:opinion_id>", world.rounds.get(plan, UNKNOWN_ID)
         yield "<int:file_id>", world.files.get(part, UNKNOWN_ID)
-        yield "<int:observation_id>", world.remarks.get(part, UNKNOWN_ID)
+        yield "<int:remark_id>", world.remarks.get(part, UNKNOWN_ID)
     if "<int:message_id>" in address:
         recipient = {"own_record": who.name, "foreign_record": other_identity_name(who)}.get(thing, "")
         yield "<int:message_id>", world.messages.get(recipient, UNKNOWN_ID)
     yield "<int:task_id>", world.deadline_tasks.get(PLANS.get(thing, ""), UNKNOWN_ID)
     yield from (("<int:note_id>", 1 if known else UNKNOWN_ID), ("<int:attachment_id>", 1))
     yield "/task-files/<int:upload_id>", f"/task-files/{2 if known else UNKNOWN_ID}"
-    yield "<int:clock_id>", world.deadlines.get(PLANS.get(thing, ""), UNKNOWN_ID)
+    yield "<int:deadline_id>", world.deadlines.get(PLANS.get(thing, ""), UNKNOWN_ID)
     if "/images/<sha256>" in address:
         yield "<sha256>", hashlib.sha256(picture()).hexdigest()
     if thing == "own_plan":
@@ -221,7 +221,7 @@ def _url_replacements(
     yield "/evidence/<sha256>", f"/evidence/{hashlib.sha256(PDF).hexdigest()}"
     yield "/projects/<uid>", "/projects/none"
     yield "/p/receipt/<code>", f"/p/receipt/{world.receipt if known else UNKNOWN_ID}"
-    yield "<any(correct, withdraw, tell, forget):act>", "withdraw"
+    yield "<any(correct, withdraw, tell, forget):action_name>", "withdraw"
     yield "<code>", CYCLES.get(thing, "")
     yield "<int:subscription_id>", world.subscription if known else UNKNOWN_ID
     yield "<int:service_id>", world.service_account if known else UNKNOWN_ID
@@ -256,12 +256,12 @@ def _url_replacements(
     yield "<path:name>", "note.form"
     yield "<secret>", FEED_SECRET if known else "no-such-secret"
     yield "<path:filename>", "mark.svg" if known else "none.svg"
-    yield "<any(suspend, resume, cancel):act>", "suspend"
+    yield "<any(suspend, resume, cancel):action_name>", "suspend"
     yield "<any(approved, refused, withdrawn):answer>", "refused"
-    yield "<any(play, accept, open, remove):act>", "play"
-    yield "<any(answer, wait, send, choose, go_on):act>", "go_on"
-    yield "<any(add, move, connect, redirect, part, remove, attach, arrange, lane, lanes):act>", "arrange"
-    yield "<any(withdraw, give_back, approve, merge, adopt, discard, restore):act>", "discard"
+    yield "<any(play, accept, open, remove):action_name>", "play"
+    yield "<any(answer, wait, send, choose, go_on):action_name>", "go_on"
+    yield "<any(add, move, connect, redirect, part, remove, attach, arrange, lane, lanes):action_name>", "arrange"
+    yield "<any(withdraw, give_back, approve, merge, adopt, discard, restore):action_name>", "discard"
 
 
 def other_identity_name(who: Identity) -> str:
@@ -344,7 +344,7 @@ def form_of(world: PermissionSite, who: Identity, endpoint: str, thing: str) -> 
         "processes.choose": {"ad_hoc": "x", "element": "y"},
         "processes.deploy_submit": a_version(),
         "processes.begin_draft": {"title": "x"},
-        "processes.begin_draft_trial": A_BEGINNING,
+        "processes.begin_draft_test_run": A_BEGINNING,
         "processes.compare_meanwhile": {
             "revision": "1",
             "files": (io.BytesIO(A_PROCESS), "wall.bpmn"),

@@ -21,7 +21,7 @@ from saanphaen.engine.bpmn.model import Process
 from saanphaen.engine.bpmn.steps import document
 from saanphaen.engine.execution import model_cache
 from saanphaen.engine.interpreter.process import ProcessModel
-from saanphaen.engine.validation import gate
+from saanphaen.engine.validation import validator
 from saanphaen.web.core.runtime.application import Application
 from saanphaen.web.core.runtime.compiled_templates import CompiledTemplates
 
@@ -137,7 +137,7 @@ def _known_model(process: Process) -> ProcessModel:
 def install_compilation_caches() -> None:
     """Make all later applications and engines share the caches."""
     Engine._compiled_cache = property(lambda _engine: _statements, lambda _engine, _own: None)  # type: ignore[assignment]
-    gate.check_file = lru_cache(maxsize=100)(gate.check_file)
+    validator.check_file = lru_cache(maxsize=100)(validator.check_file)
     model_cache.read = lru_cache(maxsize=500)(model_cache.read)
     recent_files.read = document.read = lru_cache(maxsize=200)(recent_files.read)
     model_cache.build = _known_model

@@ -10,7 +10,7 @@ from saanphaen.web.processes.text.tables.cells import (
     cell_to_feel,
     describe_cells,
     format_cell,
-    parse_trial_value,
+    parse_test_value,
     usable_choice_labels,
 )
 
@@ -100,11 +100,11 @@ def test_a_result_comes_back_as_it_was(text: str, kind: str) -> None:
 def test_what_is_entered_for_a_try_has_the_type_of_its_column() -> None:
     entered = [("1,250", "number"), ("๕", ""), ("เมือง", ""), ("yes", "boolean"), ("1/10/2570", "date"), ("", "number")]
 
-    values = [parse_trial_value(text, kind, lambda feel: feel) for text, kind in entered]
+    values = [parse_test_value(text, kind, lambda feel: feel) for text, kind in entered]
 
     assert [str(value) for value in values] == ["1250", "5", "เมือง", "True", "2027-10-01", "None"]
-    assert parse_trial_value("=[1]", "number", lambda feel: f"FEEL {feel}") == "FEEL [1]"
-    assert parse_trial_value("ส่งกลับ", "string", str, OUTCOMES) == "return"
+    assert parse_test_value("=[1]", "number", lambda feel: f"FEEL {feel}") == "FEEL [1]"
+    assert parse_test_value("ส่งกลับ", "string", str, OUTCOMES) == "return"
 
 
 @pytest.mark.parametrize(

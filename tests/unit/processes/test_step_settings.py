@@ -15,7 +15,7 @@ from saanphaen.workflows.core.job_types import NOTIFY
 from saanphaen.workflows.deadlines.conversation.return_requests import ask_approvers_for_return, give_back
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from saanphaen.workflows.organization.roles import position_for_unit
-from saanphaen.workflows.plans.process.take_back import why_not_withdraw_answer, withdraw_answer
+from saanphaen.workflows.plans.process.withdrawing_answers import why_not_withdraw_answer, withdraw_answer
 from saanphaen.workflows.processes.conditional_steps import guards_of
 from saanphaen.workflows.processes.definitions import bundle
 from saanphaen.workflows.processes.deploy_rules.added_roles import roles_of

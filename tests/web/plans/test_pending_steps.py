@@ -12,7 +12,7 @@ from saanphaen.engine import SYSTEM, Task
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.notifications.messages import mark_all_read
 from saanphaen.workflows.plans.models import CycleDue, Document, PlanStep
-from saanphaen.workflows.plans.queries.remarks import observations, remarks_for_plans
+from saanphaen.workflows.plans.queries.remarks import remarks_for_plans, remarks_of_unit
 from saanphaen.workflows.plans.tracking.plan_status import is_overdue
 from tests.acceptance.story import LETTER
 from tests.support.pages.page_text import text_of
@@ -120,7 +120,7 @@ def test_a_corrected_remark_keeps_its_place_and_its_sub_points(bodies: ReviewSto
     assert correct(bodies, region, corrections(bodies, region)[1], {"v:observations": "\n".join(POINTS)}) == 303
 
     with bodies.engine.reading() as read:
-        assert [one.text for one in observations(read.session, "TH-52")] == POINTS
+        assert [one.text for one in remarks_of_unit(read.session, "TH-52")] == POINTS
         (plan,) = remarks_for_plans(read.session, [bodies.key("TH-52")])
     assert [one.remark.text for one in plan.remarks] == POINTS
     listed = html.fromstring(bodies.page(region).text).xpath("//*[@data-recorded]//li[not(.//li)]")

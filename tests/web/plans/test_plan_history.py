@@ -16,7 +16,7 @@ from saanphaen.workflows.organization.models import PositionAppointment
 from saanphaen.workflows.organization.positions.appointments import end_appointment
 from saanphaen.workflows.plans import commands
 from saanphaen.workflows.plans.errors import EditionCannotAnswer
-from saanphaen.workflows.plans.queries import observations
+from saanphaen.workflows.plans.queries import remarks_of_unit
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import NESDC, Product
@@ -79,7 +79,7 @@ def test_a_returned_plan_shows_every_reason_its_circular_and_what_can_answer_a_r
         assert "หนังสือเวียนที่ นร 1112/ว 4471" in read(bodies, PLANNER, address, "//main//ol")
     assert f"/tasks/{circular.id}" in bodies.browser(NESDC).get("/tasks?tab=done&q=ว ๔๔๗๑").text
     with bodies.engine.reading() as reading:
-        remarks = observations(reading.session, "TH-52")
+        remarks = remarks_of_unit(reading.session, "TH-52")
     assert [one.text for one in remarks] == ["๑. เพิ่ม ค่าฐาน", "๒. ลดงบ"]
     assert read(bodies, PLANNER, f"{plan}?tab=remarks", '//select[@name="edition"]') == ""
     for edition in (1, 2):

@@ -263,7 +263,7 @@ def test_the_diagram_opens_on_the_whole_process_and_shows_the_tokens_also_as_a_l
     assert {"work_plan", "survey"} <= set(whole.xpath("//li[@data-state='done']/@data-map-step"))
     assert whole.xpath("//*[@data-map-step='consult/sign_invitation']//*[@class='map-return']")
     assert whole.xpath("//*[@data-map-stage='submission']/div/small/text()")[0].startswith("ภายใน")
-    page = browser.get(whole.xpath("//a[contains(@href, 'run=')]/@href")[0]).text
+    page = browser.get(whole.xpath("//a[contains(@href, 'instance=')]/@href")[0]).text
     diagram = re.search(r'data-diagram="([^"]+)" data-tokens="([^"]+)"', page)
 
     assert diagram

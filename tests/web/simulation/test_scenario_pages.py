@@ -13,7 +13,7 @@ from saanphaen.web.processes.test_runs.scenario_labels import difference_sentenc
 from saanphaen.workflows.simulation.test_runs.outcomes import DifferenceKind, OutcomeDifference
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.pages.flashed import NOT_DONE, button, open_form, tones
-from tests.support.processes.drafts import BEGINNING, Trial
+from tests.support.processes.drafts import BEGINNING, DraftTester
 from tests.support.web import Browser, Office
 
 EARLIER_AGAIN = "“ยกร่างแผน” ครบกำหนดวันที่ 22 เมษายน 2569 เดิมวันที่ 28 เมษายน 2569"
@@ -21,12 +21,12 @@ EARLIER_AGAIN = "“ยกร่างแผน” ครบกำหนดว�
 
 def _kept(admin: Browser, office: Office) -> str:
     """Keep a trial that goes to its end as a scenario; return the address of its draft."""
-    trial = Trial(admin, office.engine, "plan")
-    admin.post(trial.address, BEGINNING)
-    trial.act("/go_on")
-    told = trial.act("/keep", name="อนุมัติตามปกติ")
+    test_run = DraftTester(admin, office.engine, "plan")
+    admin.post(test_run.address, BEGINNING)
+    test_run.act("/go_on")
+    told = test_run.act("/keep", name="อนุมัติตามปกติ")
     assert "ผลตามที่ยอมรับไว้" in told.text
-    return trial.address.removesuffix("/try")
+    return test_run.address.removesuffix("/try")
 
 
 def _change(office: Office, draft: str, old: bytes, new: bytes) -> None:
@@ -167,10 +167,10 @@ def test_one_administrator_goes_back_with_one_button(sqlite_url: str) -> None:
 
 
 def test_a_trial_that_has_changed_elsewhere_is_looked_at_before_it_is_kept(admin: Browser, office: Office) -> None:
-    trial = Trial(admin, office.engine, "plan")
-    admin.post(trial.address, BEGINNING)
+    test_run = DraftTester(admin, office.engine, "plan")
+    admin.post(test_run.address, BEGINNING)
 
-    told = admin.post(f"{trial.address}/keep", {"name": "อนุมัติตามปกติ", "mark": "old"}, follow_redirects=True)
+    told = admin.post(f"{test_run.address}/keep", {"name": "อนุมัติตามปกติ", "mark": "old"}, follow_redirects=True)
 
     assert "การทดลองนี้เปลี่ยนไปแล้วในหน้าต่างอื่น" in told.text
     assert "อนุมัติตามปกติ</textarea>" in told.text

@@ -7,7 +7,7 @@ import pytest
 from lxml import html
 
 from saanphaen.engine import DeploymentRejected
-from saanphaen.workflows.simulation.test_runs.storage import find_trial
+from saanphaen.workflows.simulation.test_runs.storage import find_test_run
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.processes.statutory_step import FIRST
 from tests.unit.engine.decisions.models import decision, dmn, table
@@ -69,7 +69,7 @@ def played(product, admin, draft_id, typed=None):
     address = f"/processes/drafts/{draft_id}/try"
     OpenForm(admin, address, "mark", containing="go_on").send()
     with product.engine.reading() as read:
-        script = find_trial(read.session, draft_id, FIRST).script
+        script = find_test_run(read.session, draft_id, FIRST).script
     return [move.element_id for move in script.moves if hasattr(move, "outcome")]
 
 

@@ -63,12 +63,12 @@ class Acceptance:
 def unsigned_submissions(read: Reading, page: PlanPage) -> list[UnsignedSubmission]:
     """Return each submission of a plan, or of a notice that it is unchanged, that was sent without a signature."""
     edition_by_skip_time = {
-        decision.left_out.at: decision.edition
+        decision.skipped_step.at: decision.edition
         for decision in page.decisions
-        if decision.body in SIGNERS and decision.left_out
+        if decision.body in SIGNERS and decision.skipped_step
     }
     # `SIGNING_STEP_IDS` are the steps that sign the plan (`SIGN_SUBMISSION_STEP`) or the notice that it is unchanged.
-    skips = [skip for skip in page.left_out if skip.element_id in SIGNING_STEP_IDS]
+    skips = [skip for skip in page.skips if skip.element_id in SIGNING_STEP_IDS]
     received_messages = _messages(read, page, "message_received") if skips else []
 
     def missing_files(skip: SkippedDecisionView) -> list[str]:

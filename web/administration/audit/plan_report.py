@@ -71,7 +71,7 @@ def decision_sections(read: Reading, page: PlanPage) -> list[DecisionSection]:
 
 
 def _remarks(page: PlanPage, decision: DecisionView) -> list[tuple[str, RemarkView | None]]:
-    registered = {remark.text: remark for remark in page.observations if remark.decision_id == decision.id}
+    registered = {remark.text: remark for remark in page.registered_remarks if remark.decision_id == decision.id}
     return [(text, registered.get(text)) for text in dict.fromkeys((*decision.remarks, *registered))]
 
 
@@ -124,7 +124,7 @@ def report(cycle: str, unit: str) -> str:
                 differences=compare_report_with_history(read, document, view.page).differences,
                 proof=load_verification_status(read),
             )
-        rescheduled_by = {change.actor for due in view.dates for change in due.reissues}
+        rescheduled_by = {change.actor for due in view.dates for change in due.reschedulings}
         sections = decision_sections(read, view.page)
         event_actors = {event.actor for section in sections for event in section.following_events if event.actor}
         unsigned = unsigned_submissions(read, view.page)
@@ -146,7 +146,7 @@ def report(cycle: str, unit: str) -> str:
         actions += [(step.actor or "", step.capacity or "", step.done_at) for step in invitations if step.done_at]
         confirmations = paper_record_confirmations(read, document)
         rights = load_signing_rights(read, [*actions, *confirmations.values()], comparison.decision_entries)
-        skip_rights = rights_to_skip(read, view.page.left_out)
+        skip_rights = rights_to_skip(read, view.page.skips)
         person_ids = {current_user.person_id, *(reader.person_id for reader in readers), *rescheduled_by, *event_actors}
         person_ids |= people_named_in_rights([*rights.values(), *skip_rights.values()]) | {
             person_id for person_id, _at in skip_rights

@@ -217,7 +217,7 @@ def compare_report_with_history(read: Reading, document: Document, page: PlanPag
     manual_changes.sort(key=lambda entry: entry.at)
     repairs = describe_entries(read, manual_changes)
     skip_differences, earlier_skips = _compare_skips(
-        read, page.left_out, list(zip(manual_changes, repairs, strict=True)), plan_changes
+        read, page.skips, list(zip(manual_changes, repairs, strict=True)), plan_changes
     )
     files = [*(file for edition in page.editions for file in edition.files), *page.files]
     # `GENERATED_FILE_ROLES` holds the roles of files whose content was written in the application instead of uploaded.

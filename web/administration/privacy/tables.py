@@ -44,7 +44,7 @@ from saanphaen.workflows.plans.references import models as references
 from saanphaen.workflows.plans.seals import models as seals
 from saanphaen.workflows.processes.drafts import models as processes
 from saanphaen.workflows.processes.tasks import models as tasks
-from saanphaen.workflows.simulation.test_runs import models as trials
+from saanphaen.workflows.simulation.test_runs import models as test_runs
 
 MODEL_MODULES: Final = (
     accounts,
@@ -64,7 +64,7 @@ MODEL_MODULES: Final = (
     organization,
     models,
     recalculation,
-    trials,
+    test_runs,
     core,
     imports,
     data_requests,

@@ -30,7 +30,7 @@ from saanphaen.workflows.deadlines.overview.worklist import WorklistFilter, work
 class Deadline(Schema):
     """An open task's due date."""
 
-    id = field(Id, attribute="clock_id")
+    id = field(Id, attribute="deadline_id")
     name = text()
     unit = text("The unit or office that has the task. For another partner's opinion, only its province.")
     business_key = text("For a step of a plan, the plan's `key`.")

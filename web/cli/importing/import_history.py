@@ -105,14 +105,14 @@ def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> tuple[int,
     from saanphaen.workflows.organization.staffing.accounts import connect_accounts
 
     connect_accounts(engine, StoredAccounts(read_settings(needs_secret_key=has_mail(read_settings()))))
-    with engine.trying() as trial_run:
-        stored = trial_run.session.get(StoredImport, import_id)
+    with engine.trying() as test_run:
+        stored = test_run.session.get(StoredImport, import_id)
         if stored is None:
             raise click.ClickException(f"Expected an ID from `saanphaen imports list`, but got {import_id}.")
         change = undo_command(stored, operator=operator_name())
-        change.check(trial_run)
-        count = len(change.differences(trial_run))
-        dependents = _try_undo(trial_run, stored, change)
+        change.check(test_run)
+        count = len(change.differences(test_run))
+        dependents = _try_undo(test_run, stored, change)
     if not dry_run:
         with engine.unit_of_work() as uow:
             submit(uow, change)
@@ -124,7 +124,7 @@ def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> tuple[int,
     return count, dependents
 
 
-def _try_undo(trial_run: UnitOfWork, stored: StoredImport, change: UndoImport) -> list[str]:
+def _try_undo(test_run: UnitOfWork, stored: StoredImport, change: UndoImport) -> list[str]:
     """Return a sentence about each other entry that an undo withdraws or changes, as its page does."""
     from saanphaen.web.budget.monitoring.progress_sheet.views import SheetImporter
     from saanphaen.web.budget.statements.importer import BudgetImporter
@@ -133,7 +133,7 @@ def _try_undo(trial_run: UnitOfWork, stored: StoredImport, change: UndoImport) -
     importers = (known for known in (BudgetImporter, DataImporter, SheetImporter) if known.kind == stored.kind)
     if (importer := next(importers, None)) is None:
         return []
-    before = importer.undo_dependents(trial_run.session, stored)
-    change.apply(trial_run)
-    remaining = importer.undo_dependents(trial_run.session, stored)
+    before = importer.undo_dependents(test_run.session, stored)
+    change.apply(test_run)
+    remaining = importer.undo_dependents(test_run.session, stored)
     return [sentence for key, sentence in before.items() if key not in remaining]

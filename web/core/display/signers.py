@@ -46,8 +46,8 @@ def decision_skipped_by(decision: DecisionView) -> str:
     """Return the "Skipped by …" label for a decision, or an empty string if it was not skipped."""
     if decision.outcome != DecisionOutcome.SKIPPED:
         return ""
-    if decision.left_out is not None:
-        return skipped_by(decision.left_out)
+    if decision.skipped_step is not None:
+        return skipped_by(decision.skipped_step)
     with current_or_new_reading() as read:
         return skipped_decision_label(read, decision.id)
 

@@ -52,7 +52,9 @@ def skipped_variable_label(read: Reading, instance: Instance, name: str) -> str:
         return _skipped_review(read, instance.id, review, read.now)
     elements = read.deployments.process(instance.definition_id).elements
     skips = [
-        skip for skip in skips_for_keys(read.session, [instance.business_key or ""]) if str(skip.run) == instance.id
+        skip
+        for skip in skips_for_keys(read.session, [instance.business_key or ""])
+        if str(skip.instance_id) == instance.id
     ]
     steps_setting_variable = {
         key

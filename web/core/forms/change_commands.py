@@ -235,10 +235,10 @@ def submit_change(
     if isinstance(command, ChangeCommand):
         prepare_change(command)
     # a write conflict does not make the command invalid
-    with suppress(ConcurrentUpdate), trying() as trial_run:
-        trial_command = build(trial_run)
-        if trial_command.needs_rehearsal and changes.needs_approval(trial_run, trial_command):
-            changes.rehearse(trial_run, trial_command)
+    with suppress(ConcurrentUpdate), trying() as test_run:
+        trial_command = build(test_run)
+        if trial_command.needs_rehearsal and changes.needs_approval(test_run, trial_command):
+            changes.rehearse(test_run, trial_command)
     outcome = transact(lambda uow: submit_change_in(uow, build(uow)))
     if outcome.request is not None and outcome.waits:
         raise WaitsForAnother(outcome.request, back)
@@ -255,8 +255,8 @@ def prepare_change(command: ChangeCommand[Any], change_request: ChangeRequest | 
     with suppress(DomainError, EngineError):
         with reading() as read, read.acting_as(current_user.actor):
             changes.prepare(read, command, change_request)
-        with trying() as trial_run:
-            changes.assess_ahead(trial_run, command, change_request)
+        with trying() as test_run:
+            changes.assess_ahead(test_run, command, change_request)
 
 
 def submit_change_in(uow: UnitOfWork, command: ChangeCommand[Result]) -> changes.ChangeOutcome[Result]:
@@ -266,8 +266,8 @@ def submit_change_in(uow: UnitOfWork, command: ChangeCommand[Result]) -> changes
 
 def would_need_approval(command: ChangeCommand[Any]) -> bool:
     """Return whether a command of the signed-in user would wait for approval."""
-    with trying() as trial_run:
-        return changes.needs_approval(trial_run, command)
+    with trying() as test_run:
+        return changes.needs_approval(test_run, command)
 
 
 def done_alone(*actions: str, outside: bool = False) -> bool:

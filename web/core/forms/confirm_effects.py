@@ -172,7 +172,7 @@ def sent_again(changed: Mapping[str, str] | None = None) -> list[tuple[str, str]
 
 
 def transact_shown(
-    act: Callable[[UnitOfWork], Result],
+    action: Callable[[UnitOfWork], Result],
     *,
     further: ExtraEffects | None = None,
     question: Question | None = None,
@@ -180,7 +180,7 @@ def transact_shown(
     """Run an action like `transact`, but only if the user has confirmed its effects on others.
 
     Args:
-        act: The action to run.
+        action: The action to run.
         further: A function that finds additional effects.
         question: The texts of a separate confirmation page. Omit it if the view shows the effects itself.
 
@@ -192,7 +192,7 @@ def transact_shown(
     def run_if_confirmed(uow: UnitOfWork) -> Result:
         # Only the engine events that the action adds count towards its effects.
         since = len(uow.happened)
-        result = act(uow)
+        result = action(uow)
         effects = collect_side_effects(uow, first_event_index=since, extra_effects=further)
         if effects.found and effects.mark != confirmed:
             raise ConfirmationNeeded(effects, question)
@@ -202,7 +202,7 @@ def transact_shown(
 
 
 def transact_with_what_follows(
-    act: Callable[[UnitOfWork], Result],
+    action: Callable[[UnitOfWork], Result],
     *,
     further: ExtraEffects | None = None,
     question: Question | None = None,
@@ -213,7 +213,7 @@ def transact_with_what_follows(
     Such effects are caused by messages, signals and timers.
 
     Args:
-        act: The action to run.
+        action: The action to run.
         further: A function that finds additional effects.
         question: The texts of a separate confirmation page. Omit it if the view shows the effects itself.
         always: Ask for confirmation even if nobody is affected now, because the action applies to future work.
@@ -225,7 +225,7 @@ def transact_with_what_follows(
     try:
         with trying() as uow:
             waiting = already_due_jobs(uow)
-            act(uow)
+            action(uow)
             direct = collect_side_effects(uow, extra_effects=further)
             run_follow_up_jobs(uow, skipped_jobs=waiting)
             effects = collect_side_effects(uow, extra_effects=further)
@@ -238,7 +238,7 @@ def transact_with_what_follows(
         raise ConfirmationNeeded(effects, question)
 
     def run_if_unchanged(uow: UnitOfWork) -> Result:
-        result = act(uow)
+        result = action(uow)
         if collect_side_effects(uow, extra_effects=further).mark != direct.mark:
             raise ConfirmationNeeded(effects, question)
         return result

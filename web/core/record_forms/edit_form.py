@@ -106,7 +106,7 @@ class EditForm(Form, Generic[Record]):
         fields = (field for field in self.schema.walk() if field.key)
         return all(_texts_of(field, submission) == _texts_of(field, self._stored_inputs) for field in fields)
 
-    def submit_unchanged(self, act: FormAction[Result]) -> Saved[Result] | None:
+    def submit_unchanged(self, action: FormAction[Result]) -> Saved[Result] | None:
         """Run an action that ignores the entries, such as removing the record, unless the record has changed."""
         self.is_submitted = True
         with current_or_new_reading() as read:
@@ -118,7 +118,7 @@ class EditForm(Form, Generic[Record]):
 
         def run_if_unchanged(uow: UnitOfWork) -> Result:
             self._require_unchanged(self.lock(uow))
-            return act(uow)
+            return action(uow)
 
         try:
             return Saved(transact(run_if_unchanged))

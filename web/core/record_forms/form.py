@@ -71,19 +71,19 @@ class Form(FieldSet, Action):
     # Methods that views call
 
     def submit(
-        self, act: FormAction[Result], *, run: Callable[[FormAction[Result]], Result] = transact
+        self, action: FormAction[Result], *, run: Callable[[FormAction[Result]], Result] = transact
     ) -> Saved[Result] | None:
-        """Validate a POST request and run `act` in one transaction. Call it outside `reading()`.
+        """Validate a POST request and run `action` in one transaction. Call it outside `reading()`.
 
         Args:
-            act: Calls the domain's command. It reads the form's attributes, which are only final in the transaction.
+            action: Calls the domain's command. It reads the form's attributes, which are only final in the transaction.
             run: Opens the transaction, for example `transact_shown` for an action whose effects are confirmed first.
 
         Returns:
             None if the view has to show the form, because the request is not a POST, an entry is invalid, or the domain
                 rejected the command.
         """
-        return self.attempt(lambda: run(lambda uow: self._run(uow, act)))
+        return self.attempt(lambda: run(lambda uow: self._run(uow, action)))
 
     def submit_change(self, build: Callable[[], ChangeCommand[Result]], *, back: str = "") -> Saved[Result] | None:
         """Like `submit`, for a command that a second person may have to approve."""
@@ -252,9 +252,9 @@ class Form(FieldSet, Action):
         # The tokens keep the uploaded files attached while the confirmation page is shown.
         require_confirmation(self.bound, questions, {f"{file.key}:kept": file.token for file in self.files})
 
-    def _run(self, uow: UnitOfWork, act: FormAction[Result]) -> Result:
+    def _run(self, uow: UnitOfWork, action: FormAction[Result]) -> Result:
         self.prepare(uow)
-        return act(uow)
+        return action(uow)
 
     def _task_form(self, read: Reading) -> TaskForm:
         return page_form(

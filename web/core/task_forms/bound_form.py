@@ -45,7 +45,7 @@ class ForAll:
     options: tuple[Option, ...]
     usual: str
     # Whether the rows have a field for the reviewers' remarks.
-    with_observations: bool
+    with_remarks: bool
 
 
 @dataclass(slots=True)

@@ -327,7 +327,7 @@ class TaskThread:
         if self.opens_task and (self.reader.is_holder or not self.reader.is_superior):
             return url_for("tasks.show", task_id=self.task.id, _anchor="detail-history")
         if self.deadline and self.opens_deadline:
-            return url_for("deadlines.show", clock_id=self.deadline.id)
+            return url_for("deadlines.show", deadline_id=self.deadline.id)
         return url_for("conversation.show", task_id=self.task.id)
 
 

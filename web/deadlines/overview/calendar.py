@@ -141,7 +141,7 @@ def _step_url_builder(read: Reading, steps: Sequence[DueStep]) -> Callable[[DueS
 
     def step_url(step: DueStep) -> str:
         if step.state is DeadlineState.RUNNING:
-            return url_for("deadlines.show", clock_id=step.deadline_id)
+            return url_for("deadlines.show", deadline_id=step.deadline_id)
         return subjects[step.business_key].url if step.business_key in subjects else ""
 
     return step_url

@@ -1,7 +1,6 @@
 """Views that show one deadline with its task's thread, remind its owner and record why it is late.
 
-`clock_id` is the deadline's ID. The flash categories "done", "due" and "late" are the styles for success, warning and
-error.
+The flash categories "done", "due" and "late" are the styles for success, warning and error.
 """
 
 from __future__ import annotations
@@ -84,7 +83,7 @@ class CauseForm(EditForm[WorkItem]):
     @override
     def lock(self, uow: UnitOfWork) -> WorkItem:
         lock_conversation(uow, self.record.task_id)
-        return _visible_work_item(uow, self.record.clock_id)
+        return _visible_work_item(uow, self.record.deadline_id)
 
     @override
     def check(self, _read: Reading, /) -> None:
@@ -99,40 +98,42 @@ class CauseForm(EditForm[WorkItem]):
             super().show_refusal(error)
 
 
-@blueprint.get("/<int:clock_id>")
+@blueprint.get("/<int:deadline_id>")
 @signed_in
 @describe_route(_l("A due date with its history"), expect.RUNNING_PLAN_VIEWERS)
-def show(clock_id: int) -> str:
+def show(deadline_id: int) -> str:
     """Show one deadline with its task's thread. If the task has ended, the page says who finished it."""
     with reading() as read:
-        task_id = task_of_deadline(read.session, current_visible_units(read), clock_id)
+        task_id = task_of_deadline(read.session, current_visible_units(read), deadline_id)
         if task_id is None:
-            return render_template("conversation/show.html", thread=_thread_of_named_task(read, clock_id))
+            return render_template("conversation/show.html", thread=_thread_of_named_task(read, deadline_id))
         thread = TaskThread(read, read.tasks.get(task_id))
         if not thread.is_open or thread.task.due_at is None:
             return render_template("conversation/show.html", thread=thread)
-        return _render(read, _visible_work_item(read, clock_id), thread)
+        return _render(read, _visible_work_item(read, deadline_id), thread)
 
 
-@blueprint.get("/<int:clock_id>/why")
+@blueprint.get("/<int:deadline_id>/why")
 @signed_in
 @describe_route(_l("How a step's due date is calculated"), expect.RUNNING_PLAN_VIEWERS)
-def due_sum(clock_id: int) -> str:
+def due_sum(deadline_id: int) -> str:
     """Explain how a due date was calculated."""
     with reading() as read:
         return render_due_date_explanation(
-            read, find_deadline(read.session, _visible_work_item(read, clock_id).task_id)
+            read, find_deadline(read.session, _visible_work_item(read, deadline_id).task_id)
         )
 
 
-@blueprint.post("/<int:clock_id>/remind")
+@blueprint.post("/<int:deadline_id>/remind")
 @signed_in
 @describe_route(_l("Remind the owner of a due date"), expect.RUNNING_PLAN_STAFF_AND_SUPERIORS)
-def remind_owner(clock_id: int) -> Response:
+def remind_owner(deadline_id: int) -> Response:
     """Remind the owner. A second attempt on the same day only shows a message."""
     try:
         recipients = transact(
-            lambda uow: remind(uow, current_visible_units(uow), clock_id, days_off_of=unit_holidays_lookup(uow.session))
+            lambda uow: remind(
+                uow, current_visible_units(uow), deadline_id, days_off_of=unit_holidays_lookup(uow.session)
+            )
         )
     except AlreadyReminded:
         flash(_("Someone has already sent a reminder today. You can send another tomorrow."), "due")
@@ -140,20 +141,20 @@ def remind_owner(clock_id: int) -> Response:
         flash(_("Nobody holds this position, nor one above it: nobody could be reminded."), "late")
     else:
         flash(ngettext("%(num)d person was reminded.", "%(num)d people were reminded.", len(recipients)), "done")
-    return redirect(safe_local_url(Reminder().next, url_for("deadlines.show", clock_id=clock_id)), code=303)
+    return redirect(safe_local_url(Reminder().next, url_for("deadlines.show", deadline_id=deadline_id)), code=303)
 
 
-@blueprint.route("/<int:clock_id>/cause", methods=["GET", "POST"])
+@blueprint.route("/<int:deadline_id>/cause", methods=["GET", "POST"])
 @signed_in
 @describe_route(
     _l("Record a cause of delay"),
     expect.RUNNING_PLAN_STAFF_AND_SUPERIORS,
     post=expect.RUNNING_PLAN_STAFF_AND_SUPERIORS.checked,
 )
-def give_cause(clock_id: int) -> Response | tuple[str, int]:
+def give_cause(deadline_id: int) -> Response | tuple[str, int]:
     """Record the cause of a delay for the user's own office. Another office's note becomes a comment to it."""
     with reading() as read:
-        work_item = _visible_work_item(read, clock_id)
+        work_item = _visible_work_item(read, deadline_id)
         is_own = may_act(read, "explain")(work_item.unit)
         if not is_own and not may_act(read, "remark")(work_item.unit):
             abort(403)
@@ -165,15 +166,15 @@ def give_cause(clock_id: int) -> Response | tuple[str, int]:
         template = "conversation/cause.html" if is_own else "conversation/comment.html"
         return render_thread_form(int(work_item.task_id), form, template)
     flash(_("The cause is recorded.") if is_own else _("Your comment has been sent."), "done")
-    return redirect(url_for("deadlines.show", clock_id=clock_id), code=303)
+    return redirect(url_for("deadlines.show", deadline_id=deadline_id), code=303)
 
 
-def _thread_of_named_task(read: Reading, clock_id: int) -> TaskThread:
+def _thread_of_named_task(read: Reading, deadline_id: int) -> TaskThread:
     """Return the thread of a task that names only people. It is on no province's board, but escalations lead here."""
-    task_id = find_task_without_groups(read.session, clock_id)
+    task_id = find_task_without_groups(read.session, deadline_id)
     thread = TaskThread(read, read.tasks.get(task_id)) if task_id else None
     if thread is None or not thread.is_visible:
-        raise DeadlineNotFound(clock_id=clock_id)
+        raise DeadlineNotFound(clock_id=deadline_id)
     return thread
 
 
@@ -188,16 +189,16 @@ def _comment_to_holder(thread: TaskThread) -> CommentForm:
     return form
 
 
-def _visible_work_item(read: Reading, clock_id: int) -> WorkItem:
+def _visible_work_item(read: Reading, deadline_id: int) -> WorkItem:
     work_item = find_work_item(
         read.session,
         current_visible_units(read),
-        clock_id,
+        deadline_id,
         now=read.now,
         days_off_of=unit_holidays_lookup(read.session),
     )
     if work_item is None:
-        raise DeadlineNotFound(clock_id=clock_id)
+        raise DeadlineNotFound(clock_id=deadline_id)
     return work_item
 
 

@@ -104,7 +104,7 @@ def build_deadline_rows(
                 last_action=_describe_last_action(work_item, action, {} if is_nameless else names),
                 cause=labels.label(labels.COUNTED_CAUSES, work_item.cause) if work_item.cause else "",
                 reminded=short_date(work_item.reminded_at) if work_item.reminded_at is not None else "",
-                outlook=outlooks.get(work_item.clock_id),
+                outlook=outlooks.get(work_item.deadline_id),
                 safe_date=safe_dates.get(work_item.task_id),
                 is_reminded_today=work_item.reminded_at is not None
                 and day_of(work_item.reminded_at) == day_of(read.now),

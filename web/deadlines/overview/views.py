@@ -142,7 +142,7 @@ def area_filter_choices(extent: VisibleUnits, filters: DeadlineFilters) -> dict[
 
 def deadline_url_prefix() -> str:
     """Return the URL to which a deadline's ID is appended. This avoids building one for every row."""
-    return url_for("deadlines.show", clock_id=0).removesuffix("0")
+    return url_for("deadlines.show", deadline_id=0).removesuffix("0")
 
 
 def _unit_url_prefix(filters: DeadlineFilters) -> str:

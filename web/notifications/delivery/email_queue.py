@@ -166,4 +166,4 @@ class EmailQueue(Runner, Generic[Key, ClaimedEmail]):
             if outcome is None or outcome.is_final:
                 uncertain_attempts.forget(uow.session, claim.key)
             elif not outcome.may_have_arrived:
-                uncertain_attempts.take_back(uow.session, claim.key)
+                uncertain_attempts.withdraw(uow.session, claim.key)

@@ -78,8 +78,8 @@ def _send(form: Form, build: Callable[[], Command]) -> Response | None:
         return command, approval_request.id, approval_request.state
 
     try:
-        with suppress(ConcurrentUpdate), trying() as trial_run:
-            rehearse(trial_run, prepared(trial_run))
+        with suppress(ConcurrentUpdate), trying() as test_run:
+            rehearse(test_run, prepared(test_run))
         command, number, state = transact(submit_prepared)
     except DomainError as error:
         show_refusal(form, error)

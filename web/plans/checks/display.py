@@ -46,7 +46,7 @@ from saanphaen.workflows.plans.content.offers.merged import find_stray_offer_par
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.editions.required_files import Demand, FileRequirement, signing_step_for
 from saanphaen.workflows.plans.models import Document
-from saanphaen.workflows.plans.queries.remarks import RemarkView, observations
+from saanphaen.workflows.plans.queries.remarks import RemarkView, remarks_of_unit
 from saanphaen.workflows.plans.rules.plan_types import cycle_kind_of
 
 _ADD_PART_ANCHORS: Final = {
@@ -231,7 +231,7 @@ def remarks_at(content: Content, uid: str | None = None) -> list[RemarkView]:
         with current_or_new_reading() as read:
             if is_own_plan(document := get_document(read.session, content.frame.plan)):
                 kind = cycle_kind_of(read.session, document)
-                for remark in observations(read.session, document.unit, kind=kind, only_open=True):
+                for remark in remarks_of_unit(read.session, document.unit, kind=kind, only_open=True):
                     if not remark.is_promised_after(to_buddhist_year(content.frame.fiscal_year)):
                         cached[content][remark.about].append(remark)
     return (

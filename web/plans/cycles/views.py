@@ -156,12 +156,12 @@ def calendar(code: str) -> str:
         page = frame["page"]
         assert isinstance(page, CyclePage)
         dues = [due for due in page.calendar if not due.unit or due.unit in visible_units]
-        actors = {rescheduling.actor for due in dues for rescheduling in due.reissues}
+        actors = {rescheduling.actor for due in dues for rescheduling in due.reschedulings}
         return render_template(
             "cycles/calendar.html",
             **frame,
             dues=_group_equal_dues(dues),
-            reissues=sum(len(due.reissues) for due in dues),
+            reschedulings=sum(len(due.reschedulings) for due in dues),
             may_reschedule=may_manage(read, code) and why_not_reschedule(get_cycle(read.session, code)) is None,
             unit_titles={unit.unit: translated(unit.title) for unit in page.units},
             names=directory().names_then(read.session, actors),
@@ -174,7 +174,7 @@ def _group_equal_dues(dues: Sequence[DueView]) -> list[tuple[DueView, list[str]]
     """Return due dates with their units. Units that joined with the same date and still have it share a row."""
     rows: dict[tuple[object, ...], tuple[DueView, list[str]]] = {}
     for due in dues:
-        key = (due.step, due.due) if due.unit and not due.reissues else (due.step, due.unit)
+        key = (due.step, due.due) if due.unit and not due.reschedulings else (due.step, due.unit)
         rows.setdefault(key, (due, []))[1].append(due.unit)
     return list(rows.values())
 

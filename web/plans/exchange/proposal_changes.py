@@ -17,7 +17,7 @@ from saanphaen.web.plans.projects.cluster_offers.labels import (
 )
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.plans.content.objects.rows import read_file
-from saanphaen.workflows.plans.content.offers.events import Act, Side
+from saanphaen.workflows.plans.content.offers.events import ProposalAction, Side
 from saanphaen.workflows.plans.content.offers.queries import OfferState
 from saanphaen.workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal
 from saanphaen.workflows.plans.content.offers.statements import NO_YEAR, Statement, Yearly
@@ -81,7 +81,7 @@ def _position_change(found: FileChanges, change: ProposalChange) -> tuple[str, l
     after = change.after
     row = after.current.row
     if after.position is Position.WITHDRAWN:
-        withdrawal = after.last(Side.SENDER, Act.WITHDRAW)
+        withdrawal = after.last(Side.SENDER, ProposalAction.WITHDRAW)
         if withdrawal is None or not change.is_news(withdrawal):
             return "", []
         if after.uid in {proposal.uid for proposal in found.unlisted}:
@@ -127,7 +127,7 @@ def _answer_label(proposal: Proposal | None) -> str:
 def _remarks(change: ProposalChange, side: Side) -> Iterator[str]:
     """Yield the partner's explanations, a change of its funding, and the disagreements that arise or end."""
     before = change.before
-    for act in (Act.KEEP, Act.ACKNOWLEDGE):
+    for act in (ProposalAction.KEEP, ProposalAction.ACKNOWLEDGE):
         if (event := change.after.last(side, act)) and event in change.events:
             yield f"{PROPOSAL_ACTION_LABELS[act]}: {event.reason}"
     yield from _request_change(change, side)

@@ -12,7 +12,7 @@ from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.plans.projects.cluster_offers.labels import PROPOSAL_ACTION_LABELS, answer_label
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.plans.content.models import ProposalEvent
-from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTIONS, Act, Side
+from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTIONS, ProposalAction, Side
 from saanphaen.workflows.plans.models import PackageKind
 from saanphaen.workflows.plans.paper_records.exchange.changes import FileChanges, ProposalChange
 from saanphaen.workflows.plans.paper_records.exchange.package import ExchangePackage
@@ -39,7 +39,7 @@ def restore_facts(found: FileChanges) -> Iterator[tuple[str, str]]:
     for receipt in delivery.unknown:
         yield _("File that this system has forgotten"), _file(receipt.kind, receipt.letter_number, receipt.time)
     for change in found.changes:
-        if acts := [event for event in change.forgotten if event.act != Act.REPORT]:
+        if acts := [event for event in change.forgotten if event.act != ProposalAction.REPORT]:
             yield _("The sender has forgotten"), _acts(found, change, acts, _consequence(found, change))
         if change.regained:
             regained = _("The import puts it back into this plan's record of offers.")
@@ -56,7 +56,7 @@ def _acts(found: FileChanges, change: ProposalChange, events: list[ProposalEvent
     lines = [change.after.name]
     for event in events:
         baht = _("%(baht)s baht", baht=format_baht(found.satang(change.after.revision_of(event).row)))
-        lines.append(f"{PROPOSAL_ACTION_LABELS[Act(event.act)]} · {baht} · {long_date(event.at)}")
+        lines.append(f"{PROPOSAL_ACTION_LABELS[ProposalAction(event.act)]} · {baht} · {long_date(event.at)}")
     return "\n".join([*lines, consequence])
 
 

@@ -210,8 +210,8 @@ def _rehearse(form: ImportForm) -> int | None:
     with reading() as read:
         if waiting := form.command().waiting_request(read):
             return waiting.id
-    with suppress(ConcurrentUpdate), trying() as trial_run:
-        rehearse(trial_run, form.command())
+    with suppress(ConcurrentUpdate), trying() as test_run:
+        rehearse(test_run, form.command())
     return None
 
 

@@ -24,5 +24,5 @@ def notice_slots(read: Reading, task: Task) -> Contribution | None:
     notice = notice_if_signed(read.session, document, meeting_date, read.now)
     invited = [invitation.get("sector") for invitation in rows(meeting.get("invitations"))]
     return Contribution(
-        "plans/slots/notice.html", {"notice": notice, "left_out": uninvited(invited) if invited else []}
+        "plans/slots/notice.html", {"notice": notice, "uninvited": uninvited(invited) if invited else []}
     )

@@ -143,7 +143,7 @@ def _decision_events(page: PlanPage) -> Iterator[PlanEvent]:
             comment=decision.comment,
             edition=decision.edition,
             hash=decision.hash or "",
-            skipped_step=decision.left_out,
+            skipped_step=decision.skipped_step,
             paper_id=decision.paper_id,
             task_id=decision.task_id or task_ids.get((decision.at, decision.actor)),
             is_major=True,
@@ -193,8 +193,8 @@ def _cluster_input_events(page: PlanPage) -> Iterator[PlanEvent]:
 
 def _skipped_step_events(page: PlanPage) -> Iterator[PlanEvent]:
     """Yield the skipped steps that are not already listed as decisions on the plan."""
-    already_listed = {decision.left_out for decision in page.decisions}
-    for skip in page.left_out:
+    already_listed = {decision.skipped_step for decision in page.decisions}
+    for skip in page.skips:
         if skip not in already_listed:
             yield PlanEvent(
                 at=skip.at,
@@ -314,7 +314,7 @@ def _submission_events(page: PlanPage, submissions: Sequence[PlanSubmission]) ->
 
 def _rescheduling_events(calendar: Iterable[DueView]) -> Iterator[PlanEvent]:
     for due in calendar:
-        for change in due.reissues:
+        for change in due.reschedulings:
             text = _(
                 "“%(step)s” is due on %(new)s instead of %(old)s",
                 step=translated(due.name),

@@ -126,7 +126,7 @@ class PlanQuery(Query):
 
     tab = Code()
     fold = Code(name="open")
-    instance_id = Code(name="run")
+    instance_id = Code(name="instance")
 
 
 @dataclass(frozen=True, slots=True)
@@ -306,12 +306,12 @@ class PlanView:
     @property
     def open_remarks(self) -> list[RemarkView]:
         """The remarks that the next edition must answer."""
-        return [remark for remark in self.page.observations if remark.state == RemarkState.OPEN]
+        return [remark for remark in self.page.registered_remarks if remark.state == RemarkState.OPEN]
 
     @property
     def closed_remarks(self) -> list[RemarkView]:
         """The remarks that were answered."""
-        return [remark for remark in self.page.observations if remark.state == RemarkState.CLOSED]
+        return [remark for remark in self.page.registered_remarks if remark.state == RemarkState.CLOSED]
 
     @property
     def is_past_drafting(self) -> bool:
@@ -533,10 +533,10 @@ def render_page(
         sent_files=list_sent_files(read.session, document, current_user.actor) if "data" in codes else [],
         findings=analysis_results,
         own_input=input_from(read.session, document) if "dates" in codes else None,
-        runs=instances,
+        instances=instances,
         stuck=stuck_notice(read, document),
         repair_url=repair_url(read, document),
-        run=select_instance(instances, instance_id) if instance_id else None,
+        shown_instance=select_instance(instances, instance_id) if instance_id else None,
         whole_map=lambda: plan_process_map(read, instances, view.page.steps, view.waits, view.phases),
         limit=composition().settings.upload_limit,
         # the upload form's options
@@ -603,10 +603,10 @@ def _actor_ids(page: PlanPage, dates: Iterable[DueView]) -> Collection[str]:
         *(step.actor for step in page.steps),
         *(edition.created_by for edition in page.editions),
         *(file.uploaded_by for file in files),
-        *(change.actor for due in dates for change in due.reissues),
+        *(change.actor for due in dates for change in due.reschedulings),
         *(sending.actor for sending in page.sendings),
         *(decision.actor for decision in page.decisions),
-        *(person for skip in page.left_out for person in skip.people),
-        *(remark.closed_by for remark in page.observations),
+        *(person for skip in page.skips for person in skip.people),
+        *(remark.closed_by for remark in page.registered_remarks),
     )
     return sorted({person for person in person_ids if person})

@@ -160,7 +160,7 @@ def _describe_idle_plan(page: PlanPage) -> str:
     final_step_id = {DocumentState.ANNOUNCED: "announce", DocumentState.UNCHANGED: "sign_unchanged"}.get(
         DocumentState(state)
     )
-    if skipped := next((skip for skip in page.left_out if skip.element_id == final_step_id), None):
+    if skipped := next((skip for skip in page.skips if skip.element_id == final_step_id), None):
         standing = labels.label(labels.PLAN_STANDINGS, page.summary.standing)
         return f"{standing} · {translated(skipped.name)}: {skipped_by(skipped)}"
     if page.summary.has_skipped_review and page.announced_on:

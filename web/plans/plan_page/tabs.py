@@ -70,7 +70,7 @@ def overview_views(page: PlanPage, current: str) -> list[Link]:
 
 def count_open_remarks(page: PlanPage) -> int:
     """Return the number of remarks that have no answer."""
-    return sum(remark.state == RemarkState.OPEN for remark in page.observations)
+    return sum(remark.state == RemarkState.OPEN for remark in page.registered_remarks)
 
 
 def describe_replies(page: PlanPage) -> str:

@@ -75,7 +75,7 @@ def _edition_views(page: PlanPage, file_id: int, check_count: int) -> dict[str, 
 
 def _remarks_view(page: PlanPage) -> Link:
     url = url_for("plans.plan", cycle=page.summary.cycle, unit=page.summary.unit, tab="remarks")
-    return Link(_("Remarks"), url, count=count_open_remarks(page), is_folded=not page.observations)
+    return Link(_("Remarks"), url, count=count_open_remarks(page), is_folded=not page.registered_remarks)
 
 
 def _comparison_view(page: PlanPage, url: str) -> Link:

@@ -94,10 +94,10 @@ class DraftActionForm(Form):
     confirmed = Many(str)  # the legally required steps whose change the approver confirms
     has_read = Flag(name="read")
 
-    def __init__(self, act: str) -> None:
-        super().__init__(instance=act)
-        if act in NOTE_LABELS:
-            self.change("note", label=NOTE_LABELS[act])
+    def __init__(self, action: str) -> None:
+        super().__init__(instance=action)
+        if action in NOTE_LABELS:
+            self.change("note", label=NOTE_LABELS[action])
 
 
 class CommentForm(Form):

@@ -212,7 +212,9 @@ def render_draft_page(
         form=page.form,
         refused=error_message,
         unsaved_answers=told(form.bound) if form and not _offers_form(page, form) else (),
-        action_forms={act: form if form and form.instance == act else DraftActionForm(act) for act in NOTE_LABELS},
+        action_forms={
+            action: form if form and form.instance == action else DraftActionForm(action) for action in NOTE_LABELS
+        },
     )
 
 

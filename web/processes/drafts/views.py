@@ -191,25 +191,25 @@ DRAFT_ACTIONS: Final[dict[str, DraftAction]] = {
 }
 
 
-@blueprint.post(f"/processes/drafts/<int:draft_id>/<any({', '.join(DRAFT_ACTIONS)}):act>")
+@blueprint.post(f"/processes/drafts/<int:draft_id>/<any({', '.join(DRAFT_ACTIONS)}):action_name>")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Approve, return, withdraw or set aside a draft"), expect.RECORD_ADMINS)
-def draft_action(draft_id: int, act: str) -> Response | tuple[str, int]:
+def draft_action(draft_id: int, action_name: str) -> Response | tuple[str, int]:
     """Perform an action on a draft, or show why it is not possible."""
-    form = DraftActionForm(act)
+    form = DraftActionForm(action_name)
     if not form.validate():
         with reading() as read:
             return render_draft_page(read, draft_id, error_message=form.errors[0].message, form=form), form.status
     try:
-        if act == "approve":
+        if action_name == "approve":
             replay_scenarios(draft_id)
-        transact(lambda uow: DRAFT_ACTIONS[act].perform(uow, draft_id, form))
+        transact(lambda uow: DRAFT_ACTIONS[action_name].perform(uow, draft_id, form))
     except (DraftChanged, DraftNotEditable):
         return _report_conflict(draft_id, form)
     except (InvalidArgument, DeploymentRejected, NotAuthorized, DraftOvertaken, DomainError) as error:
         with reading() as read:
             return render_draft_page(read, draft_id, error_message=refusal_message(error), form=form), 422
-    flash(str(DRAFT_ACTIONS[act].success_message), "done")
+    flash(str(DRAFT_ACTIONS[action_name].success_message), "done")
     return redirect(url_for("processes.draft", draft_id=draft_id), code=303)
 
 

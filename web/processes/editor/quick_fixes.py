@@ -26,7 +26,7 @@ class FixAction(StrEnum):
     CONNECT = "connect"  # Draws a flow `to` or `from` a step that the user chooses by name.
     DRAW = "draw"  # Applies the named drawing operation, leaving no path unconnected.
     CLEAN = "clean"  # Removes the named setting from a shape.
-    MEND = "mend"  # Applies the named automatic fix.
+    AUTOMATIC_FIX = "mend"  # Applies the named automatic fix.
     FILES = "files"  # Links to the files of the draft.
     LAW = "law"  # Links to the proposal form, where the user can cite a legal change.
     NONE = "none"  # Shows no button, because no quick fix applies.
@@ -62,7 +62,7 @@ _CORRELATION_KEY: Final = _field("message-key", "message")
 _TIME: Final = _field("timerEventDefinitionValue", "wait-kind")
 _FORM: Final = _field("form")
 _CODE: Final = _field("errorCode", "escalationCode", "errorRef", "escalationRef")
-_SCRIPT: Final = Remedy(FixAction.MEND, ("script",), fields_to_open=("scriptExpression",))
+_SCRIPT: Final = Remedy(FixAction.AUTOMATIC_FIX, ("script",), fields_to_open=("scriptExpression",))
 _OPEN_EXPRESSION_FIELD: Final = Remedy(FixAction.FIELD, setting_fact="place")
 _DRAW_OUTCOME_FLOW: Final = Remedy(FixAction.DRAW, ("outcome",))
 _REDIRECT_BYPASSES: Final = Remedy(FixAction.DRAW, ("gather",))
@@ -78,7 +78,7 @@ def _clean(*parts: str) -> Remedy:
 
 
 def _fix(name: str, *, element_fact: str = "") -> Remedy:
-    return Remedy(FixAction.MEND, (name,), element_fact)
+    return Remedy(FixAction.AUTOMATIC_FIX, (name,), element_fact)
 
 
 REMEDIES: Final[Mapping[str, Remedy]] = {

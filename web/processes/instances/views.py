@@ -182,18 +182,18 @@ def download_data(instance_id: str) -> Response:
     return download(content, f"instance-{process_instance.id}.json", "application/json")
 
 
-@blueprint.post("/processes/instances/<instance_id>/<any(suspend, resume, cancel):act>")
+@blueprint.post("/processes/instances/<instance_id>/<any(suspend, resume, cancel):action_name>")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Pause, resume or end a case"), expect.RECORD_ADMINS)
-def instance_action(instance_id: str, act: str) -> str | tuple[str, int] | Response:
+def instance_action(instance_id: str, action_name: str) -> str | tuple[str, int] | Response:
     """Pause, resume or end an instance, and record the reason in its history."""
-    action = INSTANCE_ACTIONS.get(act) or abort(404)
-    form = ReasonForm(instance=act)
+    action = INSTANCE_ACTIONS.get(action_name) or abort(404)
+    form = ReasonForm(instance=action_name)
     if not action.needs_reason:
-        return _perform(instance_id, act, "")
+        return _perform(instance_id, action_name, "")
     status = None
     try:
-        if saved := form.attempt(lambda: _perform(instance_id, act, form.reason)):
+        if saved := form.attempt(lambda: _perform(instance_id, action_name, form.reason)):
             return saved.result
     except (InstanceNotActive, RepairRefused) as error:
         status = http_status_for_error(error)
@@ -202,20 +202,20 @@ def instance_action(instance_id: str, act: str) -> str | tuple[str, int] | Respo
         return _render_instance_page(read, instance_id, form), status or form.status
 
 
-def _perform(instance_id: str, act: str, reason: str) -> Response:
+def _perform(instance_id: str, action_name: str, reason: str) -> Response:
     """Perform an action, or request a second person's approval for it."""
-    action = INSTANCE_ACTIONS[act]
+    action = INSTANCE_ACTIONS[action_name]
     plan = RepairPlan(instance_id, (RepairStep(RepairAct.END),))
     with reading() as read:
-        needs_approval = act == "cancel" and needs_second_approver(read.session, plan)
+        needs_approval = action_name == "cancel" and needs_second_approver(read.session, plan)
     if needs_approval:
         approval_request = request_repair_approval(plan, reason)
         return redirect(url_for("processes.repair_request", request_id=approval_request.id), code=303)
-    if act == "resume":
+    if action_name == "resume":
         transact(lambda uow: action.do(uow, instance_id, reason))
     else:
         transact_with_what_follows(
-            lambda uow: action.do(uow, instance_id, reason), question=_confirmation_question(act, instance_id)
+            lambda uow: action.do(uow, instance_id, reason), question=_confirmation_question(action_name, instance_id)
         )
     flash(str(action.success_message), "done")
     return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
@@ -233,8 +233,8 @@ def _render_instance_page(read: Reading, instance_id: str, refused: ReasonForm |
     after = int_cursor("after") or 0
     lines = HistoryQuery().lines
     forms = {
-        act: refused if refused and refused.instance == act else ReasonForm(instance=act)
-        for act in ("suspend", "cancel")
+        action_name: refused if refused and refused.instance == action_name else ReasonForm(instance=action_name)
+        for action_name in ("suspend", "cancel")
     }
     page = build_page(read, instance_id, after=after, all_entries=lines == "all")
     return render_template(

@@ -92,7 +92,7 @@ from saanphaen.workflows.plans.handover.shown_content import (
     serialise_shown_editions,
 )
 from saanphaen.workflows.plans.process.completion import why_not_complete
-from saanphaen.workflows.plans.process.take_back import why_not_withdraw_answer
+from saanphaen.workflows.plans.process.withdrawing_answers import why_not_withdraw_answer
 from saanphaen.workflows.plans.records import STEPS
 from saanphaen.workflows.processes.tasks.assignment import why_not_release
 from saanphaen.workflows.processes.tasks.draft_sharing import PersonsDrafts

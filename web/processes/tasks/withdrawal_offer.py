@@ -51,7 +51,7 @@ from saanphaen.workflows.plans.data_requests.queries import request_of_task
 from saanphaen.workflows.plans.editions.lifecycle import find_document
 from saanphaen.workflows.plans.process.correction_notes.errors import OriginalNotFound
 from saanphaen.workflows.plans.process.correction_notes.originals import correctable_original
-from saanphaen.workflows.plans.process.take_back import try_withdrawal, why_not_withdraw_answer
+from saanphaen.workflows.plans.process.withdrawing_answers import try_withdrawal, why_not_withdraw_answer
 from saanphaen.workflows.plans.rules.correction_notes import OriginalKind
 from saanphaen.workflows.plans.rules.paper_source import is_from_paper
 from saanphaen.workflows.processes.final_steps import Dependent, FinalReason

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from saanphaen.engine import Bundle, Draft, differences
 from saanphaen.web.core.composition import Reading
 from saanphaen.workflows.simulation.test_runs.coverage import affected_steps, unreached_elements
-from saanphaen.workflows.simulation.test_runs.outcomes import TrialRunOutcome
+from saanphaen.workflows.simulation.test_runs.outcomes import DraftTestOutcome
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,7 +24,7 @@ def tested_bundle(draft: Draft, bundles: Sequence[Bundle]) -> Bundle | None:
     return next((bundle for bundle in bundles if bundle.process.id == draft.process_id), next(iter(bundles), None))
 
 
-def unreached_steps(read: Reading, bundle: Bundle | None, outcomes: Sequence[TrialRunOutcome]) -> UnreachedSteps:
+def unreached_steps(read: Reading, bundle: Bundle | None, outcomes: Sequence[DraftTestOutcome]) -> UnreachedSteps:
     """Return the steps that no outcome has reached, divided by whether they differ from the version in force."""
     if bundle is None:
         return UnreachedSteps({}, {})

@@ -1,6 +1,6 @@
 """The forms of a test run: message data and advancing time. Also fills in example answers.
 
-A test run (`Trial`) simulates a process draft. Its `Script` records the start data and the tester's moves.
+A test run (`DraftTestRun`) simulates a process draft. Its `Script` records the start data and the tester's moves.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ from saanphaen.web.core.text.formatting import bangkok_date
 from saanphaen.web.processes.tasks.page_sections.panel_answers import keys_answered_before
 from saanphaen.workflows.core.calendar import BANGKOK
 from saanphaen.workflows.core.numbers import format_plain
-from saanphaen.workflows.simulation.test_runs.runner import MoveRefused, RefusalReason, Trial
+from saanphaen.workflows.simulation.test_runs.runner import DraftTestRun, MoveRefused, RefusalReason
 from saanphaen.workflows.simulation.test_runs.scenarios import MAX_NAME_LENGTH
 from saanphaen.workflows.simulation.test_runs.script import TaskAnswer
 
@@ -51,7 +51,7 @@ _EXAMPLE_URL: Final = re.compile(r"(https?://\S*\w)")  # The example URL in a fi
 _NEW_ROW_ID: Final = "n0"
 
 
-class TrialQuery(Query):
+class DraftTestQuery(Query):
     """The page of a test run to show."""
 
     begin = Flag()
@@ -59,7 +59,7 @@ class TrialQuery(Query):
     shows_message = Button(name="message")
 
 
-class TrialTarget(QueryOrAction):
+class DraftTestTarget(QueryOrAction):
     """The task or awaited message that a page or move is about."""
 
     task = Code()
@@ -67,7 +67,7 @@ class TrialTarget(QueryOrAction):
     key = Code()
 
 
-class TrialMove(Action):
+class DraftTestMove(Action):
     """The buttons of a test run, and the `mark` of the script that their page showed."""
 
     mark = Code()
@@ -128,18 +128,18 @@ class AdvanceTimeForm(Form):
 
     day = PlannedDay(_l("Advance to this date"), within={"earliest": TODAY, "latest": limit_years_from_today(10)})
 
-    def __init__(self, trial_run: Trial) -> None:
+    def __init__(self, test_run: DraftTestRun) -> None:
         super().__init__()
-        self._today = bangkok_date(trial_run.now)
+        self._today = bangkok_date(test_run.now)
 
     @override
     def _task_form(self, read: Reading) -> TaskForm:
         return TaskForm(self.schema, evaluate=evaluate, today=self._today)
 
 
-def task_form(trial_run: Trial, task: Task) -> TaskForm:
+def task_form(test_run: DraftTestRun, task: Task) -> TaskForm:
     """Return a task's form as its assignee sees it, with one example for each kind of plan record."""
-    content = trial_run.form(task)
+    content = test_run.form(task)
     try:
         form_schema = translated_form(parse_form(content or b'{"id": "", "components": []}'))
     except FormSchemaError:
@@ -147,33 +147,33 @@ def task_form(trial_run: Trial, task: Task) -> TaskForm:
     example = Option(str(_("Example")), 1)
 
     def answered_before() -> set[str]:
-        with trial_run.reading() as simulated:
+        with test_run.reading() as simulated:
             return keys_answered_before(simulated, task)
 
     return TaskForm(
         form_schema,
-        evaluate=trial_run.evaluate,
-        today=bangkok_date(trial_run.now),
+        evaluate=test_run.evaluate,
+        today=bangkok_date(test_run.now),
         references=lambda _kind: (example,),
         answered_before=answered_before,
     )
 
 
-def answer_with_examples(trial_run: Trial, answer: TaskAnswer) -> TaskAnswer:
+def answer_with_examples(test_run: DraftTestRun, answer: TaskAnswer) -> TaskAnswer:
     """Return an answer with examples for the required fields for which it has no value.
 
     Raises:
         MoveRefused: The task is not open, or its form refuses the examples.
     """
-    task = trial_run.task(answer)
-    form = task_form(trial_run, task)
+    task = test_run.task(answer)
+    form = task_form(test_run, task)
     opened = form.open(task.variables)
     inputs = dict(opened.controls[0].shown if opened.controls else {})
     for field in form.schema.walk():
         if field.key in answer.values:
             inputs = {name: texts for name, texts in inputs.items() if name not in field.names()}
             inputs |= value_to_inputs(field, answer.values[field.key])
-    bound = submit_with_examples(form, task.variables, inputs, bangkok_date(trial_run.now))
+    bound = submit_with_examples(form, task.variables, inputs, bangkok_date(test_run.now))
     if bound.errors:
         raise MoveRefused(RefusalReason.OWN_ANSWER)
     return replace(answer, values=dict(bound.values), outcome=str(bound.outcome.value) if bound.outcome else None)

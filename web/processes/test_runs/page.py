@@ -1,6 +1,6 @@
 """Builds the page of a test run: its position, open tasks, outgoing messages and the moves so far.
 
-A test run (`Trial`) simulates a process draft by replaying the tester's moves. A move answers a task, delivers a
+A test run (`DraftTestRun`) simulates a process draft by replaying the tester's moves. A move answers a task, delivers a
 message, starts optional work or advances the simulated time.
 """
 
@@ -47,10 +47,10 @@ from saanphaen.workflows.organization.roles import split_group, unit_of
 from saanphaen.workflows.simulation.test_runs.coverage import unreached_elements, untaken_flows
 from saanphaen.workflows.simulation.test_runs.criteria import TableResult
 from saanphaen.workflows.simulation.test_runs.reminders import reminders
-from saanphaen.workflows.simulation.test_runs.runner import AppliedMove, MoveRefused, RefusalReason, Trial
+from saanphaen.workflows.simulation.test_runs.runner import AppliedMove, DraftTestRun, MoveRefused, RefusalReason
 from saanphaen.workflows.simulation.test_runs.scenarios import outcome_of
 from saanphaen.workflows.simulation.test_runs.script import AdvanceToLastDay, MessageMove, OptionalStepMove, TaskAnswer
-from saanphaen.workflows.simulation.test_runs.storage import StoredTrialRun
+from saanphaen.workflows.simulation.test_runs.storage import StoredTestRun
 
 MAX_MESSAGES_SHOWN: Final = 100
 REFUSAL_MESSAGES: Final[dict[RefusalReason, LazyString]] = {
@@ -71,7 +71,7 @@ REFUSAL_MESSAGES: Final[dict[RefusalReason, LazyString]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class TrialTaskRow:
+class DraftTestTaskRow:
     """A task that would appear in a user's inbox."""
 
     key: str
@@ -111,7 +111,7 @@ class AutomaticStepRow:
 
 
 @dataclass(frozen=True, slots=True)
-class TrialPage:
+class DraftTestPage:
     """Everything that the page of a test run shows."""
 
     draft: Draft
@@ -123,7 +123,7 @@ class TrialPage:
     steps: Sequence[Step]
     unreached: UnreachedSteps
     dashed_ids: Sequence[str]  # The elements and flows that a finished run has left out.
-    tasks: Sequence[TrialTaskRow]
+    tasks: Sequence[DraftTestTaskRow]
     choices: Sequence[AdHocChoice]  # The optional work that can be started.
     automatic_steps: Sequence[AutomaticStepRow]
     table_rows: Sequence[tuple[str, Sequence[str]]]  # The name of each table that no step calls, with its results.
@@ -141,47 +141,47 @@ class TrialPage:
     scenario: ScenarioForm
 
 
-def trial_page(
+def build_test_run_page(
     read: Reading,
     draft: Draft,
-    stored_run: StoredTrialRun,
-    trial_run: Trial,
+    stored_run: StoredTestRun,
+    test_run: DraftTestRun,
     *,
     day: AdvanceTimeForm | None = None,
     scenario: ScenarioForm | None = None,
-) -> TrialPage:
+) -> DraftTestPage:
     """Describe the state of a test run. `read` reads the installation's database, not the test run's."""
-    instance = trial_run.instance
-    incidents = trial_run.incidents
+    instance = test_run.instance
+    incidents = test_run.incidents
     progress = InstancePosition([], frozenset(), [], {})
     steps: Sequence[Step] = ()
     if instance is not None:
-        with trial_run.reading() as trial_read:
-            progress = find_instance_position(trial_read, instance.id, late=stuck_elements(incidents))
-            steps = steps_of(trial_read.deployments.xml(instance.definition_id), instance.process_id)
-    names = {element: name for process in trial_run.processes for element, name in element_names(process).items()}
-    known_values = KnownValues(trial_run.processes, read.drafts.files(draft.id), include_all_fields=True).of_all_steps()
-    waiting = trial_run.tasks
-    next_move = trial_run.next_clock_move
+        with test_run.reading() as test_run_read:
+            progress = find_instance_position(test_run_read, instance.id, late=stuck_elements(incidents))
+            steps = steps_of(test_run_read.deployments.xml(instance.definition_id), instance.process_id)
+    names = {element: name for process in test_run.processes for element, name in element_names(process).items()}
+    known_values = KnownValues(test_run.processes, read.drafts.files(draft.id), include_all_fields=True).of_all_steps()
+    waiting = test_run.tasks
+    next_move = test_run.next_clock_move
     holders = describe_task_holders(read, [task for _answer, task in waiting])
     bundle = tested_bundle(draft, read.drafts.bundles(draft.id))
-    outcome = outcome_of(trial_run, stored_run.script)
+    outcome = outcome_of(test_run, stored_run.script)
     dashed_ids = []
-    if bundle is not None and trial_run.is_over:
+    if bundle is not None and test_run.is_over:
         dashed_ids = [element.id for element in unreached_elements(bundle.process, [outcome])]
         dashed_ids += untaken_flows(bundle.process, outcome)
-    return TrialPage(
+    return DraftTestPage(
         draft=draft,
-        now=trial_run.now,
+        now=test_run.now,
         instance=instance,
-        is_over=trial_run.is_over,
+        is_over=test_run.is_over,
         is_changed=read.drafts.is_edited_since(draft.id, stored_run.revision),
         current_position=progress,
         steps=steps,
         unreached=unreached_steps(read, bundle, [outcome]),
         dashed_ids=dashed_ids,
-        tasks=[_task_row(read, trial_run, answer, task, holders[task.id]) for answer, task in waiting],
-        choices=[choice for _instance, choice in trial_run.choices],
+        tasks=[_task_row(read, test_run, answer, task, holders[task.id]) for answer, task in waiting],
+        choices=[choice for _instance, choice in test_run.choices],
         automatic_steps=[
             AutomaticStepRow(
                 element,
@@ -189,20 +189,20 @@ def trial_page(
                 describe_instance_data(values, known_values),
                 element in stored_run.script.answers,
             )
-            for element, values in trial_run.stub_results.items()
+            for element, values in test_run.stub_results.items()
         ],
-        table_rows=[_table_row(result) for result in trial_run.table_results],
-        awaited=trial_run.awaited_events,
+        table_rows=[_table_row(result) for result in test_run.table_results],
+        awaited=test_run.awaited_events,
         incident_rows=[
             (names.get(incident.element_id or "", incident.element_id or ""), describe_incident(incident))
             for incident in incidents
         ],
         next_moment=next_move[0] if next_move else None,
-        outgoing_messages=outgoing_messages(read, trial_run)[-MAX_MESSAGES_SHOWN:],
-        applied_moves=[_move_row(applied) for applied in trial_run.applied_moves],
-        unreplayed_count=len(stored_run.script.moves) - len(trial_run.applied_moves),
-        refused=explain_refused_move(trial_run.refused) if trial_run.refused else "",
-        day=day or AdvanceTimeForm(trial_run),
+        outgoing_messages=outgoing_messages(read, test_run)[-MAX_MESSAGES_SHOWN:],
+        applied_moves=[_move_row(applied) for applied in test_run.applied_moves],
+        unreplayed_count=len(stored_run.script.moves) - len(test_run.applied_moves),
+        refused=explain_refused_move(test_run.refused) if test_run.refused else "",
+        day=day or AdvanceTimeForm(test_run),
         scenario=scenario or ScenarioForm(instance="scenario"),
     )
 
@@ -234,19 +234,19 @@ def explain_refused_move(refused: MoveRefused) -> str:
     return str(INCIDENT_MESSAGES.get(refused.code, REFUSAL_MESSAGES[refused.why]))
 
 
-def outgoing_messages(read: Reading, trial_run: Trial) -> list[OutgoingMessage]:
+def outgoing_messages(read: Reading, test_run: DraftTestRun) -> list[OutgoingMessage]:
     """Return the reminders, notices and messages to other processes that would have been sent by now."""
-    events = trial_run.recorded_events
+    events = test_run.recorded_events
     messages = []
     for task_id, task in events.tasks.items():
-        for reminder in reminders(read.session, task, min(trial_run.now, events.ended.get(task_id, trial_run.now))):
+        for reminder in reminders(read.session, task, min(test_run.now, events.ended.get(task_id, test_run.now))):
             recipients = ", ".join(describe_audience(audience) for audience in reminder.audiences)
             text = _("Reminder of “%(task)s”, %(when)s", task=reminder.task, when=describe_timing(reminder.days))
             messages.append(OutgoingMessage(reminder.at, str(text), recipients))
-    for notice in trial_run.notices:
+    for notice in test_run.notices:
         roles = (role_display_name(split_group(position)[0]) for position in notice.positions)
         messages.append(OutgoingMessage(notice.at, notice.text, ", ".join(roles)))
-    for message in trial_run.sent_messages:
+    for message in test_run.sent_messages:
         text = _("Message “%(name)s”", name=label(PROCESS_MESSAGES, message.name))
         messages.append(
             OutgoingMessage(message.at, str(text), str(_("another process (%(key)s)", key=message.correlation_key)))
@@ -254,13 +254,13 @@ def outgoing_messages(read: Reading, trial_run: Trial) -> list[OutgoingMessage]:
     return sorted(messages, key=lambda message: message.at)
 
 
-def _task_row(read: Reading, trial_run: Trial, answer: TaskAnswer, task: Task, holder: str) -> TrialTaskRow:
-    return TrialTaskRow(
+def _task_row(read: Reading, test_run: DraftTestRun, answer: TaskAnswer, task: Task, holder: str) -> DraftTestTaskRow:
+    return DraftTestTaskRow(
         key=task_url_key(answer),
         task=task,
         holder=holder,
-        working_days=directory().day_counter(read.session, trial_run.now)(task.due_at),
-        due=_due_facts(read, task, trial_run.recorded_events.tasks[task.id]) if task.due_at else {},
+        working_days=directory().day_counter(read.session, test_run.now)(task.due_at),
+        due=_due_facts(read, task, test_run.recorded_events.tasks[task.id]) if task.due_at else {},
     )
 
 

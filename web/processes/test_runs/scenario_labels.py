@@ -14,7 +14,7 @@ from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.text.formatting import long_date
-from saanphaen.workflows.simulation.test_runs.outcomes import DifferenceKind, OutcomeDifference, TrialRunOutcome
+from saanphaen.workflows.simulation.test_runs.outcomes import DifferenceKind, DraftTestOutcome, OutcomeDifference
 from saanphaen.workflows.simulation.test_runs.scenarios import (
     Scenario,
     hash_files,
@@ -46,7 +46,7 @@ class ScenarioRow:
     changes: Sequence[str]
     # Identifies the result that the page shows, so that the user accepts only that result.
     version: str
-    outcome: TrialRunOutcome
+    outcome: DraftTestOutcome
 
 
 def build_scenario_rows(read: Reading, draft_id: int) -> list[ScenarioRow]:

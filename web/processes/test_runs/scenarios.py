@@ -26,7 +26,7 @@ from saanphaen.web.processes.blueprint import blueprint
 from saanphaen.web.processes.test_runs.forms import (
     ScenarioForm,
 )
-from saanphaen.web.processes.test_runs.views import find_unchanged_trial_run
+from saanphaen.web.processes.test_runs.views import find_unchanged_test_run
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 from saanphaen.workflows.simulation.test_runs.draft_approval import why_not_propose
@@ -42,7 +42,7 @@ from saanphaen.workflows.simulation.test_runs.scenarios import (
     scenarios_of,
     store_outcomes,
 )
-from saanphaen.workflows.simulation.test_runs.storage import StoredTrialRun, begin_trial
+from saanphaen.workflows.simulation.test_runs.storage import StoredTestRun, begin_test_run
 
 
 def replay_scenarios(draft_id: int) -> DomainError | None:
@@ -79,16 +79,16 @@ def keep_scenario(draft_id: int) -> Response | tuple[str, int]:
     form = ScenarioForm(instance="scenario")
     person = current_user.person_id
     with reading() as read:
-        stored_run = find_unchanged_trial_run(read, draft_id)
+        stored_run = find_unchanged_test_run(read, draft_id)
     if stored_run is None:
         return _conflict_page(draft_id, _("The test run has changed in another window: check the current status."))
     try:
         with reading() as read:
             files_hash = hash_files(read.drafts.files(draft_id))
-            with play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
+            with play_script(environment_for_draft(read, draft_id), stored_run.script) as test_run:
                 # Keep only the moves that could be replayed.
-                script = stored_run.script.truncated(len(trial_run.applied_moves))
-                outcome = outcome_of(trial_run, script)
+                script = stored_run.script.truncated(len(test_run.applied_moves))
+                outcome = outcome_of(test_run, script)
     except DeploymentRejected:
         return _conflict_page(draft_id, _("Fix the errors before starting a test run."))
     if not form.validate():
@@ -104,10 +104,10 @@ def keep_scenario(draft_id: int) -> Response | tuple[str, int]:
     return redirect(url_for("processes.draft", draft_id=draft_id, _anchor="scenarios"), code=303)
 
 
-@blueprint.post("/processes/drafts/<int:draft_id>/scenarios/<any(play, accept, open, remove):act>")
+@blueprint.post("/processes/drafts/<int:draft_id>/scenarios/<any(play, accept, open, remove):action_name>")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Replay, accept or remove scenarios of a draft"), expect.RECORD_ADMINS)
-def scenario_action(draft_id: int, act: str) -> Response:
+def scenario_action(draft_id: int, action_name: str) -> Response:
     """Replay all scenarios, or accept one's new result, open it as a test run or remove it."""
     scenario_id = ScenarioAction().scenario
     person = current_user.person_id
@@ -116,11 +116,11 @@ def scenario_action(draft_id: int, act: str) -> Response:
         chosen = next(
             (scenario for scenario in scenarios_of(read.session, draft_id) if scenario.id == scenario_id), None
         )
-    if act == "play":
+    if action_name == "play":
         _replay_and_report(draft_id)
     elif chosen is None:
         flash(_("This item no longer exists. Check the current status."), "due")
-    elif act == "accept":
+    elif action_name == "accept":
         seen_version = ScenarioAction().seen
         if not transact(
             lambda uow: accept_outcome(
@@ -128,12 +128,12 @@ def scenario_action(draft_id: int, act: str) -> Response:
             )
         ):
             flash(_("Somebody has changed some of this in the meantime. Review it again, then save."), "late")
-    elif act == "remove":
+    elif action_name == "remove":
         transact(lambda uow: remove_scenario(uow.session, draft_id, scenario_id))
     else:
         script = chosen.script
         revision = draft.revision
-        transact(lambda uow: begin_trial(uow.session, draft_id, person, script, revision=revision, now=uow.now))
+        transact(lambda uow: begin_test_run(uow.session, draft_id, person, script, revision=revision, now=uow.now))
         return redirect(url_for("processes.try_draft", draft_id=draft_id), code=303)
     return redirect(url_for("processes.draft", draft_id=draft_id, _anchor="scenarios"), code=303)
 
@@ -144,12 +144,12 @@ def _conflict_page(draft_id: int, message: str) -> tuple[str, int]:
     return render_refusal(message, HTTPStatus.CONFLICT, back), HTTPStatus.CONFLICT
 
 
-def _render_refusal(stored_run: StoredTrialRun, form: ScenarioForm) -> tuple[str, int]:
-    from saanphaen.web.processes.test_runs.page import trial_page
+def _render_refusal(stored_run: StoredTestRun, form: ScenarioForm) -> tuple[str, int]:
+    from saanphaen.web.processes.test_runs.page import build_test_run_page
 
     draft_id = stored_run.draft_id
-    with reading() as read, play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
-        page = trial_page(read, read.drafts.get(draft_id), stored_run, trial_run, scenario=form)
+    with reading() as read, play_script(environment_for_draft(read, draft_id), stored_run.script) as test_run:
+        page = build_test_run_page(read, read.drafts.get(draft_id), stored_run, test_run, scenario=form)
         return render_template("processes/try.html", page=page, mark=stored_run.script_hash), form.status
 
 

@@ -23,7 +23,7 @@ from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.test_runs.coverage import tested_bundle
 from saanphaen.web.processes.test_runs.forms import VariablesForm
 from saanphaen.web.processes.text.expressions.known_values import plan_total_value
-from saanphaen.web.processes.text.tables.cells import DATE, NUMBER, OTHER_NUMBER_TYPES, YES_NO, parse_trial_value
+from saanphaen.web.processes.text.tables.cells import DATE, NUMBER, OTHER_NUMBER_TYPES, YES_NO, parse_test_value
 from saanphaen.workflows.core.calendar import OFFICE_OPENS, moment_of
 from saanphaen.workflows.core.form_values import mapping
 from saanphaen.workflows.core.job_types import PLAN_TOTAL
@@ -44,7 +44,7 @@ _EXPECTED: Final = {
 _EXPECTED_SATANG: Final = _l("Enter a number of satang, or an amount with the word “baht”, such as 5 million baht.")
 
 
-class TrialStartForm(VariablesForm):
+class DraftTestStartForm(VariablesForm):
     """Starts a test run. It is prefilled from an earlier run if there is one."""
 
     day = PlannedDay(
@@ -162,7 +162,7 @@ def _read_input(start_input: StartInput, typed: str) -> object:
         return next(value for value in choices if _code_of(value) == typed)
     kind = NUMBER if start_input.kind in OTHER_NUMBER_TYPES else start_input.kind
     unit = quantity_unit(start_input.label)
-    value = parse_trial_value(typed, kind, evaluate_typed_feel, unit=unit)
+    value = parse_test_value(typed, kind, evaluate_typed_feel, unit=unit)
     if kind in _EXPECTED and not isinstance(value, _EXPECTED[kind][0]):
         raise UnreadableValue(str(_EXPECTED_SATANG if kind == NUMBER and unit == SATANG else _EXPECTED[kind][1]))
     return value

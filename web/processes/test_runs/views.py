@@ -1,8 +1,8 @@
 """The pages on which one person tests a draft by playing every role and moving the date. No real data changes.
 
-Only the script of a test run (`Trial`) is stored: its start data and the tester's moves. Every request replays it.
-Forms carry the stored run's `mark`, which reveals a change from another window. Messages flashed as "due" are displayed
-as warnings.
+Only the script of a test run (`DraftTestRun`) is stored: its start data and the tester's moves. Every request replays
+it. Forms carry the stored run's `mark`, which reveals a change from another window. Messages flashed as "due" are
+displayed as warnings.
 """
 
 from __future__ import annotations
@@ -30,32 +30,37 @@ from saanphaen.web.processes.tasks.page_sections.panel_answers import with_own_l
 from saanphaen.web.processes.tasks.submission import TaskSubmission
 from saanphaen.web.processes.test_runs.forms import (
     AdvanceTimeForm,
-    TrialMove,
-    TrialQuery,
-    TrialTarget,
+    DraftTestMove,
+    DraftTestQuery,
+    DraftTestTarget,
     VariablesForm,
     answer_with_examples,
     submit_with_examples,
     task_form,
 )
 from saanphaen.web.processes.test_runs.paths import PlayTarget, script_to_target
-from saanphaen.web.processes.test_runs.start_form import TrialStartForm
+from saanphaen.web.processes.test_runs.start_form import DraftTestStartForm
 from saanphaen.workflows.core.calendar import OFFICE_OPENS, moment_of
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
 from saanphaen.workflows.simulation.test_runs.autoplay import play_to_end
 from saanphaen.workflows.simulation.test_runs.environment import environment_for_draft
-from saanphaen.workflows.simulation.test_runs.runner import MoveRefused, RefusalReason, Trial, play_script
+from saanphaen.workflows.simulation.test_runs.runner import DraftTestRun, MoveRefused, RefusalReason, play_script
 from saanphaen.workflows.simulation.test_runs.script import (
     AdvanceClock,
     MessageMove,
     OptionalStepMove,
     Script,
 )
-from saanphaen.workflows.simulation.test_runs.storage import StoredTrialRun, begin_trial, change_trial, find_trial
+from saanphaen.workflows.simulation.test_runs.storage import (
+    StoredTestRun,
+    begin_test_run,
+    change_test_run,
+    find_test_run,
+)
 from saanphaen.workflows.simulation.test_runs.stubs import MESSAGES
 
 ViewResponse = str | Response | tuple[str, int]
-TrialAction = Callable[[Reading, Trial, StoredTrialRun], str | None]
+DraftTestAction = Callable[[Reading, DraftTestRun, StoredTestRun], str | None]
 """An action in a test run. It returns a page if the input has errors, and otherwise None."""
 
 
@@ -64,26 +69,26 @@ TrialAction = Callable[[Reading, Trial, StoredTrialRun], str | None]
 @describe_route(_l("Your test run of a draft"), expect.RECORD_ADMINS)
 def try_draft(draft_id: int) -> ViewResponse:
     """Show the state of a draft's test run, one of its tasks or messages, or the start form."""
-    from saanphaen.web.processes.test_runs.page import explain_refused_move, trial_page
+    from saanphaen.web.processes.test_runs.page import build_test_run_page, explain_refused_move
 
-    query = TrialQuery()
+    query = DraftTestQuery()
     with reading() as read:
         draft = read.drafts.get(draft_id)
-        stored_run = find_trial(read.session, draft_id, current_user.person_id)
+        stored_run = find_test_run(read.session, draft_id, current_user.person_id)
         if stored_run is None or query.begin:
-            form = TrialStartForm(read, draft, stored_run.script if stored_run else None)
+            form = DraftTestStartForm(read, draft, stored_run.script if stored_run else None)
             return render_template("processes/try_begin.html", draft=draft, form=form)
         try:
-            with play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
+            with play_script(environment_for_draft(read, draft_id), stored_run.script) as test_run:
                 if query.shows_task:
-                    return _show_task(read, trial_run, stored_run)
+                    return _show_task(read, test_run, stored_run)
                 if query.shows_message:
-                    return _show_message(trial_run, stored_run)
-                page = trial_page(read, draft, stored_run, trial_run)
+                    return _show_message(test_run, stored_run)
+                page = build_test_run_page(read, draft, stored_run, test_run)
                 return render_template("processes/try.html", page=page, mark=stored_run.script_hash)
         except MoveRefused as refused:
             flash(explain_refused_move(refused), "due")
-            return _redirect_to_trial_run(draft_id)
+            return _redirect_to_test_run(draft_id)
         except DeploymentRejected:
             return _redirect_to_draft_errors(draft_id)
 
@@ -91,14 +96,14 @@ def try_draft(draft_id: int) -> ViewResponse:
 @blueprint.post("/processes/drafts/<int:draft_id>/try")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Start a test run of a draft"), expect.RECORD_ADMINS)
-def begin_draft_trial(draft_id: int) -> ViewResponse:
+def begin_draft_test_run(draft_id: int) -> ViewResponse:
     """Start a test run with the chosen date and data, or along the path to a target. It replaces the previous one."""
     target = PlayTarget()
     if target.play_finding or target.play_step:
         return _play_to_target(draft_id, target)
     with reading() as read:
         draft = read.drafts.get(draft_id)
-        form = TrialStartForm(read, draft)
+        form = DraftTestStartForm(read, draft)
         if not form.validate():
             return render_template("processes/try_begin.html", draft=draft, form=form), 422
         script = form.script(read)
@@ -127,114 +132,114 @@ def _play_to_target(draft_id: int, target: PlayTarget) -> Response:
 
 def _begin(draft: Draft, script: Script) -> Response:
     person = current_user.person_id
-    transact(lambda uow: begin_trial(uow.session, draft.id, person, script, revision=draft.revision, now=uow.now))
-    return _redirect_to_trial_run(draft.id)
+    transact(lambda uow: begin_test_run(uow.session, draft.id, person, script, revision=draft.revision, now=uow.now))
+    return _redirect_to_test_run(draft.id)
 
 
-@blueprint.post("/processes/drafts/<int:draft_id>/try/<any(answer, wait, send, choose, go_on):act>")
+@blueprint.post("/processes/drafts/<int:draft_id>/try/<any(answer, wait, send, choose, go_on):action_name>")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Perform an action in your test run"), expect.RECORD_ADMINS)
-def play_trial(draft_id: int, act: str) -> ViewResponse:
+def play_test_run(draft_id: int, action_name: str) -> ViewResponse:
     """Complete a task, start optional work, advance time, deliver a message, or continue automatically."""
     with reading() as read:
-        stored_run = find_unchanged_trial_run(read, draft_id)
+        stored_run = find_unchanged_test_run(read, draft_id)
         if stored_run is None:
-            return redirect_to_changed_trial_run(draft_id)
+            return redirect_to_changed_test_run(draft_id)
         try:
-            with play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
-                moves_before = len(trial_run.applied_moves)
-                error_page = _perform(TRIAL_ACTIONS[act], read, trial_run, stored_run)
-                moves = tuple(played_move.move for played_move in trial_run.applied_moves)
+            with play_script(environment_for_draft(read, draft_id), stored_run.script) as test_run:
+                moves_before = len(test_run.applied_moves)
+                error_page = _perform(TEST_RUN_ACTIONS[action_name], read, test_run, stored_run)
+                moves = tuple(played_move.move for played_move in test_run.applied_moves)
         except DeploymentRejected:
             return _redirect_to_draft_errors(draft_id)
     if error_page is not None:
         return error_page, 422
     # Moves that could not be replayed are discarded only when a new move is made.
     if len(moves) == moves_before:
-        return _redirect_to_trial_run(draft_id)
+        return _redirect_to_test_run(draft_id)
     return _save_script(draft_id, stored_run, dataclasses.replace(stored_run.script, moves=moves))
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try/back")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Undo steps in your test run"), expect.RECORD_ADMINS)
-def turn_trial_back(draft_id: int) -> ViewResponse:
+def undo_test_run_steps(draft_id: int) -> ViewResponse:
     """Undo the last moves of a test run, or all of them."""
     with reading() as read:
-        stored_run = find_unchanged_trial_run(read, draft_id)
+        stored_run = find_unchanged_test_run(read, draft_id)
     if stored_run is None:
-        return redirect_to_changed_trial_run(draft_id)
-    return _save_script(draft_id, stored_run, stored_run.script.truncated(TrialMove().moves))
+        return redirect_to_changed_test_run(draft_id)
+    return _save_script(draft_id, stored_run, stored_run.script.truncated(DraftTestMove().moves))
 
 
 # -- Actions --
 
 
-def _perform(action: TrialAction, read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
+def _perform(action: DraftTestAction, read: Reading, test_run: DraftTestRun, stored_run: StoredTestRun) -> str | None:
     """Perform an action. If a move is rejected, show why and keep the moves made until then."""
     from saanphaen.web.processes.test_runs.page import explain_refused_move
 
     try:
-        return action(read, trial_run, stored_run)
+        return action(read, test_run, stored_run)
     except MoveRefused as refused:
         flash(explain_refused_move(refused), "due")
         return None
 
 
-def _complete_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
+def _complete_task(read: Reading, test_run: DraftTestRun, stored_run: StoredTestRun) -> str | None:
     from saanphaen.web.processes.test_runs.page import parse_task_url_key
 
-    answer = parse_task_url_key(TrialTarget().task)
-    task = trial_run.task(answer)
-    form = task_form(trial_run, task)
+    answer = parse_task_url_key(DraftTestTarget().task)
+    task = test_run.task(answer)
+    form = task_form(test_run, task)
     inputs = form.keep_declared(TaskSubmission().answers)
-    if TrialMove().examples:
-        bound = submit_with_examples(form, task.variables, inputs, bangkok_date(trial_run.now))
+    if DraftTestMove().examples:
+        bound = submit_with_examples(form, task.variables, inputs, bangkok_date(test_run.now))
     else:
         bound = form.submit(task.variables, inputs)
     if bound.errors:
-        return _show_task(read, trial_run, stored_run, bound)
+        return _show_task(read, test_run, stored_run, bound)
     outcome = str(bound.outcome.value) if bound.outcome else None
-    trial_run.do(dataclasses.replace(answer, values=dict(bound.values), outcome=outcome))
+    test_run.do(dataclasses.replace(answer, values=dict(bound.values), outcome=outcome))
     return None
 
 
-def _advance_time(read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
-    from saanphaen.web.processes.test_runs.page import trial_page
+def _advance_time(read: Reading, test_run: DraftTestRun, stored_run: StoredTestRun) -> str | None:
+    from saanphaen.web.processes.test_runs.page import build_test_run_page
 
-    if TrialMove().next:
-        following = trial_run.next_clock_move
+    if DraftTestMove().next:
+        following = test_run.next_clock_move
         if following is None:
             raise MoveRefused(RefusalReason.PAST)
-        trial_run.do(following[1])
+        test_run.do(following[1])
         return None
-    form = AdvanceTimeForm(trial_run)
+    form = AdvanceTimeForm(test_run)
     if not form.validate():
-        page = trial_page(read, read.drafts.get(stored_run.draft_id), stored_run, trial_run, day=form)
+        page = build_test_run_page(read, read.drafts.get(stored_run.draft_id), stored_run, test_run, day=form)
         return render_template("processes/try.html", page=page, mark=stored_run.script_hash)
-    trial_run.do(AdvanceClock(until=moment_of(form.day, OFFICE_OPENS)))
+    test_run.do(AdvanceClock(until=moment_of(form.day, OFFICE_OPENS)))
     return None
 
 
-def _deliver_message(_read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
+def _deliver_message(_read: Reading, test_run: DraftTestRun, stored_run: StoredTestRun) -> str | None:
     form = VariablesForm(_("Message data"), {})
     if not form.validate():
-        return _show_message(trial_run, stored_run, form)
-    awaited = _requested_message(trial_run)
+        return _show_message(test_run, stored_run, form)
+    awaited = _requested_message(test_run)
     signal = awaited.kind == "signal"
-    trial_run.do(MessageMove(name=awaited.name, key=awaited.correlation_key, values=form.variables, signal=signal))
+    test_run.do(MessageMove(name=awaited.name, key=awaited.correlation_key, values=form.variables, signal=signal))
     return None
 
 
-def _choose_optional_work(_read: Reading, trial_run: Trial, _stored_run: StoredTrialRun) -> None:
-    trial_run.do(OptionalStepMove(element_id=TrialMove().ad_hoc, chosen=TrialMove().element))
+def _choose_optional_work(_read: Reading, test_run: DraftTestRun, _stored_run: StoredTestRun) -> None:
+    test_run.do(OptionalStepMove(element_id=DraftTestMove().ad_hoc, chosen=DraftTestMove().element))
 
 
-def _continue_automatically(_read: Reading, trial_run: Trial, _stored_run: StoredTrialRun) -> None:
-    play_to_end(trial_run, answer_with_examples)
+def _continue_automatically(_read: Reading, test_run: DraftTestRun, _stored_run: StoredTestRun) -> None:
+    play_to_end(test_run, answer_with_examples)
 
 
-TRIAL_ACTIONS: Final[dict[str, TrialAction]] = {
+TEST_RUN_ACTIONS: Final[dict[str, DraftTestAction]] = {
     "answer": _complete_task,
     "wait": _advance_time,
     "send": _deliver_message,
@@ -246,14 +251,14 @@ TRIAL_ACTIONS: Final[dict[str, TrialAction]] = {
 # -- Pages --
 
 
-def _show_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun, bound: BoundForm | None = None) -> str:
+def _show_task(read: Reading, test_run: DraftTestRun, stored_run: StoredTestRun, bound: BoundForm | None = None) -> str:
     """Show a task as its assignee would see it."""
     from saanphaen.web.processes.test_runs.page import parse_task_url_key, task_url_key
 
-    answer = parse_task_url_key(TrialTarget().task)
-    task = trial_run.task(answer)
-    declared = task_form(trial_run, task)
-    with trial_run.reading() as simulated:
+    answer = parse_task_url_key(DraftTestTarget().task)
+    task = test_run.task(answer)
+    declared = task_form(test_run, task)
+    with test_run.reading() as simulated:
         form = bound or declared.open(with_own_last_answers(simulated, task, declared, task.variables))
     has_conditional_fields = bool(form.hidden_boxes)
     for control in form.walk():
@@ -265,31 +270,31 @@ def _show_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun, boun
         task=task,
         key=task_url_key(answer),
         holder=describe_task_holders(read, [task])[task.id],
-        now=trial_run.now,
+        now=test_run.now,
         form=form,
         has_conditional_fields=has_conditional_fields,
         mark=stored_run.script_hash,
     )
 
 
-def _show_message(trial_run: Trial, stored_run: StoredTrialRun, form: VariablesForm | None = None) -> str:
+def _show_message(test_run: DraftTestRun, stored_run: StoredTestRun, form: VariablesForm | None = None) -> str:
     """Show the data of a message, which the tester can edit before delivering it."""
-    awaited = _requested_message(trial_run)
+    awaited = _requested_message(test_run)
     return render_template(
         "processes/try_message.html",
         draft_id=stored_run.draft_id,
         awaited=awaited,
-        now=trial_run.now,
+        now=test_run.now,
         form=form or VariablesForm(_("Message data"), MESSAGES.get(awaited.name, {})),
         mark=stored_run.script_hash,
     )
 
 
-def _requested_message(trial_run: Trial) -> Awaited:
+def _requested_message(test_run: DraftTestRun) -> Awaited:
     """Return the awaited message that the request names."""
-    name_and_key = (TrialTarget().message, TrialTarget().key)
+    name_and_key = (DraftTestTarget().message, DraftTestTarget().key)
     message = next(
-        (awaited for awaited in trial_run.awaited_events if (awaited.name, awaited.correlation_key) == name_and_key),
+        (awaited for awaited in test_run.awaited_events if (awaited.name, awaited.correlation_key) == name_and_key),
         None,
     )
     if message is None:
@@ -300,27 +305,27 @@ def _requested_message(trial_run: Trial) -> Awaited:
 # -- Storage and redirects --
 
 
-def find_unchanged_trial_run(read: Reading, draft_id: int) -> StoredTrialRun | None:
+def find_unchanged_test_run(read: Reading, draft_id: int) -> StoredTestRun | None:
     """Return the test run that the submitted page showed, or None if it has changed since."""
     read.drafts.get(draft_id)  # An unknown draft gives the same error as on other pages.
-    stored_run = find_trial(read.session, draft_id, current_user.person_id)
-    return stored_run if stored_run is not None and stored_run.script_hash == TrialMove().mark else None
+    stored_run = find_test_run(read.session, draft_id, current_user.person_id)
+    return stored_run if stored_run is not None and stored_run.script_hash == DraftTestMove().mark else None
 
 
-def _save_script(draft_id: int, stored_run: StoredTrialRun, script: Script) -> Response:
-    if not transact(lambda uow: change_trial(uow.session, stored_run, script, now=uow.now)):
-        return redirect_to_changed_trial_run(draft_id)
-    return _redirect_to_trial_run(draft_id)
+def _save_script(draft_id: int, stored_run: StoredTestRun, script: Script) -> Response:
+    if not transact(lambda uow: change_test_run(uow.session, stored_run, script, now=uow.now)):
+        return redirect_to_changed_test_run(draft_id)
+    return _redirect_to_test_run(draft_id)
 
 
-def _redirect_to_trial_run(draft_id: int) -> Response:
+def _redirect_to_test_run(draft_id: int) -> Response:
     return redirect(url_for("processes.try_draft", draft_id=draft_id), code=303)
 
 
-def redirect_to_changed_trial_run(draft_id: int) -> Response:
+def redirect_to_changed_test_run(draft_id: int) -> Response:
     """Redirect to a test run with a warning that it changed after the page was rendered."""
     flash(_("The test run has changed in another window: check the current status."), "due")
-    return _redirect_to_trial_run(draft_id)
+    return _redirect_to_test_run(draft_id)
 
 
 def _redirect_to_draft_errors(draft_id: int) -> Response:

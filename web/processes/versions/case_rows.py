@@ -21,7 +21,7 @@ from saanphaen.workflows.organization.roles import unit_of
 class CaseRow:
     """A case with its most urgent step."""
 
-    run: InstanceRow
+    case: InstanceRow
     step: str
     incident: Incident | None = None
     holder: str = ""
@@ -50,7 +50,7 @@ def case_rows(read: Reading, cases: Sequence[WaitingInstance], step_names: Mappi
         days = count_days(late_from(task.due_at, received[task.id]), unit_of(task.candidate_groups))
         rows.append(
             CaseRow(
-                run=instance_row,
+                case=instance_row,
                 step=translated(task.name),
                 holder=holders[task.id],
                 due_at=task.due_at,

@@ -102,7 +102,7 @@ class StagePage:
     @property
     def fingerprint(self) -> str:
         """A hash that changes whenever a count or a listed case changes."""
-        rows = [(row.run.instance.id, row.run.instance.state, row.step, row.holder, row.due_at) for row in self.rows]
+        rows = [(row.case.instance.id, row.case.instance.state, row.step, row.holder, row.due_at) for row in self.rows]
         state = (self.total, sorted(self.counts.items()), sorted(self.step_counts.items()), rows)
         return hashlib.sha256(repr(state).encode()).hexdigest()[:16]
 

@@ -60,7 +60,7 @@ class MoneyUses:
         later = select(Movement).where(Movement.year_id == self._year.id, Movement.recorded_at >= self._since)
         movements = session.scalars(later.order_by(Movement.id)).all()
         if releases := self._baseless_releases(after, movements, owed_again):
-            self._take_back(after, releases, movements, reason)
+            self._withdraw_money(after, releases, movements, reason)
             after = load_year_position(session, self._year.id)
         for activity_id in after.activities:
             if self._has_become_short(after, activity_id):
@@ -93,7 +93,7 @@ class MoneyUses:
                 amounts[activity_id] = min(money.released, released_since[activity_id])
         return {activity_id: amount for activity_id, amount in amounts.items() if amount > 0}
 
-    def _take_back(
+    def _withdraw_money(
         self, after: YearPosition, releases: dict[int, int], movements: Sequence[Movement], reason: str
     ) -> None:
         uow = self._uow

@@ -29,7 +29,7 @@ def begin(session: Session, key: str, now: dt.datetime) -> int:
     return row.attempts
 
 
-def take_back(session: Session, key: str) -> None:
+def withdraw(session: Session, key: str) -> None:
     """Do not count the latest attempt, because the email has certainly not arrived."""
     session.execute(update(QueuedJob).filter_by(kind=_KIND, key=key).values(attempts=QueuedJob.attempts - 1))
     session.execute(delete(QueuedJob).filter_by(kind=_KIND, key=key, attempts=0))

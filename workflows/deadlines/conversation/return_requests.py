@@ -33,7 +33,11 @@ from saanphaen.workflows.organization.positions.capacities import Directory, spl
 from saanphaen.workflows.plans.process.completion import Submission, complete_task, why_not_complete
 from saanphaen.workflows.plans.process.correction_notes.errors import OriginalNotFound
 from saanphaen.workflows.plans.process.correction_notes.originals import correctable_original
-from saanphaen.workflows.plans.process.take_back import try_withdrawal, why_not_withdraw_answer, withdraw_answer
+from saanphaen.workflows.plans.process.withdrawing_answers import (
+    try_withdrawal,
+    why_not_withdraw_answer,
+    withdraw_answer,
+)
 from saanphaen.workflows.plans.rules.correction_notes import OriginalKind
 from saanphaen.workflows.processes.tasks.approvals import (
     RETURN,

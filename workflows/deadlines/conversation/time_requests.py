@@ -87,7 +87,7 @@ def explain_delay(
 ) -> CaseNote:
     """Record why a step of the actor's office is late. The text stays on the task's side, and a request stays open."""
     task, _writer = lock_conversation(uow, work_item.task_id)
-    record_cause(uow, extent, work_item.clock_id, cause, days_off_of=days_off_of)
+    record_cause(uow, extent, work_item.deadline_id, cause, days_off_of=days_off_of)
     text = _checked_explanation(cause, text)
     note = CaseNote(kind=NoteKind.REQUEST, text=text, side=TASK_SIDE, cause=cause)
     return save_note(uow, task, note)

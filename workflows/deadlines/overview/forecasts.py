@@ -78,7 +78,7 @@ def forecast_steps(
         kind = (item.process_id, item.element_id)
         if kind not in durations_by_kind:
             durations_by_kind[kind] = _durations_of(session, *kind, now=now, days_off=days_off)
-        forecasts[item.clock_id] = outlook_of_step(
+        forecasts[item.deadline_id] = outlook_of_step(
             durations_by_kind[kind], day_of(item.started_at), day_of(now), days_off
         )
     return forecasts

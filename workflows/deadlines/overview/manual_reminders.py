@@ -116,7 +116,7 @@ def _facts(work_item: WorkItem) -> dict[str, object]:
     """Return the values from which the text of a notification about a due date is rendered."""
     late = work_item.lateness is Lateness.LATE
     return {
-        "clock": work_item.clock_id,
+        "clock": work_item.deadline_id,
         "task_id": work_item.task_id,
         "name": work_item.name,
         "process_id": work_item.process_id,

@@ -45,7 +45,7 @@ class WorkItem:
     """An open step with a running deadline."""
 
     # The ID of the deadline.
-    clock_id: int
+    deadline_id: int
     task_id: str
     instance_id: str
     business_key: str
@@ -178,7 +178,7 @@ def _work_item(
 ) -> WorkItem:
     lateness, days = lateness_of(row.due, row.started_at, now, days_off_of(row.unit))
     return WorkItem(
-        clock_id=row.id,
+        deadline_id=row.id,
         task_id=str(row.task_id),
         instance_id=str(row.instance_id),
         business_key=row.business_key or "",

@@ -239,7 +239,7 @@ def needs_approval(uow: UnitOfWork, command: ChangeCommand[Any]) -> bool:
         return _strictest_action(uow, _assess(uow, command)[0])[1] is ApprovalMode.TWO
 
 
-def rehearse(trial_run: UnitOfWork, command: ChangeCommand[Any], request: ChangeRequest | None = None) -> None:
+def rehearse(test_run: UnitOfWork, command: ChangeCommand[Any], request: ChangeRequest | None = None) -> None:
     """Apply a command in a trial run, so that it raises any error that really applying it would raise.
 
     The command runs as the author of `request`, or as the actor if there is no request.
@@ -247,13 +247,13 @@ def rehearse(trial_run: UnitOfWork, command: ChangeCommand[Any], request: Change
     Raises:
         ApprovalNeeded: The unit of work does not come from `ProcessEngine.trying`, which always rolls back.
     """
-    if not trial_run.is_trial:
+    if not test_run.is_trial:
         raise ApprovalNeeded(act=command.kind)
     if not command.needs_rehearsal:
         return
-    with as_requester(trial_run, request):
-        _apply(trial_run, command, None)
-    check_administrator_remains(trial_run.session)
+    with as_requester(test_run, request):
+        _apply(test_run, command, None)
+    check_administrator_remains(test_run.session)
 
 
 def prepare(read: UnitOfWork, command: ChangeCommand[Any], request: ChangeRequest | None = None) -> None:
@@ -262,12 +262,12 @@ def prepare(read: UnitOfWork, command: ChangeCommand[Any], request: ChangeReques
         command.prepare(read)
 
 
-def assess_ahead(trial_run: UnitOfWork, command: ChangeCommand[Any], request: ChangeRequest | None = None) -> None:
+def assess_ahead(test_run: UnitOfWork, command: ChangeCommand[Any], request: ChangeRequest | None = None) -> None:
     """Let a bulk command make its dry run ahead, as the author of `request` or else as the actor."""
-    lock_administration(trial_run.session)
-    with as_requester(trial_run, request):
-        command.check(trial_run)
-        command.assess(trial_run)
+    lock_administration(test_run.session)
+    with as_requester(test_run, request):
+        command.check(test_run)
+        command.assess(test_run)
 
 
 def review(uow: UnitOfWork, request: ChangeRequest) -> tuple[ChangeCommand[Any], Sequence[ApprovalDifference]]:

@@ -116,15 +116,15 @@ def run_as_operator(uow: UnitOfWork, command: Command, *, operator: str) -> Appr
     return _store_and_apply(uow, command, command.check(uow), operator=operator)
 
 
-def rehearse(trial_run: UnitOfWork, command: Command) -> None:
+def rehearse(test_run: UnitOfWork, command: Command) -> None:
     """Run a command in a trial run, so that the requester sees any error that confirming it would raise.
 
     Raises:
         ApprovalNeeded: The unit of work does not come from `ProcessEngine.trying`, which always rolls back.
     """
-    if not trial_run.is_trial:
+    if not test_run.is_trial:
         raise ApprovalNeeded(act=command.kind)
-    _store_and_apply(trial_run, command, command.check(trial_run))
+    _store_and_apply(test_run, command, command.check(test_run))
 
 
 def hash_of_replaced_values(uow: UnitOfWork, command: Command) -> str:

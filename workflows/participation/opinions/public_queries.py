@@ -234,8 +234,7 @@ def skipped_consultation_steps(session: Session, document: Document) -> list[Ski
     )
     skips = []
     for step in skipped_steps:
-        # `run` is the ID of the process instance in which the step was skipped.
-        consultation = rounds.get(step.run)
+        consultation = rounds.get(step.instance_id)
         if consultation or step.element_id == CONSULT_STEP:
             reason = step.reason if consultation and _is_public(consultation) else ""
             skips.append(

@@ -16,7 +16,6 @@ from saanphaen.workflows.plans.models.decision import (
     SkippedPlanStep,
 )
 from saanphaen.workflows.plans.models.document import Document, Edition, PlanFile, Sending, Withholding
-from saanphaen.workflows.plans.models.enclosure import RequiredFileRule
 from saanphaen.workflows.plans.models.exchange import IssuedFile, PackageKind, ReceivedFile
 from saanphaen.workflows.plans.models.opinion import (
     HAS_OPINIONS,
@@ -28,6 +27,7 @@ from saanphaen.workflows.plans.models.opinion import (
 )
 from saanphaen.workflows.plans.models.paper_record import PaperRecord, PaperRecordKind, WetSignatureConsent
 from saanphaen.workflows.plans.models.reading import FileRead
+from saanphaen.workflows.plans.models.required_files import RequiredFileRule
 from saanphaen.workflows.plans.models.returned import ReturnFile
 from saanphaen.workflows.plans.models.step import PlanStep
 

@@ -38,7 +38,7 @@ from saanphaen.workflows.plans.queries.names import SubjectName, edition_choices
 from saanphaen.workflows.plans.queries.path import StageView, StepView
 from saanphaen.workflows.plans.queries.plan import PlanPage, PlanSummary, plan_page, plan_summaries
 from saanphaen.workflows.plans.queries.registers import DecisionView, EditionView, FileView, InputView, OwedView
-from saanphaen.workflows.plans.queries.remarks import RemarkView, observations
+from saanphaen.workflows.plans.queries.remarks import RemarkView, remarks_of_unit
 from saanphaen.workflows.plans.queries.rounds import ConsultationView, SectorCount
 from saanphaen.workflows.plans.queries.skipped_decisions import SkippedDecisionView
 
@@ -86,8 +86,8 @@ __all__ = [
     "list_plan_submissions",
     "list_plans",
     "next_dues",
-    "observations",
     "plan_page",
     "plan_summaries",
+    "remarks_of_unit",
     "subjects",
 ]

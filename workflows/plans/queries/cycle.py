@@ -104,7 +104,7 @@ class DueView:
     unit: str
     original_due: dt.datetime
     due: dt.datetime
-    reissues: tuple[ReschedulingView, ...]
+    reschedulings: tuple[ReschedulingView, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -222,24 +222,27 @@ def _due_for_unit(cycle_date: DueView, unit_date: DueView | None) -> DueView:
     """Return a unit's date with its own reschedulings, and the cycle's while the unit followed the cycle."""
     if unit_date is None:
         return cycle_date
-    if not unit_date.reissues or unit_date.original_due != cycle_date.original_due:  # joined with its own date
+    if not unit_date.reschedulings or unit_date.original_due != cycle_date.original_due:  # joined with its own date
         return unit_date
-    first, *later = unit_date.reissues
-    shared = [rescheduling for rescheduling in cycle_date.reissues if rescheduling.id < first.id]
+    first, *later = unit_date.reschedulings
+    shared = [rescheduling for rescheduling in cycle_date.reschedulings if rescheduling.id < first.id]
     if later and later[0].withdraws:  # the unit followed the cycle again until its next own date
         until = later[1].id if later[1:] else math.inf
-        shared += [rescheduling for rescheduling in cycle_date.reissues if later[0].id < rescheduling.id < until]
+        shared += [rescheduling for rescheduling in cycle_date.reschedulings if later[0].id < rescheduling.id < until]
     return replace(
-        unit_date, reissues=tuple(sorted((*shared, *unit_date.reissues), key=lambda rescheduling: rescheduling.id))
+        unit_date,
+        reschedulings=tuple(sorted((*shared, *unit_date.reschedulings), key=lambda rescheduling: rescheduling.id)),
     )
 
 
 def _history_since_joining(due: DueView, joined_at: dt.datetime | None) -> DueView:
     """Drop the reschedulings from before a unit joined. The date at joining becomes its original date."""
     reschedulings = tuple(
-        rescheduling for rescheduling in due.reissues if joined_at is not None and rescheduling.at >= joined_at
+        rescheduling for rescheduling in due.reschedulings if joined_at is not None and rescheduling.at >= joined_at
     )
-    return replace(due, original_due=reschedulings[0].old_due if reschedulings else due.due, reissues=reschedulings)
+    return replace(
+        due, original_due=reschedulings[0].old_due if reschedulings else due.due, reschedulings=reschedulings
+    )
 
 
 def _calendar(session: Session, cycle: Cycle) -> tuple[DueView, ...]:
@@ -255,7 +258,7 @@ def _calendar(session: Session, cycle: Cycle) -> tuple[DueView, ...]:
             unit=due.unit,
             original_due=due.original_due,
             due=due.due,
-            reissues=tuple(
+            reschedulings=tuple(
                 ReschedulingView(
                     old_due=row.old_due,
                     new_due=row.new_due,

@@ -119,7 +119,7 @@ class StageView:
     finished_at: dt.datetime | None
     working_days_late: int
     # The step of this stage that administrators skipped.
-    left_out: SkippedDecisionView | None = None
+    skipped_step: SkippedDecisionView | None = None
     runs_until: dt.datetime | None = None  # the most urgent open step's due date; `due` is the calendar's
     # Whether the stage was already overdue when it began.
     came_late: bool = False
@@ -176,7 +176,7 @@ def build_stage_views(
                 started_at=progress.started,
                 finished_at=progress.finished if progress.state is StageState.DONE else None,
                 working_days_late=cell.working_days if cell.arrived_overdue or cell.state in _LATE else 0,
-                left_out=progress.skipped_step,
+                skipped_step=progress.skipped_step,
                 runs_until=cell.due if cell.state in ACTIVE else None,
                 came_late=cell.arrived_overdue,
                 missed=cell.state is CellState.DONE_LATE,

@@ -47,7 +47,7 @@ from saanphaen.workflows.plans.queries.registers import (
     inputs_to,
     sendings_of,
 )
-from saanphaen.workflows.plans.queries.remarks import RemarksOfPlan, RemarkView, observations, remarks_for_plans
+from saanphaen.workflows.plans.queries.remarks import RemarksOfPlan, RemarkView, remarks_for_plans, remarks_of_unit
 from saanphaen.workflows.plans.queries.rounds import ConsultationView, RoundView, consultations_of, rounds_of
 from saanphaen.workflows.plans.queries.skipped_decisions import SkippedDecisionView, skips_of_plan
 from saanphaen.workflows.plans.records import STEPS
@@ -232,15 +232,15 @@ class PlanPage:
         return current_return_view(self._session, self._document)
 
     @lazy_property
-    def left_out(self) -> tuple[SkippedDecisionView, ...]:
+    def skips(self) -> tuple[SkippedDecisionView, ...]:
         """The steps that were skipped."""
         return skips_of_plan(self._session, self._document)
 
     @lazy_property
-    def observations(self) -> tuple[RemarkView, ...]:
+    def registered_remarks(self) -> tuple[RemarkView, ...]:
         """The remarks on all development plans of the same unit."""
         kind = CycleKind.NEW_PLAN if self._document.is_action_plan else self._cycle.kind
-        return observations(self._session, self._document.unit, kind=kind)
+        return remarks_of_unit(self._session, self._document.unit, kind=kind)
 
     @lazy_property
     def remarks(self) -> RemarksOfPlan:

@@ -123,7 +123,7 @@ class DecisionView:
     actor: str
     capacity: str
     at: dt.datetime
-    left_out: SkippedDecisionView | None = None  # set if the decision was skipped
+    skipped_step: SkippedDecisionView | None = None  # set if the decision was skipped
     id: int = 0
     word: str = ""  # the wording of the outcome, if known
     remarks: tuple[str, ...] = ()
@@ -275,7 +275,7 @@ def decisions_of(session: Session, document: Document) -> tuple[DecisionView, ..
 
 
 def decision_views(
-    decisions: Sequence[Decision], left_out: tuple[SkippedDecisionView, ...] = ()
+    decisions: Sequence[Decision], skips: tuple[SkippedDecisionView, ...] = ()
 ) -> tuple[DecisionView, ...]:
     """Build the views of decisions, including skipped ones.
 
@@ -295,7 +295,7 @@ def decision_views(
             actor=row.actor,
             capacity=row.capacity,
             at=row.at,
-            left_out=skip_of_decision(row, left_out),
+            skipped_step=skip_of_decision(row, skips),
             id=row.id,
             word=row.word,
             remarks=tuple(split_stored_points(row.remarks)),

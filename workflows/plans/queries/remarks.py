@@ -153,7 +153,7 @@ class RemarksOfPlan:
         return [entry.remark for entry in self.remarks if entry.was_open_at_announcement]
 
 
-def observations(
+def remarks_of_unit(
     session: Session, unit: str, *, kind: str = CycleKind.NEW_PLAN, only_open: bool = False
 ) -> tuple[RemarkView, ...]:
     """Return the remarks on a unit's plans of one family over the years, the open ones first."""

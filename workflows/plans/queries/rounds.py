@@ -117,7 +117,7 @@ class ConsultationView(RoundView):
     is_answered: bool
     is_published: bool
     # The steps that administrators skipped.
-    left_out: RoundSkips
+    skips: RoundSkips
     notice: MeetingNotice | None = None
 
 
@@ -187,7 +187,7 @@ def _consultation_view(
         summary=STAFF.mask(row.summary),
         opened_at=row.opened_at,
         notice=notice,
-        left_out=skips,
+        skips=skips,
         sectors=tuple(
             SectorCount(sector, invited[sector], attended[sector], uninvited[sector])
             for sector in (*Sector, "")

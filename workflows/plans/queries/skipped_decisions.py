@@ -41,8 +41,7 @@ class SkippedDecisionView:
     reason: str
     legal_basis: str
     at: dt.datetime
-    # the id of the process instance
-    run: int
+    instance_id: int
     element_id: str
 
 
@@ -164,7 +163,7 @@ def skips_of_rounds(session: Session, rounds: Sequence[Consultation]) -> dict[in
     skips = skips_for_keys(session, {key for plan in plans for key in _keys_of(session, plan)})
     skips_by_round = {}
     for consultation in rounds:
-        round_skips = tuple(step for step in skips if str(step.run) == str(consultation.process_instance_id))
+        round_skips = tuple(step for step in skips if str(step.instance_id) == str(consultation.process_instance_id))
         # Any other skip with a legal basis was made on the step that calls the round, and so ended the whole round.
         outer_skips = (
             step for step in round_skips if step.legal_basis and step.element_id not in _REQUIRED_ROUND_STEPS
@@ -192,6 +191,6 @@ def build_skip_view(row: SkippedPlanStep) -> SkippedDecisionView:
         reason=row.reason,
         legal_basis=row.legal_basis,
         at=row.at,
-        run=row.instance_id,
+        instance_id=row.instance_id,
         element_id=row.element_id,
     )

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 
 from saanphaen.engine import Element, ElementKind, Process, walk_from
-from saanphaen.workflows.simulation.test_runs.outcomes import TrialRunOutcome
+from saanphaen.workflows.simulation.test_runs.outcomes import DraftTestOutcome
 
 
-def unreached_elements(process: Process, outcomes: Sequence[TrialRunOutcome]) -> list[Element]:
+def unreached_elements(process: Process, outcomes: Sequence[DraftTestOutcome]) -> list[Element]:
     """Return the elements that none of the outcomes has entered, in the order of the diagram."""
     reached = {element_id for outcome in outcomes for element_id, _name in outcome.path}
     return [element for element in process.elements.values() if element.id not in reached]
 
 
-def untaken_flows(process: Process, outcome: TrialRunOutcome) -> list[str]:
+def untaken_flows(process: Process, outcome: DraftTestOutcome) -> list[str]:
     """Return the flows that touch an unreached element, and the choices that were never made."""
     unreached = {element.id for element in unreached_elements(process, [outcome])}
     return [

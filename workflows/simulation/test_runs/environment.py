@@ -57,7 +57,7 @@ class InstallationWorkingDays:
 
 
 @dataclass(frozen=True, slots=True)
-class TrialRunEnvironment:
+class DraftEnvironment:
     """The files of a draft, with the called processes and calendars that they need from the installation."""
 
     files: Mapping[str, bytes]
@@ -69,7 +69,7 @@ class TrialRunEnvironment:
     working_days: InstallationWorkingDays
 
 
-def environment_for_draft(read: UnitOfWork, draft_id: int) -> TrialRunEnvironment:
+def environment_for_draft(read: UnitOfWork, draft_id: int) -> DraftEnvironment:
     """Return the environment for a test run of a draft. It is valid only while `read` is open.
 
     Raises:
@@ -81,7 +81,7 @@ def environment_for_draft(read: UnitOfWork, draft_id: int) -> TrialRunEnvironmen
     return _build_environment(read, files, process_id, [*read.drafts.called(draft_id), *decisions])
 
 
-def environment_for_version(read: UnitOfWork, definition_id: int) -> TrialRunEnvironment:
+def environment_for_version(read: UnitOfWork, definition_id: int) -> DraftEnvironment:
     """Return the environment for a test run of a deployed version. It is valid only while `read` is open."""
     process = read.deployments.process(definition_id)
     files = read.deployments.files(definition_id)
@@ -111,7 +111,7 @@ def deployed_decisions(
 
 def _build_environment(
     read: UnitOfWork, files: Mapping[str, bytes], process_id: str, called: Sequence[Mapping[str, bytes]]
-) -> TrialRunEnvironment:
-    return TrialRunEnvironment(
+) -> DraftEnvironment:
+    return DraftEnvironment(
         files, process_id, called, InstallationDueDates(read.session), InstallationWorkingDays(read.session)
     )

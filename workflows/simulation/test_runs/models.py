@@ -9,7 +9,7 @@ from saanphaen.engine import Base
 from saanphaen.workflows.core.database.columns import Key, Moment, Ref, Txt
 
 
-class TrialRun(Base):
+class DraftTestRunRow(Base):
     """A person's current test run of a draft. There is at most one for each person and draft."""
 
     __tablename__ = "trial_run"
@@ -23,7 +23,7 @@ class TrialRun(Base):
     changed_at: Mapped[Moment]
 
 
-class TrialScenario(Base):
+class SavedScenario(Base):
     """A named test run. Replaying it on the draft must give the outcome that somebody accepted."""
 
     __tablename__ = "trial_scenario"

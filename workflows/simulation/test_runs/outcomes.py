@@ -27,7 +27,7 @@ class TaskDueDate:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class TrialRunOutcome:
+class DraftTestOutcome:
     """The path that a test run took, its due dates and its end date."""
 
     path: Path
@@ -69,7 +69,7 @@ class OutcomeDifference:
     count: int = 0
 
 
-def differences(before: TrialRunOutcome, after: TrialRunOutcome) -> list[OutcomeDifference]:
+def differences(before: DraftTestOutcome, after: DraftTestOutcome) -> list[OutcomeDifference]:
     """Return the differences between two outcomes of the same script."""
     changes: list[OutcomeDifference] = []
     if after.undone > before.undone:
@@ -80,15 +80,15 @@ def differences(before: TrialRunOutcome, after: TrialRunOutcome) -> list[Outcome
     return changes
 
 
-def serialize_outcome(outcome: TrialRunOutcome) -> str:
+def serialize_outcome(outcome: DraftTestOutcome) -> str:
     """Serialise an outcome to JSON for storage."""
     return write_variables(asdict(outcome)).decode()
 
 
-def read_outcome(stored: str) -> TrialRunOutcome:
+def read_outcome(stored: str) -> DraftTestOutcome:
     """Parse a stored outcome."""
     fields = read_variables(stored)
-    return TrialRunOutcome(
+    return DraftTestOutcome(
         path=tuple((element, name) for element, name in fields["path"]),
         dues=tuple(TaskDueDate(**due) for due in fields["dues"]),
         ended=fields["ended"],

@@ -43,7 +43,7 @@ from saanphaen.workflows.plans.handover.ranked_list_sealing import NOT_APPROVED
 from saanphaen.workflows.processes.definitions import messages
 from saanphaen.workflows.processes.optional_variables import optional_variables
 from saanphaen.workflows.simulation.test_runs.criteria import table_results
-from saanphaen.workflows.simulation.test_runs.environment import TrialRunEnvironment
+from saanphaen.workflows.simulation.test_runs.environment import DraftEnvironment
 from saanphaen.workflows.simulation.test_runs.script import (
     AdvanceClock,
     AdvanceToLastDay,
@@ -125,10 +125,10 @@ class AppliedMove:
     step: str
 
 
-class Trial:
+class DraftTestRun:
     """A test run in progress. Its state exists only in a temporary store, until `close` is called."""
 
-    def __init__(self, environment: TrialRunEnvironment, script: Script, *, seconds: float = TIMEOUT_SECONDS) -> None:
+    def __init__(self, environment: DraftEnvironment, script: Script, *, seconds: float = TIMEOUT_SECONDS) -> None:
         """Play a script from its start until it ends or a move is refused.
 
         Raises:
@@ -459,15 +459,15 @@ def noon_of(moment: dt.datetime) -> dt.datetime:
 
 @contextmanager
 def play_script(
-    environment: TrialRunEnvironment, script: Script, *, seconds: float = TIMEOUT_SECONDS
-) -> Iterator[Trial]:
+    environment: DraftEnvironment, script: Script, *, seconds: float = TIMEOUT_SECONDS
+) -> Iterator[DraftTestRun]:
     """Play a script and yield the resulting test run, which is discarded on exit.
 
     Raises:
         DeploymentRejected: The files fail the deployment check.
     """
-    trial_run = Trial(environment, script, seconds=seconds)
+    test_run = DraftTestRun(environment, script, seconds=seconds)
     try:
-        yield trial_run
+        yield test_run
     finally:
-        trial_run.close()
+        test_run.close()

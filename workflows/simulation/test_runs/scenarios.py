@@ -21,20 +21,20 @@ from saanphaen.engine import Draft, DraftState, UnitOfWork
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import N_, DomainError
 from saanphaen.workflows.simulation.test_runs.environment import (
-    TrialRunEnvironment,
+    DraftEnvironment,
     environment_for_draft,
     environment_for_version,
 )
-from saanphaen.workflows.simulation.test_runs.models import TrialScenario
+from saanphaen.workflows.simulation.test_runs.models import SavedScenario
 from saanphaen.workflows.simulation.test_runs.outcomes import (
+    DraftTestOutcome,
     OutcomeDifference,
     TaskDueDate,
-    TrialRunOutcome,
     differences,
     read_outcome,
     serialize_outcome,
 )
-from saanphaen.workflows.simulation.test_runs.runner import TIMEOUT_SECONDS, Trial, play_script
+from saanphaen.workflows.simulation.test_runs.runner import TIMEOUT_SECONDS, DraftTestRun, play_script
 from saanphaen.workflows.simulation.test_runs.script import Script, read_script, serialize_script
 
 MAX_SCENARIOS: Final = 20
@@ -44,7 +44,7 @@ SET_ASIDE: Final = "set_aside"
 """The kind of entry in a draft's history that names the scenarios removed by a rollback."""
 _MAX_DRAFTS_SEARCHED: Final = 20  # A draft that was uploaded as files may have no scenarios.
 _ENTERED: Final = ("element_entered",)
-_COLUMNS: Final = TrialScenario.__table__.c
+_COLUMNS: Final = SavedScenario.__table__.c
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,8 +54,8 @@ class Scenario:
     id: int
     name: str
     script: Script
-    expected: TrialRunOutcome
-    latest_outcome: TrialRunOutcome
+    expected: DraftTestOutcome
+    latest_outcome: DraftTestOutcome
     played_with: str
     """The hash of the files used in the latest replay."""
 
@@ -76,19 +76,19 @@ def hash_files(files: Mapping[str, bytes]) -> str:
     return hashlib.sha256("\0".join(parts).encode()).hexdigest()
 
 
-def outcome_of(trial_run: Trial, script: Script) -> TrialRunOutcome:
+def outcome_of(test_run: DraftTestRun, script: Script) -> DraftTestOutcome:
     """Return the outcome of a test run."""
-    instance = trial_run.instance
+    instance = test_run.instance
     path: list[tuple[str, str]] = []
     flows: set[str] = set()
     if instance is not None:
-        with trial_run.reading() as read:
+        with test_run.reading() as read:
             elements = read.deployments.process(instance.definition_id).elements
             entries = read.history.of_instance(instance.id, kinds=_ENTERED)
         path = [(str(entry.element_id), elements[str(entry.element_id)].name or "") for entry in entries]
         flows = {flow for entry in entries if isinstance(taken := entry.details.get("flows"), list) for flow in taken}
-    tasks = trial_run.recorded_events.tasks.values()
-    return TrialRunOutcome(
+    tasks = test_run.recorded_events.tasks.values()
+    return DraftTestOutcome(
         path=tuple(path),
         flows=tuple(sorted(flows)),
         dues=tuple(
@@ -96,11 +96,11 @@ def outcome_of(trial_run: Trial, script: Script) -> TrialRunOutcome:
         ),
         ended=day_of(instance.ended_at) if instance is not None and instance.ended_at else None,
         # the moves that could not be applied
-        undone=len(script.moves) - len(trial_run.applied_moves),
+        undone=len(script.moves) - len(test_run.applied_moves),
     )
 
 
-def play_scenarios(read: UnitOfWork, draft_id: int) -> dict[int, TrialRunOutcome]:
+def play_scenarios(read: UnitOfWork, draft_id: int) -> dict[int, DraftTestOutcome]:
     """Replay all scenarios on the current draft, and return their outcomes by scenario ID.
 
     Raises:
@@ -128,7 +128,7 @@ def scenarios_changed_by_rollback(read: UnitOfWork, definition_id: int) -> list[
 
 def scenarios_of(session: Session, draft_id: int) -> Sequence[Scenario]:
     """Return the scenarios of a draft, sorted by name."""
-    rows = session.execute(select(TrialScenario.__table__).where(_COLUMNS.draft_id == draft_id).order_by(_COLUMNS.name))
+    rows = session.execute(select(SavedScenario.__table__).where(_COLUMNS.draft_id == draft_id).order_by(_COLUMNS.name))
     return [_scenario_from_row(row) for row in rows]
 
 
@@ -153,7 +153,7 @@ def save_scenario(
     draft_id: int,
     name: str,
     script: Script,
-    outcome: TrialRunOutcome,
+    outcome: DraftTestOutcome,
     *,
     files_hash: str,
     person_id: str,
@@ -172,7 +172,7 @@ def save_scenario(
     count_others = select(func.count()).where(_COLUMNS.draft_id == draft_id, _COLUMNS.name != name)
     if (session.scalar(count_others) or 0) >= MAX_SCENARIOS:
         raise TooManyScenarios
-    session.execute(delete(TrialScenario).where(_COLUMNS.draft_id == draft_id, _COLUMNS.name == name))
+    session.execute(delete(SavedScenario).where(_COLUMNS.draft_id == draft_id, _COLUMNS.name == name))
     outcome_json = serialize_outcome(outcome)
     row = {
         "name": name,
@@ -181,14 +181,14 @@ def save_scenario(
         "found": outcome_json,
         "played_with": files_hash,
     }
-    session.execute(insert(TrialScenario).values(draft_id=draft_id, saved_by=person_id, saved_at=now, **row))
+    session.execute(insert(SavedScenario).values(draft_id=draft_id, saved_by=person_id, saved_at=now, **row))
 
 
-def store_outcomes(session: Session, outcomes: Mapping[int, TrialRunOutcome], files_hash: str) -> None:
+def store_outcomes(session: Session, outcomes: Mapping[int, DraftTestOutcome], files_hash: str) -> None:
     """Store the latest outcome of each scenario, and the hash of the files that produced it."""
     for scenario_id, outcome in outcomes.items():
         values = {"found": serialize_outcome(outcome), "played_with": files_hash}
-        session.execute(update(TrialScenario).where(_COLUMNS.id == scenario_id).values(values))
+        session.execute(update(SavedScenario).where(_COLUMNS.id == scenario_id).values(values))
 
 
 def accept_outcome(
@@ -202,18 +202,18 @@ def accept_outcome(
 ) -> bool:
     """Make a scenario's latest outcome the expected one. Return False if it is no longer `seen_version`."""
     conditions = (_COLUMNS.draft_id == draft_id, _COLUMNS.id == scenario_id)
-    row = session.execute(select(TrialScenario.__table__).where(*conditions).with_for_update()).first()
+    row = session.execute(select(SavedScenario.__table__).where(*conditions).with_for_update()).first()
     if row is None or seen_version not in {None, _scenario_from_row(row).version}:
         return False
     session.execute(
-        update(TrialScenario).where(*conditions).values(expected=_COLUMNS.found, saved_by=person_id, saved_at=now)
+        update(SavedScenario).where(*conditions).values(expected=_COLUMNS.found, saved_by=person_id, saved_at=now)
     )
     return True
 
 
 def remove_scenario(session: Session, draft_id: int, scenario_id: int) -> None:
     """Delete a scenario from a draft."""
-    session.execute(delete(TrialScenario).where(_COLUMNS.draft_id == draft_id, _COLUMNS.id == scenario_id))
+    session.execute(delete(SavedScenario).where(_COLUMNS.draft_id == draft_id, _COLUMNS.id == scenario_id))
 
 
 def inherit_scenarios(uow: UnitOfWork, draft: Draft, *, back_to: int | None = None) -> None:
@@ -255,18 +255,18 @@ def _scenario_source_drafts(read: UnitOfWork, process_id: str, *, back_to: int |
     return draft_ids
 
 
-def _replay_scenarios(environment: TrialRunEnvironment, scenarios: Sequence[Scenario]) -> dict[int, TrialRunOutcome]:
+def _replay_scenarios(environment: DraftEnvironment, scenarios: Sequence[Scenario]) -> dict[int, DraftTestOutcome]:
     timeout_at = time.monotonic() + TIMEOUT_SECONDS
-    outcomes: dict[int, TrialRunOutcome] = {}
+    outcomes: dict[int, DraftTestOutcome] = {}
     for scenario in scenarios:
-        with play_script(environment, scenario.script, seconds=timeout_at - time.monotonic()) as trial_run:
-            outcomes[scenario.id] = outcome_of(trial_run, scenario.script)
+        with play_script(environment, scenario.script, seconds=timeout_at - time.monotonic()) as test_run:
+            outcomes[scenario.id] = outcome_of(test_run, scenario.script)
     return outcomes
 
 
 def copy_scenarios(session: Session, source: int, target: int) -> None:
     """Copy a draft's scenarios to another draft, except those whose name the target already has."""
-    column_names = [column.name for column in TrialScenario.__table__.columns if column.name not in {"id", "draft_id"}]
+    column_names = [column.name for column in SavedScenario.__table__.columns if column.name not in {"id", "draft_id"}]
     rows = (
         session.execute(select(*(_COLUMNS[name] for name in column_names)).where(_COLUMNS.draft_id == source))
         .mappings()
@@ -275,7 +275,7 @@ def copy_scenarios(session: Session, source: int, target: int) -> None:
     existing_names = set(session.scalars(select(_COLUMNS.name).where(_COLUMNS.draft_id == target)))
     new_rows = [{**row, "draft_id": target} for row in rows if row["name"] not in existing_names]
     if new_rows := new_rows[: MAX_SCENARIOS - len(existing_names)]:
-        session.execute(insert(TrialScenario), new_rows)
+        session.execute(insert(SavedScenario), new_rows)
 
 
 def _scenario_from_row(row: Row[Any]) -> Scenario:

@@ -11,16 +11,16 @@ from sqlalchemy import select, update
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.simulation.test_runs.models import TrialRun
+from saanphaen.workflows.simulation.test_runs.models import DraftTestRunRow
 from saanphaen.workflows.simulation.test_runs.script import Script, read_script, serialize_script
 
 MAX_SCRIPT_LENGTH: Final = 1_000_000  # characters
-_COLUMNS: Final = TrialRun.__table__.c
+_COLUMNS: Final = DraftTestRunRow.__table__.c
 _INSERT: Final[dict[str, Any]] = {"sqlite": sqlite.insert, "postgresql": postgresql.insert}
 
 
 @dataclass(frozen=True, slots=True)
-class StoredTrialRun:
+class StoredTestRun:
     """A test run as it was read from the database."""
 
     id: int
@@ -37,34 +37,34 @@ class StoredTrialRun:
         return hashlib.sha256(self.script_text.encode()).hexdigest()[:16]
 
 
-def find_trial(session: Session, draft_id: int, person_id: str) -> StoredTrialRun | None:
+def find_test_run(session: Session, draft_id: int, person_id: str) -> StoredTestRun | None:
     """Return a person's current test run of a draft, or None if there is none."""
     row = session.execute(
         select(_COLUMNS.id, _COLUMNS.script, _COLUMNS.revision).where(
             _COLUMNS.draft_id == draft_id, _COLUMNS.person_id == person_id
         )
     ).first()
-    return StoredTrialRun(row.id, draft_id, read_script(row.script), row.revision, row.script) if row else None
+    return StoredTestRun(row.id, draft_id, read_script(row.script), row.revision, row.script) if row else None
 
 
-def begin_trial(
+def begin_test_run(
     session: Session, draft_id: int, person_id: str, script: Script, *, revision: int, now: dt.datetime
 ) -> None:
     """Start a test run, replacing the person's previous test run of the draft."""
     values = {"revision": revision, "script": serialize_script(script), "changed_at": now}
-    statement = _INSERT[session.connection().dialect.name](TrialRun)
+    statement = _INSERT[session.connection().dialect.name](DraftTestRunRow)
     statement = statement.values(draft_id=draft_id, person_id=person_id, **values)
     session.execute(statement.on_conflict_do_update(index_elements=["draft_id", "person_id"], set_=values))
 
 
-def change_trial(session: Session, trial_run: StoredTrialRun, new_script: Script, *, now: dt.datetime) -> bool:
+def change_test_run(session: Session, test_run: StoredTestRun, new_script: Script, *, now: dt.datetime) -> bool:
     """Store a new script. Return False if it is too long, or if the test run changed in another window."""
     text = serialize_script(new_script)
     if len(text) > MAX_SCRIPT_LENGTH:
         return False
     statement = (
-        update(TrialRun)
-        .where(_COLUMNS.id == trial_run.id, _COLUMNS.script == trial_run.script_text)
+        update(DraftTestRunRow)
+        .where(_COLUMNS.id == test_run.id, _COLUMNS.script == test_run.script_text)
         .values(script=text, changed_at=now)
         .returning(_COLUMNS.id)
     )

@@ -41,29 +41,29 @@ def milestones(impact, process=0, basis=0):
     return {one.code: one for one in impact.processes[process].comparisons[basis].milestones}
 
 
-def play(trial, *, finish=None, values=None, outcome_on=None):
+def play(test_run, *, finish=None, values=None, outcome_on=None):
     """Complete each task on the due date that the engine gives it, or on its day in `finish`.
 
     A day in `finish` may be a function of the opening day.
     Returns the element, opening day, due date and last day of every task, sorted.
     """
     finish, seen = finish or {}, {}
-    while not trial.is_over:
-        assert not trial.incidents
-        today, moves, tasks = day_of(trial.now), [], [task for _answer, task in trial.tasks]
+    while not test_run.is_over:
+        assert not test_run.incidents
+        today, moves, tasks = day_of(test_run.now), [], [task for _answer, task in test_run.tasks]
         for task in tasks:
             due = day_of(task.due_at) if task.due_at else None
             seen.setdefault(task.id, [task.element_id, today, due, None])
             answer = TaskAnswer(element_id=task.element_id, values={"outcome": "approve", **(values or {})})
             day = finish.get(task.element_id) or due or today
-            moves.append((max(trial.now, noon(day(seen[task.id][1]) if callable(day) else day)), answer))
-        for wait in trial.blocking_events if not tasks and outcome_on else ():
-            message = MessageMove(name=wait.name, key=trial.instance.business_key, values=MESSAGES[wait.name])
+            moves.append((max(test_run.now, noon(day(seen[task.id][1]) if callable(day) else day)), answer))
+        for wait in test_run.blocking_events if not tasks and outcome_on else ():
+            message = MessageMove(name=wait.name, key=test_run.instance.business_key, values=MESSAGES[wait.name])
             moves.append((noon(outcome_on), message))
-        if upcoming := trial.next_clock_move:
+        if upcoming := test_run.next_clock_move:
             moves.append((upcoming[0], None))
         moment, move = min(moves, key=lambda one: one[0])
-        trial.do(AdvanceClock(until=moment) if moment > trial.now else move)
+        test_run.do(AdvanceClock(until=moment) if moment > test_run.now else move)
         for task in tasks:
-            seen[task.id][-1] = day_of(trial.now)
+            seen[task.id][-1] = day_of(test_run.now)
     return sorted(map(tuple, seen.values()))

@@ -136,7 +136,7 @@ def lengths(impact):
 def test_every_date_equals_that_of_a_trial_run(engine, name):
     draft = new_draft(engine, DIAGRAMS[name].file())
     script = Script(begins=noon(START), variables={"unit": "TH"})
-    with engine.reading() as read, play_script(environment_for_draft(read, draft), script, seconds=200) as trial:
+    with engine.reading() as read, play_script(environment_for_draft(read, draft), script, seconds=200) as test_run:
         (comparison,) = draft_impact(read, draft).processes[0].comparisons
         tasks = [
             one
@@ -144,8 +144,8 @@ def test_every_date_equals_that_of_a_trial_run(engine, name):
             if one.source is not DurationSource.TIMER and one.element_id != "reply"
         ]
 
-        assert sorted((one.element_id, one.start, one.due, one.end) for one in tasks) == play(trial)
-        assert (comparison.before, noon(comparison.after.end)) == (None, trial.now)
+        assert sorted((one.element_id, one.start, one.due, one.end) for one in tasks) == play(test_run)
+        assert (comparison.before, noon(comparison.after.end)) == (None, test_run.now)
 
 
 def test_the_slowest_branch_of_an_open_choice_is_the_critical_path(engine):

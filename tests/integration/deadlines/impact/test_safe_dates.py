@@ -63,8 +63,8 @@ def test_a_safe_date_meets_its_milestone_and_the_next_working_day_misses_it(prod
                 return max(finish["hold_meeting"], days_off.next_working(first_meeting_day(row, opened)))
 
             values = {"meeting_date": product.day(300), "edition": 1}
-            with play_script(lent, script, seconds=200) as trial:
-                run = play(trial, finish=finish | {"hold_meeting": meeting}, values=values, outcome_on=product.day())
+            with play_script(lent, script, seconds=200) as test_run:
+                run = play(test_run, finish=finish | {"hold_meeting": meeting}, values=values, outcome_on=product.day())
             return {element: end for element, _start, _due, end in run}
 
         def missed(run):

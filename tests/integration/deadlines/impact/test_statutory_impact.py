@@ -55,9 +55,9 @@ def test_every_date_equals_that_of_a_trial_run(product, days, before):
         script = Script(
             begins=noon(product.day()), variables=planning_data(read.session, "TH-52", cycle, product.day())
         )
-        with play_script(environment_for_draft(read, draft), script, seconds=200) as trial:
+        with play_script(environment_for_draft(read, draft), script, seconds=200) as test_run:
             real = play(
-                trial,
+                test_run,
                 finish=finish | {"sign_submission": lambda opened: max(due, DaysOff().next_working(opened))},
                 values={"meeting_date": ends["hold_meeting"], "edition": 1},
                 outcome_on=milestones(impact)["notification"].after.date,

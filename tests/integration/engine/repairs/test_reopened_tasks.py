@@ -142,7 +142,7 @@ def test_who_goes_on_and_who_takes_back_at_the_same_moment_exclude_each_other(dr
         closed = finish(driver, "close")
         judge, start, done = driver.task("judge").id, threading.Barrier(2), list[str]()
 
-        def take_back(closed: str = closed, start: threading.Barrier = start, done: list[str] = done) -> None:
+        def withdraw(closed: str = closed, start: threading.Barrier = start, done: list[str] = done) -> None:
             start.wait()
             try:
                 with driver.engine.unit_of_work(DESK) as uow:
@@ -160,7 +160,7 @@ def test_who_goes_on_and_who_takes_back_at_the_same_moment_exclude_each_other(dr
                 return
             done.append("on")
 
-        threads = [threading.Thread(target=act) for act in (take_back, go_on)]
+        threads = [threading.Thread(target=act) for act in (withdraw, go_on)]
         for thread in threads:
             thread.start()
         for thread in threads:

@@ -182,7 +182,7 @@ class Office(RuleBasedStateMachine):
         self.engines = self._two_doors()
 
     @rule()
-    def break_or_mend_the_printer(self) -> None:
+    def break_or_fix_the_printer(self) -> None:
         self.broken = not self.broken
 
     # -- work outside -------------------------------------------------------------------------------------------------

@@ -50,7 +50,7 @@ _NATION = Route(serves=NATION)
 _BOTH = Route((CLUSTER, PROVINCE), NATION)
 ROUTES = {
     "unchanged": replace(_PROVINCE, outcomes=_NO_CHANGE),
-    "criteria": replace(_NATION, announced=False, outcomes=_NO_CHANGE, reissues=True),
+    "criteria": replace(_NATION, announced=False, outcomes=_NO_CHANGE, reschedulings=True),
     "revised": _PROVINCE,
     "new": replace(_PROVINCE, kind=CycleKind.NEW_PLAN),
     "call": replace(_PROVINCE, has_call=True),
@@ -84,7 +84,7 @@ ROUTES = {
     "joined": replace(
         _NATION, joining=(NEIGHBOUR, CLUSTER), outcomes={"decide_review": ("revise", *["no_change"] * 2)}
     ),
-    "action": replace(_ACTION, reissues=True),
+    "action": replace(_ACTION, reschedulings=True),
     "action returned": replace(_ACTION, outcomes=_RETURNS, late=(("record_letter", PROVINCE),)),
     "action silent agency": replace(_ACTION, late=(("propose", PROVINCE),)),
     "action rejected": replace(_ACTION, outcomes=_REJECTIONS),

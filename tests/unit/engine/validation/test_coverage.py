@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 from saanphaen.engine.feel import compile_expression
 from saanphaen.engine.validation import validate
 from saanphaen.engine.validation.condition_cases import find_missed_case
-from saanphaen.engine.validation.gate import GateResult
+from saanphaen.engine.validation.validator import GateResult
 from tests.support.engine.bpmn import process
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
 

@@ -19,7 +19,7 @@ from saanphaen.workflows.plans.documents.models import Template
 from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
 from saanphaen.workflows.processes import definitions
 from saanphaen.workflows.processes.shipped import commands
-from saanphaen.workflows.simulation.test_runs.outcomes import TrialRunOutcome
+from saanphaen.workflows.simulation.test_runs.outcomes import DraftTestOutcome
 from saanphaen.workflows.simulation.test_runs.scenarios import save_scenario, scenarios_of
 from saanphaen.workflows.simulation.test_runs.script import Script
 from tests.support.administration.installation import Machine
@@ -223,7 +223,7 @@ def test_a_form_that_is_no_longer_shipped_stays_for_the_step_that_uses_it(engine
 def test_the_draft_inherits_the_scenarios_of_the_office(engine, upgrade):
     customise(engine, plan(write=9))
     with engine.unit_of_work() as uow:
-        trial = Script(begins=uow.now), TrialRunOutcome(path=(), dues=(), ended=None)
+        trial = Script(begins=uow.now), DraftTestOutcome(path=(), dues=(), ended=None)
         save_scenario(uow.session, uow.drafts.find()[0].id, "ปกติ", *trial, files_hash="", person_id=FIRST, now=uow.now)
     upgrade(plan(sign=6))
     with engine.reading() as read:

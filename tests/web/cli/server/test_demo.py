@@ -35,7 +35,7 @@ from tests.upgrades.promises import PROMISES
 
 # The first one waits for a build and an installation, on a machine that is busy.
 pytestmark = [pytest.mark.timeout(900), pytest.mark.usefixtures("warm_starts")]
-PATIENCE = 120.0
+TIMEOUT = 120.0
 OURS = (sys.executable, "-m", "saanphaen.web.cli")
 REPLAYED = {"SAANPHAEN_SITE_URL": "http://localhost:8000"}  # the snapshot's documents name another site
 # As on the days when that year has not ended; tests/acceptance/simulation/test_demo.py loads it too.
@@ -69,10 +69,10 @@ class Demo:
 
     def port(self) -> int:
         """Wait until it says that it is ready."""
-        deadline, seen = time.monotonic() + PATIENCE, set()
+        deadline, seen = time.monotonic() + TIMEOUT, set()
         while time.monotonic() < deadline:
             if (lines := set(self.output.splitlines())) != seen:  # it reports progress
-                deadline, seen = time.monotonic() + PATIENCE, lines
+                deadline, seen = time.monotonic() + TIMEOUT, lines
             found = re.search(r"ready: http://127\.0\.0\.1:(\d+)", self.output)
             if found:
                 return int(found[1])
@@ -82,7 +82,7 @@ class Demo:
 
     def ends(self) -> int:
         """Wait for its end and return its status."""
-        return self.process.wait(PATIENCE)
+        return self.process.wait(TIMEOUT)
 
 
 @contextmanager
@@ -93,7 +93,7 @@ def running(folder: Path, *arguments: str, program: Sequence[str | Path] = OURS,
     finally:
         if demo.process.poll() is None:
             demo.process.terminate()
-            demo.process.wait(PATIENCE)
+            demo.process.wait(TIMEOUT)
 
 
 def sign_in_page(port: int) -> str:
@@ -116,7 +116,7 @@ def is_free(port: int) -> bool:
     return True
 
 
-def wait_for(happens: Callable[[], bool], within: float = PATIENCE) -> None:
+def wait_for(happens: Callable[[], bool], within: float = TIMEOUT) -> None:
     deadline = time.monotonic() + within
     while not happens():
         assert time.monotonic() < deadline

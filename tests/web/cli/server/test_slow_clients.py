@@ -24,7 +24,7 @@ from tests.soak.harness.browser import Browser
 from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNERS, hire
 
-PATIENCE = 20.0  # seconds; whoever was kept out by the callers below waited for longer, or for ever
+TIMEOUT = 20.0  # seconds; whoever was kept out by the callers below waited for longer, or for ever
 MANY = 30  # callers; the pages have four threads
 LISTENED_TO = 64  # MB; a form may bring four, and the system keeps some
 HOUSEFUL = 1_100  # lines; a process takes a thousand
@@ -51,7 +51,7 @@ def site(served: Site, warm_starts: None) -> Site:
 
 
 def call(site: Site, said: bytes) -> socket.socket:
-    line = socket.create_connection(("127.0.0.1", site.port), timeout=PATIENCE)
+    line = socket.create_connection(("127.0.0.1", site.port), timeout=TIMEOUT)
     line.sendall(said)
     return line
 
@@ -222,7 +222,7 @@ def test_a_replaced_process_refuses_a_schema_that_has_changed(database_url: str,
             else:
                 site.web_processes()[0].kill()
 
-            assert site.server.wait(PATIENCE) == 1
+            assert site.server.wait(TIMEOUT) == 1
         finally:
             with engine.unit_of_work() as uow:
                 uow.session.execute(text("UPDATE alembic_version SET version_num = :head"), {"head": head_revision()})

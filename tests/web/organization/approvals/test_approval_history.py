@@ -18,7 +18,7 @@ from saanphaen.workflows.plans.models import PlanStep
 from saanphaen.workflows.processes.repairs import list_repair_requests
 from tests.support.administration.audit import report, search
 from tests.support.core.task_forms import date_fields
-from tests.support.deadlines.calendar_forms import REISSUE, shown_effects, wanted
+from tests.support.deadlines.calendar_forms import RESCHEDULE_URL, shown_effects, wanted
 from tests.support.organization.appointments import POSITION, TODAY, holding, kept, name, order
 from tests.support.organization.approvals import ask_for, send_text
 from tests.support.organization.demo_people import AUDITOR, DEPUTY, GOVERNOR, HEAD
@@ -129,7 +129,9 @@ def test_the_report_tells_lateness_and_dates_given_anew(drafting: Product) -> No
     upload(drafting.browser(PLANNER), f"/plans/{LAMPANG}")
     before = report(drafting)
     browser, form = desk(drafting), wanted(**{"v:step": "draft", "v:due:month": "5"})
-    browser.post(REISSUE, form | {"act": "confirm", "effects": shown_effects(browser.post(REISSUE, form).text)})
+    browser.post(
+        RESCHEDULE_URL, form | {"act": "confirm", "effects": shown_effects(browser.post(RESCHEDULE_URL, form).text)}
+    )
     after = report(drafting)["lateness"]
 
     assert "ไม่มีการปรับกำหนดเวลา" in before["lateness"]

@@ -36,7 +36,7 @@ from saanphaen.workflows.participation.opinions.process.corrections import (
 from saanphaen.workflows.plans.editions.lifecycle import get_edition
 from saanphaen.workflows.plans.models import Invitation, Observation, Opinion, OpinionGroup
 from saanphaen.workflows.plans.models.opinion import NOT_SHOWN
-from saanphaen.workflows.plans.queries.remarks import observations
+from saanphaen.workflows.plans.queries.remarks import remarks_of_unit
 from saanphaen.workflows.plans.states import Disposition
 from tests.support.budget.promises import BEFORE, promise, resolve, set_budget
 from tests.support.pages.edit_forms import OpenForm
@@ -383,7 +383,7 @@ def test_a_correction_that_accepts_needs_an_effect(hearing):
     for disposition, states in ((Disposition.DECLINED, []), (Disposition.ACCEPTED, ["open"])):
         correct(hearing, group, RIGHT, disposition)
         with hearing.engine.reading() as read:
-            assert [remark.state for remark in observations(read.session, "TH-52")] == states
+            assert [remark.state for remark in remarks_of_unit(read.session, "TH-52")] == states
 
 
 def test_corrections_leave_a_sealed_editions_annex_and_end_a_promise(hearing):

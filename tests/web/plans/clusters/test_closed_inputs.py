@@ -94,7 +94,11 @@ def test_a_unit_lists_the_re_issues_that_moved_its_date_and_no_others(bodies: Re
         with bodies.engine.reading() as reading:
             dates = calendar_of(reading.session, get_cycle(reading.session, bodies.cycle).id, unit)
         due = next(one for one in dates if one.step == step)
-        return [as_day(due.original_due).day, *(as_day(one.new_due).day for one in due.reissues), as_day(due.due).day]
+        return [
+            as_day(due.original_due).day,
+            *(as_day(one.new_due).day for one in due.reschedulings),
+            as_day(due.due).day,
+        ]
 
     def withdraw(number: int) -> None:
         with bodies.engine.unit_of_work(bodies.product.holder(NESDC).actor) as uow:

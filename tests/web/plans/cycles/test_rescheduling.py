@@ -15,7 +15,7 @@ from saanphaen.workflows.plans.errors import CancelledPlanRescheduled
 from saanphaen.workflows.plans.process.cancellation import cancel_plan
 from saanphaen.workflows.plans.schedule.cycles import close as close_cycle
 from saanphaen.workflows.plans.schedule.cycles import get_cycle
-from tests.support.deadlines.calendar_forms import REISSUE, shown_effects, wanted
+from tests.support.deadlines.calendar_forms import RESCHEDULE_URL, shown_effects, wanted
 from tests.support.pages.form_users import text_at_xpath
 from tests.support.product import NESDC, Product
 from tests.web.plans.cycles.board import CYCLE, cell, desk
@@ -27,14 +27,16 @@ def test_a_re_issue_is_looked_at_first_and_then_moves_the_open_tasks_even_after_
     browser = desk(product)
     before = product.task(f"{CYCLE}/TH-50", "work_plan").due_at
 
-    preview = browser.post(REISSUE, wanted()).text
+    preview = browser.post(RESCHEDULE_URL, wanted()).text
 
     assert "งานที่ยังไม่เสร็จ 2 งานจะเปลี่ยนวันครบกำหนด" in preview
     assert 'text-break"></th>' not in preview, "each line says whose it is"
     assert "ขณะนี้เกินกำหนด 2 งาน เมื่อใช้กำหนดใหม่ จะเกินกำหนด 0 งาน" in preview
     assert product.task(f"{CYCLE}/TH-50", "work_plan").due_at == before
 
-    done = browser.post(REISSUE, wanted(act="confirm", effects=shown_effects(preview)), follow_redirects=True).text
+    done = browser.post(
+        RESCHEDULE_URL, wanted(act="confirm", effects=shown_effects(preview)), follow_redirects=True
+    ).text
 
     assert "เลื่อนกำหนดของงานที่เปิดอยู่ 2 งาน" in done
     assert product.task(f"{CYCLE}/TH-50", "work_plan").due_at != before
@@ -51,9 +53,9 @@ def test_one_unit_may_get_its_own_date(product: Product) -> None:
     before = product.task(f"{CYCLE}/TH-50", "work_plan").due_at
     typed = wanted(**{"v:unit": "TH-52"})
 
-    preview = browser.post(REISSUE, typed).text
+    preview = browser.post(RESCHEDULE_URL, typed).text
     done = browser.post(
-        REISSUE, typed | {"act": "confirm", "effects": shown_effects(preview)}, follow_redirects=True
+        RESCHEDULE_URL, typed | {"act": "confirm", "effects": shown_effects(preview)}, follow_redirects=True
     ).text
 
     assert "เฉพาะจังหวัดลำปาง" in done
@@ -65,7 +67,9 @@ def test_one_unit_may_get_its_own_date(product: Product) -> None:
     manager = product.holder(NESDC).actor
     with product.engine.unit_of_work(manager) as uow:
         cancel_plan(uow, f"{CYCLE}/TH-52", "เปิดผิดปี")
-    offered = html.fromstring(browser.get(REISSUE).text).xpath("//*[@name='v:unit']/descendant-or-self::*/@value")
+    offered = html.fromstring(browser.get(RESCHEDULE_URL).text).xpath(
+        "//*[@name='v:unit']/descendant-or-self::*/@value"
+    )
     assert ("TH-50" in offered, "TH-52" in offered) == (True, False)
     with pytest.raises(CancelledPlanRescheduled), product.engine.unit_of_work(manager) as uow:
         reschedule_due_date(
@@ -90,7 +94,7 @@ def test_a_wrong_entry_is_told_beside_its_field_and_nothing_typed_is_lost(
 ) -> None:
     typed = wanted(**changes)
 
-    answer = desk(product).post(REISSUE, typed | {"act": "confirm"})
+    answer = desk(product).post(RESCHEDULE_URL, typed | {"act": "confirm"})
 
     assert answer.status_code == 422
     summary = answer.text.split('class="error-summary"')[1].split("</div>")[0]
@@ -102,16 +106,18 @@ def test_a_wrong_entry_is_told_beside_its_field_and_nothing_typed_is_lost(
 
 def test_what_is_confirmed_is_what_was_seen(product: Product) -> None:
     browser = desk(product)
-    stale = shown_effects(browser.post(REISSUE, wanted()).text)
+    stale = shown_effects(browser.post(RESCHEDULE_URL, wanted()).text)
     other = wanted(**{"v:due:day": "25"})
-    browser.post(REISSUE, other | {"act": "confirm", "effects": shown_effects(browser.post(REISSUE, other).text)})
+    browser.post(
+        RESCHEDULE_URL, other | {"act": "confirm", "effects": shown_effects(browser.post(RESCHEDULE_URL, other).text)}
+    )
 
-    answer = browser.post(REISSUE, wanted(act="confirm", effects=stale))
+    answer = browser.post(RESCHEDULE_URL, wanted(act="confirm", effects=stale))
 
     assert answer.status_code == 409
     assert "ข้อมูลนี้เปลี่ยนไปขณะที่ท่านดูอยู่" in answer.text
     assert "อุทกภัยในพื้นที่" in answer.text
-    assert browser.post(REISSUE, wanted(act="confirm", effects=shown_effects(answer.text))).status_code == 303
+    assert browser.post(RESCHEDULE_URL, wanted(act="confirm", effects=shown_effects(answer.text))).status_code == 303
 
 
 @pytest.mark.parametrize("person", ["demo-th52-planner", "demo-nu1-office", "demo-th-cabinet"])
@@ -120,7 +126,7 @@ def test_whoever_plans_or_decides_opens_no_cycle_and_moves_no_date(product: Prod
 
     assert "เปิดรอบใหม่" not in browser.get("/plans").text
     assert "/calendar/reissue" not in browser.get(f"/cycles/{CYCLE}/calendar").text
-    for path in ("/cycles/new", REISSUE):
+    for path in ("/cycles/new", RESCHEDULE_URL):
         assert browser.get(path).status_code == 403
         assert browser.post(path, wanted(act="confirm")).status_code == 403
 
@@ -131,8 +137,8 @@ def test_the_dates_of_a_closed_cycle_stay(product: Product) -> None:
     browser = desk(product)
 
     assert "/calendar/reissue" not in browser.get(f"/cycles/{CYCLE}/calendar").text
-    assert browser.get(REISSUE).status_code == 409
-    assert browser.post(REISSUE, wanted(act="confirm")).status_code == 409
+    assert browser.get(RESCHEDULE_URL).status_code == 409
+    assert browser.post(RESCHEDULE_URL, wanted(act="confirm")).status_code == 409
 
 
 def test_a_date_in_the_past_says_what_closes_at_once(product: Product) -> None:
@@ -140,13 +146,13 @@ def test_a_date_in_the_past_says_what_closes_at_once(product: Product) -> None:
     browser, cluster = desk(product), f"{CYCLE}/NU1"
     past = wanted(**{"v:step": "cluster_inputs", "v:due:day": "3"})
 
-    shown = browser.post(REISSUE, past).text
+    shown = browser.post(RESCHEDULE_URL, past).text
 
     assert "ระบบไม่รออีกต่อไป" in shown
     for province in ("จังหวัดลำปาง", "จังหวัดเชียงใหม่"):
         assert province in shown.split('class="preview"')[1]
     assert "consolidate" not in product.open(cluster)
-    assert browser.post(REISSUE, past | {"effects": shown_effects(shown)}).status_code == 303
+    assert browser.post(RESCHEDULE_URL, past | {"effects": shown_effects(shown)}).status_code == 303
     assert "consolidate" in product.open(cluster)
     waits_for = product.task(cluster, "consolidate").name
     board, listed, plan = (
@@ -163,7 +169,7 @@ def test_a_re_issue_is_taken_back_until_something_has_come_of_it(product: Produc
 
     def re_issue(**changes: str) -> None:
         typed = wanted(**changes)
-        browser.post(REISSUE, typed | {"effects": shown_effects(browser.post(REISSUE, typed).text)})
+        browser.post(RESCHEDULE_URL, typed | {"effects": shown_effects(browser.post(RESCHEDULE_URL, typed).text)})
 
     def take_back() -> tuple[int, str]:
         address = re.findall(r'href="([^"]+/calendar/withdraw[^"]+)"', browser.get(f"/cycles/{CYCLE}/calendar").text)[0]

@@ -6,7 +6,7 @@ from lxml import html
 
 from saanphaen.engine import Task
 from saanphaen.web.deadlines.conversation.thread import RECENT_ENTRIES
-from saanphaen.workflows.plans.queries import observations, plan_summaries
+from saanphaen.workflows.plans.queries import plan_summaries, remarks_of_unit
 from saanphaen.workflows.plans.states import FileRole
 from tests.acceptance.story import LETTER
 from tests.support.pages.form_users import FormUsers, text_at_xpath
@@ -167,7 +167,7 @@ def test_remarks_are_answered_in_the_correction_and_the_screener_reads_each_deci
     assert bodies.send(task, said | {f"{first}proof": "หน้า 42"}).status_code == 303
 
     with bodies.engine.reading() as read:
-        found = {one.text: one for one in observations(read.session, "TH-52")}
+        found = {one.text: one for one in remarks_of_unit(read.session, "TH-52")}
     assert (found["ข้อมูลฐาน"].proof, found["ข้อมูลฐาน"].closed_in) == ("หน้า 42", 2)
     assert [one.reason for one in found["แหล่งน้ำ"].carried] == ["ยังไม่แล้วเสร็จ"]
     assert (found["แผนภาค"].state, found["แผนภาค"].carried) == ("open", ())

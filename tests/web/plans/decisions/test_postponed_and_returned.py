@@ -15,7 +15,7 @@ from saanphaen.workflows.notifications.messages import list_notifications
 from saanphaen.workflows.organization.positions.appointments import appoint
 from saanphaen.workflows.plans.errors import NotTheEndingBody
 from saanphaen.workflows.plans.models import Cycle, Observation
-from saanphaen.workflows.plans.queries.remarks import observations
+from saanphaen.workflows.plans.queries.remarks import remarks_of_unit
 from saanphaen.workflows.plans.schedule import due_dates
 from tests.acceptance.story import LETTER
 from tests.support.pages.page_text import text_of
@@ -99,7 +99,7 @@ def test_what_the_next_meeting_leaves_open_goes_on_and_the_desk_hears_of_each_re
     bodies.do("announce", {"announced_on": today, "url": "https://example.go.th"}, unit="TH-52")
 
     with bodies.engine.reading() as read:
-        (remark,) = observations(read.session, "TH-52")
+        (remark,) = remarks_of_unit(read.session, "TH-52")
     assert (remark.due_fiscal_year, [one.why for one in remark.carried]) == (2571, ["announcement"])
     assert told(bodies, NESDC) == [
         ("central_team", "approve", "next_body"),

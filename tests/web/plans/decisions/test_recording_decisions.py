@@ -8,7 +8,7 @@ from lxml import html
 from sqlalchemy import event
 
 from saanphaen.engine import Task
-from saanphaen.workflows.plans.queries import observations
+from saanphaen.workflows.plans.queries import remarks_of_unit
 from saanphaen.workflows.plans.states import FileRole
 from tests.acceptance.story import LETTER
 from tests.acceptance.story import MEETING as HELD
@@ -75,7 +75,7 @@ def test_a_record_is_corrected_in_the_words_of_its_body_until_the_next_has_acted
     assert recorded.count("4/2569") == recorded.count("3/2569") == 2
     assert "ข้อใหม่" in recorded
     with bodies.engine.reading() as read:
-        assert [one.text for one in observations(read.session, "TH-52")] == ["ข้อใหม่"]
+        assert [one.text for one in remarks_of_unit(read.session, "TH-52")] == ["ข้อใหม่"]
     assert "ข้อใหม่" in text_of(bodies.page(bodies.task("policy_resolution")).text, "//*[@data-list-row]")
     assert bodies.post(region, first, MEETING | WHY | {"v:decision": "agree"}).status_code == 409
     (still, _other) = corrections(bodies, region)

@@ -8,7 +8,7 @@ from saanphaen.workflows.plans.content.commands import add
 from saanphaen.workflows.plans.content.models import Offer
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project, Section
 from saanphaen.workflows.plans.content.objects.values import Money
-from saanphaen.workflows.plans.content.offers.events import Act, Requested, Side, new_event
+from saanphaen.workflows.plans.content.offers.events import ProposalAction, Requested, Side, new_event
 from saanphaen.workflows.plans.content.offers.partner_events import add_partner_events
 from saanphaen.workflows.plans.content.offers.sending import offer_projects
 from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
@@ -29,8 +29,8 @@ def office(database_url, tmp_path):
             add(uow, office.key, Activity(name="ถนน", money=ministry_money), parent=uid)
             offer_projects(uow, office.key, [uid], note="ตลาดร่วม")
             offer = uow.session.query(Offer).one()
-            accepted = new_event(offer, Side.RECEIVER, Act.ACCEPT, at=uow.now)
-            funded = new_event(offer, Side.RECEIVER, Act.REPORT, at=uow.now, target=Requested.OWN)
+            accepted = new_event(offer, Side.RECEIVER, ProposalAction.ACCEPT, at=uow.now)
+            funded = new_event(offer, Side.RECEIVER, ProposalAction.REPORT, at=uow.now, target=Requested.OWN)
             add_partner_events(uow, get_document(uow.session, office.key), [accepted, funded])
         office.start_after("submission")
         yield office

@@ -148,8 +148,8 @@ def _render_signal(year_id: int, signal_id: int, form: DecisionForm | None = Non
 def decide(year_id: int, signal_id: int) -> Response | tuple[str, int]:
     """Assign, postpone, dismiss or reopen a signal, or record a project for a need."""
     # The permission check takes a lock, so it runs in a transaction that is rolled back.
-    with trying() as trial_run:
-        form = DecisionForm(trial_run, commands.lock_signal_for_decision(trial_run, year_id, signal_id))
+    with trying() as test_run:
+        form = DecisionForm(test_run, commands.lock_signal_for_decision(test_run, year_id, signal_id))
     if not (saved := form.submit(lambda uow: form.decide(uow, year_id, signal_id))):
         return _render_signal(year_id, signal_id, form), form.status
     confirm_outcome(saved.result, _("The decision was recorded."))

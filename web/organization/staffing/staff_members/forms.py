@@ -193,7 +193,7 @@ class TransferForm(StaffingForm):
         may_staff = POLICY.staffing_predicate(read.session, current_user.actor, read.now)
         titles = directory().group_titles(read.session, {appointment.position for appointment in appointments})
         self.person_id = person_id
-        self.holdings = {
+        self.appointments = {
             str(appointment.id): titles[appointment.position]
             for appointment in appointments
             if may_staff(appointment.position)
@@ -204,15 +204,15 @@ class TransferForm(StaffingForm):
         job_titles = {appointment.title for appointment in appointments}
         suggested = {
             "start": bangkok_date(read.now),
-            "holding": next(iter(self.holdings)) if len(self.holdings) == 1 else None,
+            "holding": next(iter(self.appointments)) if len(self.appointments) == 1 else None,
             "title": job_titles.pop() if len(job_titles) == 1 else "",  # Most people keep their job title.
         }
         super().__init__(date_check_variables(read) | suggested, instance="move")
-        self.change("holding", choices=self.holdings)
+        self.change("holding", choices=self.appointments)
 
     def is_possible(self, read: Reading) -> bool:
         """Return whether the person has a position to leave and another to move to."""
-        return bool(self.holdings) and bool(self.positions(read).find("").options)
+        return bool(self.appointments) and bool(self.positions(read).find("").options)
 
     def explain_ended(self, read: Reading) -> None:
         """Add an error naming who ended the selected appointment, if that is why it can no longer be selected."""

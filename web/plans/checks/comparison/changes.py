@@ -47,7 +47,7 @@ from saanphaen.workflows.plans.editions.edition_status import unanswered_returns
 from saanphaen.workflows.plans.editions.lifecycle import find_edition, get_document, last_edition
 from saanphaen.workflows.plans.errors import PlanNotFound
 from saanphaen.workflows.plans.models import Decision, Document, Edition
-from saanphaen.workflows.plans.queries.remarks import RemarkView, observations
+from saanphaen.workflows.plans.queries.remarks import RemarkView, remarks_of_unit
 from saanphaen.workflows.plans.rules.plan_types import cycle_kind_of
 from saanphaen.workflows.plans.states import FINAL_STATES
 from saanphaen.workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY
@@ -166,7 +166,9 @@ def describe_differences(
     ]
     reads_remarks = details and _reads_remarks(document)
     remarks = (
-        observations(read.session, document.unit, kind=cycle_kind_of(read.session, document)) if reads_remarks else ()
+        remarks_of_unit(read.session, document.unit, kind=cycle_kind_of(read.session, document))
+        if reads_remarks
+        else ()
     )
     pinned = {remark.about for remark in remarks}
     remarked = {
@@ -267,7 +269,7 @@ def remarks_until(document: Document, number: int) -> dict[str, list[RemarkView]
     if not _reads_remarks(document):
         return remarks_by_object
     with current_or_new_reading() as read:
-        for remark in observations(read.session, document.unit, kind=cycle_kind_of(read.session, document)):
+        for remark in remarks_of_unit(read.session, document.unit, kind=cycle_kind_of(read.session, document)):
             is_inherited = remark.document_id < document.id and remark.closed_document_id in {None, document.id}
             if remark.about and (
                 is_inherited or (remark.document_id == document.id and (remark.raised_on or 0) <= number)

@@ -11,7 +11,7 @@ from saanphaen.web.core.record_forms import Checkbox, Choice, Form, LongText, Pl
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE
 from saanphaen.workflows.plans.content.offers.answering import MAX_FUNDER_LENGTH, OfferReply
-from saanphaen.workflows.plans.content.offers.events import Act
+from saanphaen.workflows.plans.content.offers.events import ProposalAction
 from saanphaen.workflows.plans.content.offers.record import Position, Proposal
 from saanphaen.workflows.plans.content.offers.texts import MAX_TEXT_LENGTH
 
@@ -76,7 +76,7 @@ class ReplyForm(Form):
         answer = proposal.current_answer
         if answer is None or proposal.awaits_answer or proposal.position is Position.WITHDRAWN:
             return cls()
-        funder = answer.target_name if answer.act == Act.REFER else ""
+        funder = answer.target_name if answer.act == ProposalAction.REFER else ""
         to_cluster = funder == CLUSTER_SOURCE and proposal.is_from_office
         return cls({"reason": answer.reason, "due": answer.due, "funder": funder, "to_cluster": to_cluster})
 

@@ -9,7 +9,7 @@ from flask import url_for
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from saanphaen.workflows.plans.content.offers.events import Act, Disagreement, Requested, Side
+from saanphaen.workflows.plans.content.offers.events import Disagreement, ProposalAction, Requested, Side
 from saanphaen.workflows.plans.content.offers.queries import OfferState, OfferWithState
 from saanphaen.workflows.plans.content.offers.record import Funding, Position, Proposal
 from saanphaen.workflows.plans.content.offers.settling import Remedy
@@ -67,19 +67,19 @@ REQUEST_LABELS: Final[Mapping[Requested, LazyString]] = {
     Requested.NOTHING: _l("The plan requests no budget of its own"),
     Requested.ABSENT: _l("The plan does not have the project"),
 }
-PROPOSAL_ACTION_LABELS: Final[Mapping[Act, LazyString]] = {
-    Act.PROPOSE: POSITION_LABELS[Position.PROPOSED],
-    Act.REVISE: POSITION_LABELS[Position.REVISED],
-    Act.WITHDRAW: POSITION_LABELS[Position.WITHDRAWN],
-    Act.KEEP: _l("Proposal confirmed without changes"),
-    Act.RETURN: ANSWER_LABELS[OfferState.RETURNED],
-    Act.ACCEPT: ANSWER_LABELS[OfferState.TAKEN],
-    Act.MERGE: ANSWER_LABELS[OfferState.MERGED],
-    Act.REFER: ANSWER_LABELS[OfferState.REFERRED],
-    Act.DECLINE: ANSWER_LABELS[OfferState.DECLINED],
-    Act.DEFER: ANSWER_LABELS[OfferState.KEPT],
-    Act.RELAY: _l("The cluster's answer"),
-    Act.ACKNOWLEDGE: _l("Left as it is, with a reason"),
+PROPOSAL_ACTION_LABELS: Final[Mapping[ProposalAction, LazyString]] = {
+    ProposalAction.PROPOSE: POSITION_LABELS[Position.PROPOSED],
+    ProposalAction.REVISE: POSITION_LABELS[Position.REVISED],
+    ProposalAction.WITHDRAW: POSITION_LABELS[Position.WITHDRAWN],
+    ProposalAction.KEEP: _l("Proposal confirmed without changes"),
+    ProposalAction.RETURN: ANSWER_LABELS[OfferState.RETURNED],
+    ProposalAction.ACCEPT: ANSWER_LABELS[OfferState.TAKEN],
+    ProposalAction.MERGE: ANSWER_LABELS[OfferState.MERGED],
+    ProposalAction.REFER: ANSWER_LABELS[OfferState.REFERRED],
+    ProposalAction.DECLINE: ANSWER_LABELS[OfferState.DECLINED],
+    ProposalAction.DEFER: ANSWER_LABELS[OfferState.KEPT],
+    ProposalAction.RELAY: _l("The cluster's answer"),
+    ProposalAction.ACKNOWLEDGE: _l("Left as it is, with a reason"),
 }
 OUTCOME_LABELS: Final[Mapping[OfferState, LazyString]] = {
     OfferState.TAKEN: _l("Accept it into the plan"),

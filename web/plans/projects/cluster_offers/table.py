@@ -19,7 +19,7 @@ from saanphaen.workflows.plans.content.models import ProposalEvent
 from saanphaen.workflows.plans.content.objects.kinds import Issue
 from saanphaen.workflows.plans.content.objects.rows import read_file
 from saanphaen.workflows.plans.content.offers.answering import joint_outcomes
-from saanphaen.workflows.plans.content.offers.events import Act, Side
+from saanphaen.workflows.plans.content.offers.events import ProposalAction, Side
 from saanphaen.workflows.plans.content.offers.funding import PlanRequests
 from saanphaen.workflows.plans.content.offers.issues import issues_by_proposal
 from saanphaen.workflows.plans.content.offers.partner_events import forgotten_events
@@ -165,10 +165,10 @@ def _history(proposal: Proposal) -> list[ProposalEvent]:
         events = proposal.events_of(side)
         requested = ""
         for previous, event in zip([None, *events], events, strict=False):
-            follows_action = previous is not None and previous.act != Act.REPORT and previous.at == event.at
-            if event.act != Act.REPORT or not (follows_action or event.target == requested):
+            follows_action = previous is not None and previous.act != ProposalAction.REPORT and previous.at == event.at
+            if event.act != ProposalAction.REPORT or not (follows_action or event.target == requested):
                 shown.add(event)
-            requested = event.target if event.act == Act.REPORT else requested
+            requested = event.target if event.act == ProposalAction.REPORT else requested
     return [event for event in proposal.events if event in shown]
 
 

@@ -24,7 +24,12 @@ from saanphaen.web.processes.editor.decisions.submitted_grid import (
     otherwise_name,
     table_hash,
 )
-from saanphaen.web.processes.editor.decisions.try_out import TrialRunInput, TrialRunResult, trial_run_inputs, try_table
+from saanphaen.web.processes.editor.decisions.try_out import (
+    DecisionTestInput,
+    DecisionTestResult,
+    decision_test_inputs,
+    try_table,
+)
 from saanphaen.web.processes.editor.views import last_editor_name
 from saanphaen.web.processes.text.diagrams import step_names_by_setting
 from saanphaen.web.processes.text.expressions.known_values import KnownValuesByName, known_values_of_draft
@@ -86,8 +91,8 @@ class TablePage:
     variables: KnownValuesByName
     problems: Mapping[tuple[str, str], Sequence[DescribedProblem]]  # Keyed by rule ID and column ID.
     unsaved_input: SubmittedForm | None = None  # The submitted values that could not be saved.
-    trial_result: TrialRunResult | None = None
-    questions: Sequence[TrialRunInput] = ()
+    test_result: DecisionTestResult | None = None
+    questions: Sequence[DecisionTestInput] = ()
     conflicting_inputs: frozenset[str] | None = None  # The inputs that someone else also changed, if known.
 
     @property
@@ -127,7 +132,7 @@ class TablePage:
     @property
     def rows(self) -> list[RuleRow]:
         """The rules as they are shown."""
-        matched = self.trial_result.matched if self.trial_result is not None else frozenset()
+        matched = self.test_result.matched if self.test_result is not None else frozenset()
         return [
             RuleRow(
                 id=rule.id,
@@ -228,7 +233,7 @@ def open_table_page(
     decision: str,
     *,
     unsaved_input: SubmittedForm | None = None,
-    trial_values: SubmittedForm | None = None,
+    test_values: SubmittedForm | None = None,
 ) -> TablePage:
     """Load a decision table of a draft for its editor. Respond with 404 if there is no such table.
 
@@ -237,7 +242,7 @@ def open_table_page(
         draft_id: The ID of the draft.
         decision: The ID of the decision, or an empty string for the first table.
         unsaved_input: The submitted values that could not be saved.
-        trial_values: The values entered for a trial run.
+        test_values: The values entered for a trial run.
     """
     draft = read.drafts.get(draft_id)
     files = read.drafts.files(draft_id)
@@ -261,7 +266,7 @@ def open_table_page(
             remedy=remark.remedy,
         )
         problems_by_cell.setdefault((remark.rule, remark.column), []).append(remark_problem)
-    trial_inputs = trial_run_inputs(grid, variables, trial_values)
+    test_inputs = decision_test_inputs(grid, variables, test_values)
     return TablePage(
         read=read,
         draft=draft,
@@ -272,8 +277,8 @@ def open_table_page(
         variables=variables,
         problems=problems_by_cell,
         unsaved_input=unsaved_input,
-        trial_result=None if trial_values is None else try_table(read, draft_id, grid, trial_inputs, variables),
-        questions=trial_inputs,
+        test_result=None if test_values is None else try_table(read, draft_id, grid, test_inputs, variables),
+        questions=test_inputs,
     )
 
 

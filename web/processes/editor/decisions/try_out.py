@@ -20,7 +20,7 @@ from saanphaen.web.processes.text.tables.cells import (
     column_type,
     column_unit,
     format_result,
-    parse_trial_value,
+    parse_test_value,
 )
 from saanphaen.workflows.processes.decision_tables.contracts import CONTRACTS
 
@@ -34,7 +34,7 @@ FAILURES: Final[dict[str, LazyString]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class TrialRunInput:
+class DecisionTestInput:
     """A variable that the user enters for a trial run of a table."""
 
     name: str
@@ -43,7 +43,7 @@ class TrialRunInput:
 
 
 @dataclass(frozen=True, slots=True)
-class TrialRunResult:
+class DecisionTestResult:
     """The result of a trial run: the IDs of the matching rules, the output as text, and any failure messages."""
 
     matched: frozenset[str]
@@ -51,7 +51,9 @@ class TrialRunResult:
     failures: Sequence[str] = ()
 
 
-def trial_run_inputs(grid: Grid, variables: KnownValuesByName, form_data: SubmittedForm | None) -> list[TrialRunInput]:
+def decision_test_inputs(
+    grid: Grid, variables: KnownValuesByName, form_data: SubmittedForm | None
+) -> list[DecisionTestInput]:
     """Return the variables that a table's input columns read, with the values that the user entered."""
     columns_by_variable: dict[str, GridColumn] = {}
     for column in grid.inputs:
@@ -65,20 +67,20 @@ def trial_run_inputs(grid: Grid, variables: KnownValuesByName, form_data: Submit
         for name in sorted(names):
             columns_by_variable.setdefault(name, column_for(variables.get(name) or KnownValue(name, name)))
     return [
-        TrialRunInput(name, column, form_data.get(f"try:{name}", "") if form_data else "")
+        DecisionTestInput(name, column, form_data.get(f"try:{name}", "") if form_data else "")
         for name, column in columns_by_variable.items()
     ]
 
 
 def try_table(
-    read: Reading, draft_id: int, grid: Grid, trial_inputs: Sequence[TrialRunInput], variables: KnownValuesByName
-) -> TrialRunResult:
+    read: Reading, draft_id: int, grid: Grid, test_inputs: Sequence[DecisionTestInput], variables: KnownValuesByName
+) -> DecisionTestResult:
     """Evaluate a draft's table with the entered values, as a process would."""
     values: dict[str, object] = {}
-    for trial_input in trial_inputs:
-        column = trial_input.column
-        value = parse_trial_value(
-            trial_input.entered_text,
+    for test_input in test_inputs:
+        column = test_input.column
+        value = parse_test_value(
+            test_input.entered_text,
             column_type(column, variables),
             lambda text: evaluate(text, {}),
             column_choice_labels(column, variables),
@@ -88,7 +90,7 @@ def try_table(
         if value is None and column.type == YES_NO and grid.id in CONTRACTS:
             value = False  # the application never leaves these inputs empty
         # A dotted name, such as `project.budget`, becomes nested dictionaries.
-        *parents, name = trial_input.name.split(".")
+        *parents, name = test_input.name.split(".")
         container = values
         for parent in parents:
             inner = container.setdefault(parent, {})
@@ -99,12 +101,12 @@ def try_table(
     except ExpressionError:
         outcome = None
     if outcome is None:
-        return TrialRunResult(frozenset(), "", [str(FAILURES["unreadable"])])
+        return DecisionTestResult(frozenset(), "", [str(FAILURES["unreadable"])])
     rules = [rule.id for table in outcome.tables for rule in table.matched if rule.id]
     rule_ids = [rule.id for rule in grid.rules]
     numbers = [rule.rule for table in outcome.tables if table.name == grid.name for rule in table.matched]
     matched = frozenset(rules) | {rule_ids[number - 1] for number in numbers if number <= len(rule_ids)}
     codes = dict.fromkeys(failure.code for failure in outcome.failures)
-    return TrialRunResult(
+    return DecisionTestResult(
         matched, format_result(outcome.value), [str(FAILURES.get(code, FAILURES["table_input"])) for code in codes]
     )

@@ -195,7 +195,7 @@ def save_decision(draft_id: int) -> ViewResult:
         return _conflict_response(draft_id, decision_key, merged)
     if is_background_request() or action == "try":
         with reading() as read:
-            page = open_table_page(read, draft_id, decision_key, trial_values=form_data if action == "try" else None)
+            page = open_table_page(read, draft_id, decision_key, test_values=form_data if action == "try" else None)
             return page.render() if action == "try" else _saved_response(page, merged)
     if warning:
         # The category "due" displays the message as a warning.

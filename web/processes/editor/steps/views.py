@@ -104,9 +104,9 @@ def save_step(draft_id: int) -> Response | tuple[str, int]:
     return save_step_change(draft_id, form_data, StepAction(change, message), form=bound)
 
 
-@blueprint.post(f"/processes/drafts/<int:draft_id>/steps/<any({', '.join(STEP_ACTIONS)}):act>")
+@blueprint.post(f"/processes/drafts/<int:draft_id>/steps/<any({', '.join(STEP_ACTIONS)}):action_name>")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Add, move, connect or remove steps"), expect.RECORD_ADMINS)
-def change_steps(draft_id: int, act: str) -> Response | tuple[str, int]:
+def change_steps(draft_id: int, action_name: str) -> Response | tuple[str, int]:
     """Change which steps there are and how they follow each other."""
-    return save_step_change(draft_id, {**submitted_values().to_dict(), "act": act}, STEP_ACTIONS[act])
+    return save_step_change(draft_id, {**submitted_values().to_dict(), "act": action_name}, STEP_ACTIONS[action_name])

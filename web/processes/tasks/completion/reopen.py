@@ -25,7 +25,7 @@ from saanphaen.web.processes.tasks.form_loading import read_form
 from saanphaen.web.processes.tasks.views import blueprint
 from saanphaen.web.processes.tasks.withdrawal_offer import explain_refusal
 from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP, HOLD_MEETING_STEP
-from saanphaen.workflows.plans.process.take_back import is_asked_again, withdraw_answer
+from saanphaen.workflows.plans.process.withdrawing_answers import is_asked_again, withdraw_answer
 from saanphaen.workflows.processes.tasks.answers import submitted_variables
 from saanphaen.workflows.processes.tasks.drafts import draft_authors
 

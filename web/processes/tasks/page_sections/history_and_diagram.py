@@ -322,9 +322,9 @@ def _with_withdrawals_once(entries: Sequence[HistoryEntry]) -> list[HistoryEntry
 
     The tasks that it cancels repeat the reason, and the system releases the task if a colleague takes it over.
     """
-    take_backs = [entry for entry in entries if entry.kind == _REOPENED and entry.actor != SYSTEM.id]
-    reasons = {(entry.at, text(entry.details, "reason")) for entry in take_backs}
-    reopened = {(entry.at, text(entry.details, "task")) for entry in take_backs}
+    withdrawals = [entry for entry in entries if entry.kind == _REOPENED and entry.actor != SYSTEM.id]
+    reasons = {(entry.at, text(entry.details, "reason")) for entry in withdrawals}
+    reopened = {(entry.at, text(entry.details, "task")) for entry in withdrawals}
     shown = []
     for entry in entries:
         is_system_release = entry.kind == "task_released" and entry.actor == SYSTEM.id

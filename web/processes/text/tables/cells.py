@@ -200,7 +200,7 @@ def cell_to_feel(typed: str, kind: str, *, is_test: bool, labels: ChoiceLabels =
     return _quoted(typed) if kind in TYPES_BY_KIND.values() else typed
 
 
-def parse_trial_value(
+def parse_test_value(
     typed: str, kind: str, evaluate: Callable[[str], object], labels: ChoiceLabels = NO_LABELS, unit: str = ""
 ) -> object:
     """Parse a value that the user typed to try out a table. `evaluate` evaluates a FEEL expression."""

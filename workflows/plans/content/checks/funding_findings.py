@@ -17,7 +17,7 @@ from saanphaen.workflows.plans.content.objects.funders import funded_amounts, sa
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key, project_name_key
 from saanphaen.workflows.plans.content.objects.tree import Content, PlanFrame
-from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTIONS, Act, Requested, Side
+from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTIONS, ProposalAction, Requested, Side
 from saanphaen.workflows.plans.content.offers.funding import PlanRequests
 from saanphaen.workflows.plans.content.offers.record import (
     OpenDisagreement,
@@ -70,7 +70,7 @@ def requested_by_partner(session: Session, frame: PlanFrame) -> dict[str, Partne
         funders = (Funder(frame.level),) if requested is Requested.OWN else (Funder(frame.level), Funder.MINISTRY)
         if side is Side.SENDER:
             requests[proposal.uid] = PartnerRequest(proposal.name, funders)
-        elif copied and copied.act == Act.ACCEPT:
+        elif copied and copied.act == ProposalAction.ACCEPT:
             requests[copied.target] = PartnerRequest(proposal.name, funders)
     return requests
 

@@ -37,7 +37,7 @@ from saanphaen.workflows.plans.content.offers.errors import (
 from saanphaen.workflows.plans.content.offers.events import (
     NO_POSITION,
     POSITION_ACTIONS,
-    Act,
+    ProposalAction,
     Requested,
     Scope,
     Side,
@@ -88,8 +88,8 @@ if TYPE_CHECKING:
 
 
 MAX_FUNDER_LENGTH: Final = 200
-_ACTION_BY_OUTCOME: Final[Mapping[str, Act]] = {
-    state: Act(act) for act, state in STATE_BY_ANSWER.items() if act != Act.DEFER
+_ACTION_BY_OUTCOME: Final[Mapping[str, ProposalAction]] = {
+    state: ProposalAction(act) for act, state in STATE_BY_ANSWER.items() if act != ProposalAction.DEFER
 }
 
 
@@ -252,7 +252,11 @@ def _change_plan(
     row.answered_by = uow.actor.id
     if not (is_merge or has_own_copy):
         return None
-    if has_own_copy and copy_uid and (earlier := proposal.last(Side.RECEIVER, Act.ACCEPT, Act.REFER)):
+    if (
+        has_own_copy
+        and copy_uid
+        and (earlier := proposal.last(Side.RECEIVER, ProposalAction.ACCEPT, ProposalAction.REFER))
+    ):
         update_project_fields(uow.session, copy, copy_uid, proposal.revision_of(earlier).row, row)
     origin = ObjectOrigin(plan=source_plan_key(copy.document, row), edition=row.edition, uid=row.uid, offer=row.sha256)
     uid = add_revision(
@@ -290,13 +294,18 @@ def _ensure_may_enter(proposal: Proposal, into: str | None) -> None:
         raise OfferNotAdmitted
     merge = proposal.acceptance
     is_offered = proposal.is_with_cluster and proposal.relay and proposal.relay.target != OfferState.WITHDRAWN
-    if is_offered and merge and (merge.act, merge.scope) == (Act.MERGE, Scope.WHOLE) and merge.target != into:
+    if (
+        is_offered
+        and merge
+        and (merge.act, merge.scope) == (ProposalAction.MERGE, Scope.WHOLE)
+        and merge.target != into
+    ):
         raise PartOfClusterOffer
 
 
 def _remove_copy(uow: UnitOfWork, copy: WorkingCopy, proposal: Proposal, uid: str, into: str | None) -> None:
     """Remove a proposal's own project. Declining leaves one that was carried over from an earlier cycle."""
-    if into is None and proposal.last(Side.RECEIVER, Act.ACCEPT, Act.REFER) is None:
+    if into is None and proposal.last(Side.RECEIVER, ProposalAction.ACCEPT, ProposalAction.REFER) is None:
         return
     if into == uid or not is_unedited(uow.session, copy, uid, proposal):
         raise OfferInThePlan(uid=uid)
@@ -306,7 +315,7 @@ def _remove_copy(uow: UnitOfWork, copy: WorkingCopy, proposal: Proposal, uid: st
 def _undo_earlier_merge(uow: UnitOfWork, copy: WorkingCopy, proposal: Proposal, into: str | None) -> None:
     """Undo a merge, unless a later revision replaces its parts in place in the project `into`."""
     merge = proposal.acceptance
-    if merge is None or merge.act != Act.MERGE or copy.find(merge.target) is None:
+    if merge is None or merge.act != ProposalAction.MERGE or copy.find(merge.target) is None:
         return
     if merge.target != into or merge.offer_id == proposal.current.row.id:
         related = [*proposal.revisions, *offers_to(uow.session, copy.document, Offer.into == merge.target)]
@@ -317,7 +326,7 @@ def _undo_earlier_merge(uow: UnitOfWork, copy: WorkingCopy, proposal: Proposal, 
 
 def _project_with_remnants(uow: UnitOfWork, copy: WorkingCopy, before: Proposal, answer: ProposalEvent) -> str:
     former = before.acceptance.target if before.acceptance else ""
-    stays = answer.act == Act.RETURN or answer.scope == Scope.REVISION_ONLY
+    stays = answer.act == ProposalAction.RETURN or answer.scope == Scope.REVISION_ONLY
     if stays or copy.find(former) is None or (answer.target == former and answer.scope == Scope.WHOLE):
         return ""
     related = [*before.revisions, *offers_to(uow.session, copy.document, Offer.into == former)]
@@ -335,7 +344,7 @@ def _update_linked_proposals(
     if reply.outcome == OfferState.RETURNED or (holder := find_offer_holder(uow.session, plan, uow.now)) is None:
         return
     uids = [
-        proposal.linked_uid if answer.act == Act.ACCEPT else proposal.copy_uid
+        proposal.linked_uid if answer.act == ProposalAction.ACCEPT else proposal.copy_uid
         for proposal, answer in zip(before, answers, strict=True)
         if answer.scope != Scope.REVISION_ONLY
     ]
@@ -391,7 +400,9 @@ def take_from_edition(uow: UnitOfWork, plan_key: str, origin: ObjectOrigin) -> t
         (proposal,) = load_proposals(uow.session, copy.document, Offer.province == key[0], Offer.uid == key[1])
         position = proposal.last(Side.SENDER, *POSITION_ACTIONS)
         basis = position.reference if position else NO_POSITION
-        event = add_event(uow, row, Side.RECEIVER, Act.ACCEPT, target=into, target_name=row.name, basis=basis)
+        event = add_event(
+            uow, row, Side.RECEIVER, ProposalAction.ACCEPT, target=into, target_name=row.name, basis=basis
+        )
         if proposal.requested_by(Side.SENDER) is None and find_source_plan(uow.session, copy.document, row) is None:
             statement = PlanRequests(source, origin.edition).statement(proposal, Side.SENDER)
             record_statement(uow, proposal, Side.SENDER, statement, is_confirmed=False)
@@ -429,7 +440,7 @@ def _record_answer(
 def _notify_sender(uow: UnitOfWork, copy: WorkingCopy, row: Offer, answer: ProposalEvent) -> bool:
     if (plan := find_source_plan(uow.session, copy.document, row)) is None:
         return False
-    host = copy.find(answer.target) if answer.act == Act.MERGE else None
+    host = copy.find(answer.target) if answer.act == ProposalAction.MERGE else None
     return notify_of_offers(
         uow.session,
         plan,

@@ -18,7 +18,7 @@ from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Proj
 from saanphaen.workflows.plans.content.objects.tree import Item, ObjectOrigin
 from saanphaen.workflows.plans.content.objects.values import Link
 from saanphaen.workflows.plans.content.offers.errors import NothingToMergeInto
-from saanphaen.workflows.plans.content.offers.events import Act, Side
+from saanphaen.workflows.plans.content.offers.events import ProposalAction, Side
 from saanphaen.workflows.plans.content.offers.merged import with_project_defaults
 from saanphaen.workflows.plans.content.offers.queries import (
     OfferWithState,
@@ -90,11 +90,15 @@ def is_unedited(session: Session, copy: WorkingCopy, uid: str, proposal: Proposa
     tenants = load_proposals(session, copy.document, Offer.uid.in_(tenant_uids))
     if any(other.key != proposal.key and other.acceptance and other.acceptance.target == uid for other in tenants):
         return False
-    answers = [event for event in proposal.events_of(Side.RECEIVER) if event.act in (Act.ACCEPT, Act.REFER)]
+    answers = [
+        event
+        for event in proposal.events_of(Side.RECEIVER)
+        if event.act in (ProposalAction.ACCEPT, ProposalAction.REFER)
+    ]
     copied = set()
     for event in answers:
         row = proposal.revision_of(event).row
-        funder = event.target_name if event.act == Act.REFER else ""
+        funder = event.target_name if event.act == ProposalAction.REFER else ""
         project, *parts = (_funded_by(item, funder) for item in offered_content(session, row).subtree(row.uid))
         merged_parts = (with_project_defaults(project.body, part) for part in parts)
         copied |= {_written_fields(item) for item in (project, *parts, *merged_parts)}

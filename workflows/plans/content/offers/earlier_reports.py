@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import Protocol
 
 from saanphaen.workflows.plans.content.models import ProposalEvent
-from saanphaen.workflows.plans.content.offers.events import Act, Requested, Scope, Share, Side, basis_of
+from saanphaen.workflows.plans.content.offers.events import ProposalAction, Requested, Scope, Share, Side, basis_of
 from saanphaen.workflows.plans.content.offers.statements import Statement
 
 
@@ -20,14 +20,14 @@ class _ProposalFacts(Protocol):
     @property
     def latest_actions(self) -> Sequence[ProposalEvent | None]: ...
     def events_of(self, side: Side) -> Sequence[ProposalEvent]: ...
-    def last(self, side: Side, *acts: Act) -> ProposalEvent | None: ...
+    def last(self, side: Side, *acts: ProposalAction) -> ProposalEvent | None: ...
     def requested_by(self, side: Side) -> Requested | None: ...
 
 
 def reported_statement(proposal: _ProposalFacts, side: Side) -> Statement | None:
     """Return what a side's events imply without a statement. The reports of earlier releases tell no amounts."""
     acceptance = proposal.acceptance
-    if (report := proposal.last(side, Act.REPORT)) is None:
+    if (report := proposal.last(side, ProposalAction.REPORT)) is None:
         has_no_project = proposal.is_from_office if side is Side.SENDER else acceptance is None
         return Statement(Requested.ABSENT, {}) if has_no_project else None
     requested = Requested(report.target)
@@ -42,7 +42,7 @@ def reported_statement(proposal: _ProposalFacts, side: Side) -> Statement | None
 
 def new_reports(proposal: _ProposalFacts, side: Side) -> list[ProposalEvent]:
     """Return a side's reports, without those that only add a share to a report of release 1.0.0."""
-    reports = [event for event in proposal.events_of(side) if event.act == Act.REPORT]
+    reports = [event for event in proposal.events_of(side) if event.act == ProposalAction.REPORT]
     return [
         report
         for previous, report in zip([None, *reports], reports, strict=False)

@@ -17,7 +17,7 @@ class Side(StrEnum):
     RECEIVER = "receiver"
 
 
-class Act(StrEnum):
+class ProposalAction(StrEnum):
     """What a side did."""
 
     PROPOSE = "propose"
@@ -71,19 +71,25 @@ class Disagreement(StrEnum):
 
 RETIRED_DISAGREEMENTS: Final = ("withdrawn_but_accepted", "not_funded_by_cluster", "revised_after_acceptance")
 """Codes that stored acknowledgements and the files of release 1.0.0 can have."""
-POSITION_ACTIONS: Final = (Act.PROPOSE, Act.REVISE, Act.WITHDRAW)
-ACCEPTING_ACTIONS: Final = (Act.ACCEPT, Act.MERGE)
-ANSWER_ACTIONS: Final = (*ACCEPTING_ACTIONS, Act.RETURN, Act.REFER, Act.DECLINE, Act.DEFER)
+POSITION_ACTIONS: Final = (ProposalAction.PROPOSE, ProposalAction.REVISE, ProposalAction.WITHDRAW)
+ACCEPTING_ACTIONS: Final = (ProposalAction.ACCEPT, ProposalAction.MERGE)
+ANSWER_ACTIONS: Final = (
+    *ACCEPTING_ACTIONS,
+    ProposalAction.RETURN,
+    ProposalAction.REFER,
+    ProposalAction.DECLINE,
+    ProposalAction.DEFER,
+)
 ACTIONS_OF: Final = {
-    Side.SENDER: frozenset({*POSITION_ACTIONS, Act.KEEP, Act.REPORT, Act.ACKNOWLEDGE}),
-    Side.RECEIVER: frozenset({*ANSWER_ACTIONS, Act.REPORT, Act.ACKNOWLEDGE}),
+    Side.SENDER: frozenset({*POSITION_ACTIONS, ProposalAction.KEEP, ProposalAction.REPORT, ProposalAction.ACKNOWLEDGE}),
+    Side.RECEIVER: frozenset({*ANSWER_ACTIONS, ProposalAction.REPORT, ProposalAction.ACKNOWLEDGE}),
 }
 NO_POSITION: Final = "0" * 32
 """The basis of a copy from an edition if the cluster knew of no proposal."""
 _EMPTY_TEXTS: Final = dict.fromkeys(("reference", "reason", "target", "target_name", "scope", "basis", "file"), "")
 
 
-def new_event(offer: Offer, side: Side, act: Act, *, at: dt.datetime, **columns: object) -> ProposalEvent:
+def new_event(offer: Offer, side: Side, act: ProposalAction, *, at: dt.datetime, **columns: object) -> ProposalEvent:
     """Return an unsaved event about a revision."""
     return ProposalEvent(offer_id=offer.id, side=side, act=act, at=at, **{**_EMPTY_TEXTS, **columns})
 

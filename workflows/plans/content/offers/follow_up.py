@@ -30,7 +30,7 @@ from saanphaen.workflows.organization.positions.capacities import holders_of_any
 from saanphaen.workflows.plans.content.errors import SealBroken
 from saanphaen.workflows.plans.content.models import Offer, ProposalTask
 from saanphaen.workflows.plans.content.offers.errors import OfferChanged
-from saanphaen.workflows.plans.content.offers.events import Act, Requested, Side, basis_of
+from saanphaen.workflows.plans.content.offers.events import ProposalAction, Requested, Side, basis_of
 from saanphaen.workflows.plans.content.offers.funding import PlanRequests
 from saanphaen.workflows.plans.content.offers.later_plans import find_later_plan, is_carried_into
 from saanphaen.workflows.plans.content.offers.permissions import acting_side
@@ -255,7 +255,7 @@ def _with_own_statement(uow: UnitOfWork, proposal: Proposal, plan: Document, req
     side = Side.SENDER if proposal.sender == plan.unit else Side.RECEIVER
     proposal = record_statement(uow, proposal, side, _statement_of(proposal, side, plan, requests))
     if side is Side.RECEIVER and proposal.state is OfferState.KEPT and proposal.current_answer is None:
-        deferral = add_event(uow, proposal.current.row, side, Act.DEFER, reason=proposal.current.reason)
+        deferral = add_event(uow, proposal.current.row, side, ProposalAction.DEFER, reason=proposal.current.reason)
         return replace(proposal, events=[*proposal.events, deferral])
     return proposal
 
@@ -278,7 +278,7 @@ def _with_new_relays(uow: UnitOfWork, province: Document, proposals: list[Propos
     offers = proposals if holder is province else load_proposals(uow.session, holder, Offer.province == province.unit)
     updated = {}
     for proposal, columns in missing_relays(proposals, offers):
-        relay = add_event(uow, proposal.current.row, Side.RECEIVER, Act.RELAY, **columns)
+        relay = add_event(uow, proposal.current.row, Side.RECEIVER, ProposalAction.RELAY, **columns)
         updated[proposal] = replace(proposal, events=[*proposal.events, relay])
         answer = updated[proposal].cluster_answer
         if answer and answer is not proposal.cluster_answer:
@@ -416,7 +416,7 @@ def _due_date(task: ProposalTask, listed: Sequence[Proposal], today: dt.date) ->
     returns = [proposal.open_return for proposal in listed if task.kind == TaskKind.RETURNED]
     if dates := [event.due for event in returns if event and event.due]:
         return min(dates)
-    changes = [event.at for proposal in listed for event in proposal.events if event.act != Act.ACKNOWLEDGE]
+    changes = [event.at for proposal in listed for event in proposal.events if event.act != ProposalAction.ACKNOWLEDGE]
     changes += [
         stated.changed_at for proposal in listed for stated in proposal.statements.values() if stated.changed_at
     ]
@@ -429,7 +429,13 @@ def _due_date(task: ProposalTask, listed: Sequence[Proposal], today: dt.date) ->
 def _add_acknowledgements(context: UnitOfWork | ActorContext, proposal: Proposal, side: Side, reason: str) -> None:
     for kind in proposal.open_disagreements(side):
         add_event(
-            context, proposal.current.row, side, Act.ACKNOWLEDGE, reason=reason, target=kind, basis=proposal.basis
+            context,
+            proposal.current.row,
+            side,
+            ProposalAction.ACKNOWLEDGE,
+            reason=reason,
+            target=kind,
+            basis=proposal.basis,
         )
 
 
@@ -447,7 +453,7 @@ def _leave_unchanged(context: ActorContext, task: ProposalTask, event: engine.ev
             continue
         row = proposal.current.row
         row.turn += 1
-        reply = add_event(context, row, side, Act.KEEP, reason=reason, basis=basis_of(proposal.answer))
+        reply = add_event(context, row, side, ProposalAction.KEEP, reason=reason, basis=basis_of(proposal.answer))
         if proposal.receiver == holder.unit:
             notify_of_offers(session, holder, [row], now=context.now, event=reply)
     task.run = ""

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
-from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTIONS, Act, Scope, Side
+from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTIONS, ProposalAction, Scope, Side
 from saanphaen.workflows.plans.content.offers.follow_up import lock_holder, reconcile
 from saanphaen.workflows.plans.content.offers.queries import OfferState
 from saanphaen.workflows.plans.content.offers.record import Position, Proposal, load_proposals
@@ -56,7 +56,7 @@ def add_partner_events(
     news = [event for event in added if event not in restated]
     for event in news:
         row = uow.session.get_one(Offer, event.offer_id)
-        if event.act in (*ANSWER_ACTIONS, Act.WITHDRAW, Act.KEEP):
+        if event.act in (*ANSWER_ACTIONS, ProposalAction.WITHDRAW, ProposalAction.KEEP):
             row.turn += 1
         if event.act in ANSWER_ACTIONS:
             row.answered_at = uow.now
@@ -69,7 +69,9 @@ def add_partner_events(
 def forgotten_events(session: Session, proposal: Proposal) -> Sequence[ProposalEvent]:
     """Return the acts that no longer count, because the partner forgot them when it was restored from a backup."""
     events = select(ProposalEvent).where(ProposalEvent.offer_id.in_([item.row.id for item in proposal.revisions]))
-    return session.scalars(events.where(ProposalEvent.forgotten_in != "", ProposalEvent.act != Act.REPORT)).all()
+    return session.scalars(
+        events.where(ProposalEvent.forgotten_in != "", ProposalEvent.act != ProposalAction.REPORT)
+    ).all()
 
 
 def _notify_of_import(
@@ -80,13 +82,13 @@ def _notify_of_import(
     proposed = []
     for proposal in load_proposals(uow.session, holder):
         acts = {event.act for event in added.intersection(proposal.events)}
-        if Act.WITHDRAW in acts and proposal.position is Position.WITHDRAWN:
-            notify([proposal.current.row], event=proposal.last(Side.SENDER, Act.WITHDRAW))
-        elif acts & {Act.PROPOSE, Act.REVISE, Act.KEEP} and proposal.awaits_answer:
+        if ProposalAction.WITHDRAW in acts and proposal.position is Position.WITHDRAWN:
+            notify([proposal.current.row], event=proposal.last(Side.SENDER, ProposalAction.WITHDRAW))
+        elif acts & {ProposalAction.PROPOSE, ProposalAction.REVISE, ProposalAction.KEEP} and proposal.awaits_answer:
             proposed.append(proposal.current.row)
         elif proposal.state is OfferState.GONE and states[proposal.key] is not OfferState.GONE:
             notify([proposal.current.row], fate=OfferFate.REMOVED)
-        elif (answer := proposal.answer) and answer in added and answer.act != Act.DEFER:
+        elif (answer := proposal.answer) and answer in added and answer.act != ProposalAction.DEFER:
             is_bare = answer.scope == Scope.WITHOUT_PARTS
             notify([proposal.revision_of(answer).row], event=answer, merged_without_parts=is_bare)
     if proposed:

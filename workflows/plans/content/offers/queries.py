@@ -21,7 +21,7 @@ from saanphaen.workflows.plans.content.new_plan.copying import copies_by_origin
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
 from saanphaen.workflows.plans.content.objects.rows import read_file
 from saanphaen.workflows.plans.content.objects.tree import Content, Item
-from saanphaen.workflows.plans.content.offers.events import Act
+from saanphaen.workflows.plans.content.offers.events import ProposalAction
 from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
 from saanphaen.workflows.plans.data_requests.inputs import external_cluster, find_cluster
 from saanphaen.workflows.plans.editions.lifecycle import find_edition, last_edition
@@ -106,7 +106,7 @@ def get_offer_holder(session: Session, province: Document, now: dt.datetime) -> 
 def offers_to(session: Session, cluster: Document, *conditions: ColumnElement[bool]) -> list[OfferWithState]:
     """Return all offers ever made to a cluster's plan that meet the conditions, the earliest first."""
     project_exists = exists().where(ContentObject.document_id == Offer.document_id, ContentObject.uid == Offer.into)
-    withdrawal_exists = exists().where(ProposalEvent.offer_id == Offer.id, ProposalEvent.act == Act.WITHDRAW)
+    withdrawal_exists = exists().where(ProposalEvent.offer_id == Offer.id, ProposalEvent.act == ProposalAction.WITHDRAW)
     query = select(Offer, ClusterInput, project_exists, withdrawal_exists).outerjoin(
         ClusterInput, ClusterInput.id == Offer.input_id
     )

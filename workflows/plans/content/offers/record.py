@@ -30,8 +30,8 @@ from saanphaen.workflows.plans.content.offers.events import (
     ACCEPTING_ACTIONS,
     ANSWER_ACTIONS,
     POSITION_ACTIONS,
-    Act,
     Disagreement,
+    ProposalAction,
     Requested,
     Scope,
     Side,
@@ -68,17 +68,17 @@ class Funding(StrEnum):
 
 
 STATE_BY_ANSWER: Final[dict[str, OfferState]] = {
-    Act.ACCEPT: OfferState.TAKEN,
-    Act.MERGE: OfferState.MERGED,
-    Act.RETURN: OfferState.RETURNED,
-    Act.REFER: OfferState.REFERRED,
-    Act.DECLINE: OfferState.DECLINED,
-    Act.DEFER: OfferState.KEPT,
+    ProposalAction.ACCEPT: OfferState.TAKEN,
+    ProposalAction.MERGE: OfferState.MERGED,
+    ProposalAction.RETURN: OfferState.RETURNED,
+    ProposalAction.REFER: OfferState.REFERRED,
+    ProposalAction.DECLINE: OfferState.DECLINED,
+    ProposalAction.DEFER: OfferState.KEPT,
 }
 _POSITION_BY_ACTION: Final[dict[str, Position]] = {
-    Act.PROPOSE: Position.PROPOSED,
-    Act.REVISE: Position.REVISED,
-    Act.WITHDRAW: Position.WITHDRAWN,
+    ProposalAction.PROPOSE: Position.PROPOSED,
+    ProposalAction.REVISE: Position.REVISED,
+    ProposalAction.WITHDRAW: Position.WITHDRAWN,
 }
 
 
@@ -125,13 +125,13 @@ class Proposal:
     @property
     def is_on_paper(self) -> bool:
         """Whether a planner entered the current revision for the sender."""
-        sent = self.last(Side.SENDER, Act.PROPOSE, Act.REVISE)
+        sent = self.last(Side.SENDER, ProposalAction.PROPOSE, ProposalAction.REVISE)
         return sent is not None and sent.scope == Scope.PAPER
 
     @property
     def issue_name(self) -> str:
         """The development issue that the sender chose from the cluster's call, if any."""
-        sent = self.last(Side.SENDER, Act.PROPOSE, Act.REVISE)
+        sent = self.last(Side.SENDER, ProposalAction.PROPOSE, ProposalAction.REVISE)
         return sent.target_name if sent else ""
 
     def unit_of(self, side: Side) -> str:
@@ -176,7 +176,7 @@ class Proposal:
         """Return the letter number of the file that first brought an event, if it is known."""
         return self.restated.get(event, event).file
 
-    def last(self, side: Side, *acts: Act) -> ProposalEvent | None:
+    def last(self, side: Side, *acts: ProposalAction) -> ProposalEvent | None:
         """Return a side's latest event with one of these acts."""
         return next((event for event in reversed(self.events_of(side)) if event.act in acts), None)
 
@@ -195,7 +195,11 @@ class Proposal:
         """The sender's latest position, unless the receiver knew it and then copied the project from an edition."""
         position = self.last(Side.SENDER, *POSITION_ACTIONS)
         for event in self.events_of(Side.RECEIVER):
-            if position is None or event.act != Act.ACCEPT or self.revision_of(event).row.sent_by is not None:
+            if (
+                position is None
+                or event.act != ProposalAction.ACCEPT
+                or self.revision_of(event).row.sent_by is not None
+            ):
                 continue
             is_later = event.basis == position.reference if event.basis else event.offer_id > position.offer_id
             if is_later:
@@ -226,7 +230,7 @@ class Proposal:
         answer = self.answer
         if answer is None or answer.offer_id != self.current.row.id:
             return None
-        reply = self.last(Side.SENDER, Act.KEEP)
+        reply = self.last(Side.SENDER, ProposalAction.KEEP)
         return None if reply and reply.basis == basis_of(answer) else answer
 
     @cached_property
@@ -242,8 +246,8 @@ class Proposal:
     @property
     def referral(self) -> ProposalEvent | None:
         """The referral of an office's proposal that is in force. A return leaves it in force."""
-        decision = self.last(Side.RECEIVER, *ACCEPTING_ACTIONS, Act.REFER, Act.DECLINE)
-        return decision if decision and decision.act == Act.REFER and self.is_from_office else None
+        decision = self.last(Side.RECEIVER, *ACCEPTING_ACTIONS, ProposalAction.REFER, ProposalAction.DECLINE)
+        return decision if decision and decision.act == ProposalAction.REFER and self.is_from_office else None
 
     @property
     def linked_uid(self) -> str:
@@ -260,26 +264,26 @@ class Proposal:
     @property
     def copy_uid(self) -> str:
         """The uid of a province's copy of an office's project. The cluster knows it by this uid, so it is reused."""
-        copied = self.last(Side.RECEIVER, Act.ACCEPT, Act.REFER)
+        copied = self.last(Side.RECEIVER, ProposalAction.ACCEPT, ProposalAction.REFER)
         return copied.target if copied and self.is_from_office else ""
 
     @property
     def relay(self) -> ProposalEvent | None:
         """The cluster's latest answer, if the province has passed this proposal on."""
-        relay = self.last(Side.RECEIVER, Act.RELAY)
+        relay = self.last(Side.RECEIVER, ProposalAction.RELAY)
         return relay if relay and relay.basis == self.listed_uid else None
 
     @property
     def declined_merge(self) -> ProposalEvent | None:
         """The merge that put an office's activities into another project, if the province has since declined them."""
-        listing = self.last(Side.RECEIVER, *ACCEPTING_ACTIONS, Act.REFER)
-        is_merge = listing is not None and (listing.act, listing.scope) == (Act.MERGE, Scope.WHOLE)
+        listing = self.last(Side.RECEIVER, *ACCEPTING_ACTIONS, ProposalAction.REFER)
+        is_merge = listing is not None and (listing.act, listing.scope) == (ProposalAction.MERGE, Scope.WHOLE)
         return listing if is_merge and self.is_from_office and not self.listed_uid else None
 
     @property
     def relay_after_decline(self) -> ProposalEvent | None:
         """The cluster's latest answer about a proposal that the province passed on and has since declined."""
-        relay = self.last(Side.RECEIVER, Act.RELAY)
+        relay = self.last(Side.RECEIVER, ProposalAction.RELAY)
         if relay is None or self.listed_uid:
             return None
         merge = self.declined_merge
@@ -327,9 +331,9 @@ class Proposal:
         """The one current answer, or the reason why there is none."""
         answer = self.current_answer
         is_withdrawn = self.position is Position.WITHDRAWN
-        if is_withdrawn and (self.acceptance or (answer and answer.act == Act.RETURN)):
+        if is_withdrawn and (self.acceptance or (answer and answer.act == ProposalAction.RETURN)):
             answer = self.acceptance
-        if answer and answer.act != Act.DEFER:
+        if answer and answer.act != ProposalAction.DEFER:
             return OfferState.GONE if answer is self.acceptance and self.is_removed else STATE_BY_ANSWER[answer.act]
         if is_withdrawn:
             return OfferState.WITHDRAWN
@@ -478,7 +482,7 @@ class Proposal:
         explained = {
             event.target
             for event in self.events_of(side)
-            if event.act == Act.ACKNOWLEDGE and _is_still_explained(self, event)
+            if event.act == ProposalAction.ACKNOWLEDGE and _is_still_explained(self, event)
         }
         return [kind for kind in self.disagreements if kind not in explained]
 
@@ -527,13 +531,13 @@ def _is_still_explained(proposal: Proposal, acknowledgement: ProposalEvent) -> b
 def _version_1_facts(event: ProposalEvent) -> tuple[object, ...]:
     """Return what a file of version 1 tells about a position or an answer."""
     if event.act in POSITION_ACTIONS:
-        return event.offer_id, event.act == Act.WITHDRAW
-    return event.offer_id, event.act, event.reason, event.target if event.act == Act.MERGE else ""
+        return event.offer_id, event.act == ProposalAction.WITHDRAW
+    return event.offer_id, event.act, event.reason, event.target if event.act == ProposalAction.MERGE else ""
 
 
 def ends_acceptance(event: ProposalEvent) -> bool:
     """Return whether an answer reverses every earlier acceptance."""
-    return event.act in (Act.DECLINE, Act.REFER) and event.scope != Scope.REVISION_ONLY
+    return event.act in (ProposalAction.DECLINE, ProposalAction.REFER) and event.scope != Scope.REVISION_ONLY
 
 
 def load_proposals(session: Session, holder: Document, *conditions: ColumnElement[bool]) -> list[Proposal]:

@@ -10,7 +10,7 @@ from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
 from saanphaen.workflows.plans.content.offers.events import (
     ACCEPTING_ACTIONS,
     ANSWER_ACTIONS,
-    Act,
+    ProposalAction,
     Requested,
     Side,
     new_event,
@@ -29,10 +29,10 @@ if TYPE_CHECKING:
 
 
 def add_event(
-    context: UnitOfWork | ActorContext, offer: Offer, side: Side, act: Act, **columns: object
+    context: UnitOfWork | ActorContext, offer: Offer, side: Side, act: ProposalAction, **columns: object
 ) -> ProposalEvent:
     """Record an act. Its reference is random, so that a restored backup cannot reuse one."""
-    author = None if act in (Act.RELAY, Act.DEFER) else context.actor.id
+    author = None if act in (ProposalAction.RELAY, ProposalAction.DEFER) else context.actor.id
     event = new_event(offer, side, act, at=context.now, reference=uuid.uuid4().hex, author=author, **columns)
     context.session.add(event)
     return event
@@ -75,7 +75,9 @@ def _says_the_same(earlier: Statement | None, later: Statement) -> bool:
 def update_revisions(proposal: Proposal) -> None:
     """Store in each revision the answer that applies to it. A revision that is in the plan stays accepted."""
     answers = _answers_by_revision(proposal)
-    withdrawn_ids = {event.offer_id for event in proposal.events_of(Side.SENDER) if event.act == Act.WITHDRAW}
+    withdrawn_ids = {
+        event.offer_id for event in proposal.events_of(Side.SENDER) if event.act == ProposalAction.WITHDRAW
+    }
     for revision in proposal.revisions:
         row = revision.row
         answer = answers.get(row.id)
@@ -96,15 +98,15 @@ def _answers_by_revision(proposal: Proposal) -> dict[int, ProposalEvent]:
     stores_deferrals = proposal.sender == proposal.holder.unit and proposal.position is not Position.WITHDRAWN
     answers: dict[int, ProposalEvent] = {}
     for event in proposal.events_of(Side.RECEIVER):
-        if event.act not in ANSWER_ACTIONS or (event.act == Act.DEFER and not stores_deferrals):
+        if event.act not in ANSWER_ACTIONS or (event.act == ProposalAction.DEFER and not stores_deferrals):
             continue
         accepted_ids = [offer_id for offer_id, answer in answers.items() if answer.act in ACCEPTING_ACTIONS]
         if ends_acceptance(event):
             answers |= dict.fromkeys(accepted_ids, event)
-        if event.act != Act.RETURN or event.offer_id not in accepted_ids:
+        if event.act != ProposalAction.RETURN or event.offer_id not in accepted_ids:
             answers[event.offer_id] = event
     return {
         offer_id: answer
         for offer_id, answer in answers.items()
-        if answer.act != Act.RETURN or answer is proposal.open_return
+        if answer.act != ProposalAction.RETURN or answer is proposal.open_return
     }

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from saanphaen.workflows.plans.content.offers.events import Act, Requested, Scope, Side
+from saanphaen.workflows.plans.content.offers.events import ProposalAction, Requested, Scope, Side
 from saanphaen.workflows.plans.content.offers.queries import OfferState
 from saanphaen.workflows.plans.content.offers.record import Funding, Position, Proposal, ends_acceptance
 
@@ -35,7 +35,7 @@ def missing_relays(
 
 def _was_merged_later(proposal: Proposal, offer: Proposal) -> bool:
     first = next(event for event in proposal.events if event.target == offer.uid)
-    return first.act == Act.MERGE and first.scope == Scope.WHOLE and first.at > offer.current.row.sent_at
+    return first.act == ProposalAction.MERGE and first.scope == Scope.WHOLE and first.at > offer.current.row.sent_at
 
 
 def _lacks_declined_parts(proposal: Proposal, offer: Proposal) -> bool:

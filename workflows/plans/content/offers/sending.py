@@ -33,7 +33,7 @@ from saanphaen.workflows.plans.content.offers.errors import (
     OfferedProjectUnnamed,
     TooManyOffers,
 )
-from saanphaen.workflows.plans.content.offers.events import POSITION_ACTIONS, Act, Scope, Side
+from saanphaen.workflows.plans.content.offers.events import POSITION_ACTIONS, ProposalAction, Scope, Side
 from saanphaen.workflows.plans.content.offers.follow_up import get_locked_proposal, reconcile
 from saanphaen.workflows.plans.content.offers.permissions import acting_side, may_withdraw
 from saanphaen.workflows.plans.content.offers.queries import (
@@ -196,7 +196,7 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int, reason: str = "") ->
     if row.id != offer_id or (row.state != OfferState.OPEN and not reason):
         raise OfferChanged(state=row.state)
     scope = Scope.WHOLE if side is Side.SENDER else Scope.PAPER
-    event = add_event(uow, row, Side.SENDER, Act.WITHDRAW, reason=reason, scope=scope)
+    event = add_event(uow, row, Side.SENDER, ProposalAction.WITHDRAW, reason=reason, scope=scope)
     row.turn += 1
     note_withdrawal(uow, OFFER_ENTRY, row.id, reason)
     reconcile(uow, cluster)
@@ -325,7 +325,7 @@ def _store_revisions(
     for row in rows:
         is_revision = row.uid in proposals and proposals[row.uid].last(Side.SENDER, *POSITION_ACTIONS)
         issue_name = issue or (proposals[row.uid].issue_name if is_revision else "")
-        act = Act.REVISE if is_revision else Act.PROPOSE
+        act = ProposalAction.REVISE if is_revision else ProposalAction.PROPOSE
         events.append(add_event(uow, row, Side.SENDER, act, scope=scope, target_name=issue_name))
     return events
 

@@ -15,7 +15,7 @@ from saanphaen.workflows.plans.content.objects.kinds import Activity
 from saanphaen.workflows.plans.content.objects.tree import ObjectOrigin
 from saanphaen.workflows.plans.content.offers.copies import add_revision, is_unedited
 from saanphaen.workflows.plans.content.offers.errors import OfferChanged
-from saanphaen.workflows.plans.content.offers.events import Act, Disagreement, Requested, Side
+from saanphaen.workflows.plans.content.offers.events import Disagreement, ProposalAction, Requested, Side
 from saanphaen.workflows.plans.content.offers.funding import PlanRequests
 from saanphaen.workflows.plans.content.offers.later_plans import find_later_plan
 from saanphaen.workflows.plans.content.offers.merged import undo_merge
@@ -76,7 +76,9 @@ def remedies(proposal: Proposal, side: Side, draft: PlanRequests) -> dict[Remedy
     # A merged offer's money needs the project that absorbed it, and activities of its own.
     has_years = any(amount.year for amount in proposal.offered_amounts)
     can_request = (
-        acceptance is None or acceptance.act != Act.MERGE or (has_years and acceptance.target in draft.content.items)
+        acceptance is None
+        or acceptance.act != ProposalAction.MERGE
+        or (has_years and acceptance.target in draft.content.items)
     )
     return _cluster_remedies(drafted, statement, can_request=can_request) if drafted.disagreements else {}
 
@@ -182,7 +184,11 @@ def _set_cluster_share(session: Session, copy: WorkingCopy, proposal: Proposal, 
         add_revision(session, copy, row, origin, proposal.revisions, into=into, former_uid=acceptance.target)
     elif not proposal.terms.basis and own_copy and is_unedited(session, copy, own_copy.uid, proposal):
         copy.remove(own_copy.uid)
-    elif not proposal.terms.basis and (merge := proposal.last(Side.RECEIVER, Act.MERGE)) and copy.find(merge.target):
+    elif (
+        not proposal.terms.basis
+        and (merge := proposal.last(Side.RECEIVER, ProposalAction.MERGE))
+        and copy.find(merge.target)
+    ):
         undo_merge(session, copy, proposal.revision_of(merge).row, offers_to(session, proposal.holder), merge.target)
     content = copy.content()
     own_copy = copies_by_origin(content).get(proposal.key)

@@ -15,7 +15,13 @@ from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.rows import read_file
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.offers.errors import TooManyOffers
-from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTIONS, POSITION_ACTIONS, Act, Side, new_event
+from saanphaen.workflows.plans.content.offers.events import (
+    ACCEPTING_ACTIONS,
+    POSITION_ACTIONS,
+    ProposalAction,
+    Side,
+    new_event,
+)
 from saanphaen.workflows.plans.content.offers.partner_events import add_partner_events
 from saanphaen.workflows.plans.content.offers.queries import OfferState, OfferWithState, offered_content
 from saanphaen.workflows.plans.content.offers.record import Position, Proposal, with_offered_amounts
@@ -274,7 +280,7 @@ class FileChanges:
         for entry in self._entries.get(proposal.uid, ()):
             row = self._rows.get(entry.key)
             if row is None and entry.act not in POSITION_ACTIONS:
-                row = proposal.current.row if entry.act is Act.REPORT else self._successors.get(entry.key)
+                row = proposal.current.row if entry.act is ProposalAction.REPORT else self._successors.get(entry.key)
             if row is not None and entry.reference not in known:
                 yield _event(row, self.side, entry)
 

@@ -17,7 +17,7 @@ from saanphaen.workflows.plans.content.offers.events import (
     ACCEPTING_ACTIONS,
     ANSWER_ACTIONS,
     POSITION_ACTIONS,
-    Act,
+    ProposalAction,
     Scope,
     Side,
 )
@@ -108,7 +108,7 @@ def event_entries(proposals: Sequence[Proposal], side: Side) -> tuple[EventEntry
             offer=revision_key(proposal.revision_of(event).row).reference,
             uid=proposal.uid,
             edition=proposal.revision_of(event).row.edition,
-            act=Act(event.act),
+            act=ProposalAction(event.act),
             at=event.at.isoformat(),
             reason=mask_content(event.reason),
             due=event.due,

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from saanphaen.workflows.plans.content.models import ProposalEvent
-from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTIONS, POSITION_ACTIONS, Act, Side
+from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTIONS, POSITION_ACTIONS, ProposalAction, Side
 from saanphaen.workflows.plans.content.offers.record import Proposal
 from saanphaen.workflows.plans.paper_records.exchange.package import EventEntry, ExchangePackage
 
@@ -42,7 +42,7 @@ def lapsed_events(
     forgotten = [
         event
         for event in events
-        if event.reference and event.reference not in listed and (is_latest or event.act != Act.REPORT)
+        if event.reference and event.reference not in listed and (is_latest or event.act != ProposalAction.REPORT)
     ]
     # What was inferred from a file of version 1 has no reference. Listed answers replace it.
     inferred = [event for event in events if not event.reference and side is Side.RECEIVER and not has_answer]

@@ -24,7 +24,7 @@ from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, 
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
 from saanphaen.workflows.organization.approvals.queries import waiting_request_about
 from saanphaen.workflows.organization.approvals.requests import AlreadyRequested
-from saanphaen.workflows.plans.content.offers.events import Act
+from saanphaen.workflows.plans.content.offers.events import ProposalAction
 from saanphaen.workflows.plans.content.offers.queries import input_texts, offers_sent_by
 from saanphaen.workflows.plans.content.storage.sealing import store_sealed
 from saanphaen.workflows.plans.data_requests.inputs import save_external_input
@@ -174,7 +174,9 @@ class ImportSealedFile(Command):
         if package.call:
             adopt_dates(uow, document, package.call, letter=package.letter_number, whole_calendar=self.adopts_calendar)
         offers = found.store(uow)
-        has_withdrawal = any(event.act == Act.WITHDRAW for change in found.changes for event in change.events)
+        has_withdrawal = any(
+            event.act == ProposalAction.WITHDRAW for change in found.changes for event in change.events
+        )
         if has_withdrawal and document.level == PlanLevel.CLUSTER:
             _remove_from_inputs(uow.session, document, package.sender)
         if offers:

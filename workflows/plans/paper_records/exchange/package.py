@@ -15,7 +15,7 @@ from typing import Annotated, Any, Final, NamedTuple
 import orjson
 
 from saanphaen.workflows.plans.content.objects.codec import dump_bytes, to_plain
-from saanphaen.workflows.plans.content.offers.events import POSITION_ACTIONS, Act, Requested, Scope
+from saanphaen.workflows.plans.content.offers.events import POSITION_ACTIONS, ProposalAction, Requested, Scope
 from saanphaen.workflows.plans.content.offers.statements import Statement, Yearly
 from saanphaen.workflows.plans.content.offers.texts import MAX_TEXT_LENGTH
 from saanphaen.workflows.plans.models import PackageKind
@@ -125,7 +125,7 @@ class EventEntry:
     offer: str = ""
     uid: str
     edition: Positive
-    act: Act
+    act: ProposalAction
     at: str  # ISO 8601, with a time zone
     reason: str = ""
     due: dt.date | None = None
@@ -274,7 +274,7 @@ class ExchangePackage:
     def withdrawals(self) -> dict[str, EventEntry]:
         """The withdrawals that are in force, by the project's uid."""
         positions = {event.uid: event for event in self.events if event.act in POSITION_ACTIONS}
-        return {uid: event for uid, event in positions.items() if event.act is Act.WITHDRAW}
+        return {uid: event for uid, event in positions.items() if event.act is ProposalAction.WITHDRAW}
 
     @property
     def current_offers(self) -> tuple[OfferEntry, ...]:

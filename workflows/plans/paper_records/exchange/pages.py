@@ -15,7 +15,7 @@ from saanphaen.workflows.core.money import to_fixed_baht
 from saanphaen.workflows.core.places.geography import NATION, clusters, provinces
 from saanphaen.workflows.plans.content.objects.kinds import Project
 from saanphaen.workflows.plans.content.objects.rows import read_file
-from saanphaen.workflows.plans.content.offers.events import Act, Requested
+from saanphaen.workflows.plans.content.offers.events import ProposalAction, Requested
 from saanphaen.workflows.plans.content.offers.statements import NO_YEAR
 from saanphaen.workflows.plans.content.projects.budget_totals import project_budget
 from saanphaen.workflows.plans.documents.form_pages import build_brief_sheet
@@ -67,9 +67,9 @@ _NO_REQUEST: Final = {
     Requested.ABSENT: "ไม่อยู่ในแผน",
 }
 _REMARKS: Final = {
-    Act.WITHDRAW: "ถอนข้อเสนอ",
-    Act.KEEP: "ยืนยันข้อเสนอเดิม",
-    Act.ACKNOWLEDGE: "คงไว้ตามเดิม แม้สองฝ่ายยังไม่ตรงกัน",
+    ProposalAction.WITHDRAW: "ถอนข้อเสนอ",
+    ProposalAction.KEEP: "ยืนยันข้อเสนอเดิม",
+    ProposalAction.ACKNOWLEDGE: "คงไว้ตามเดิม แม้สองฝ่ายยังไม่ตรงกัน",
 }
 _RESTORE_NOTE: Final = "ระบบของผู้ส่งกู้คืนจากข้อมูลสำรอง รายการที่เคยแจ้งไว้จึงอาจไม่ครบ โปรดนำเข้าไฟล์นี้ แล้วส่งไฟล์ใหม่กลับมายังผู้ส่ง"
 _HOW_TO_IMPORT: Final = (
@@ -210,7 +210,9 @@ def _statement_blocks(package: ExchangePackage) -> Iterator[Block]:
 
 def _remark_blocks(package: ExchangePackage) -> Iterator[Block]:
     """Yield the withdrawals, and the reasons for leaving a proposal unchanged that no later act has outdated."""
-    latest = {event.uid: event for event in package.events if event.act is not Act.REPORT} | package.withdrawals
+    latest = {
+        event.uid: event for event in package.events if event.act is not ProposalAction.REPORT
+    } | package.withdrawals
     names = {answer.uid: answer.name for answer in package.answers}
     names |= {offer.uid: read_file(offer.content.encode()).items[offer.uid].body.name for offer in package.offers}
     rows: list[list[Value]] = [

@@ -28,8 +28,8 @@ from saanphaen.workflows.plans.content.offers.events import (
     ACTIONS_OF,
     POSITION_ACTIONS,
     RETIRED_DISAGREEMENTS,
-    Act,
     Disagreement,
+    ProposalAction,
     Requested,
     Scope,
     Side,
@@ -63,15 +63,15 @@ _IDENTIFIER: Final = re.compile(r"[A-Za-z0-9_-]{1,64}")
 _SHA256: Final = re.compile(r"[0-9a-f]{64}")
 _MAX_PLAN_YEARS: Final = 20
 _MAX_EVENTS: Final = 40 * MAX_OFFERS
-_ACTIONS_BY_KIND: Final[dict[PackageKind, frozenset[Act]]] = {
+_ACTIONS_BY_KIND: Final[dict[PackageKind, frozenset[ProposalAction]]] = {
     PackageKind.OFFERS: ACTIONS_OF[Side.SENDER],
     PackageKind.ANSWERS: ACTIONS_OF[Side.RECEIVER],
-    PackageKind.EDITION: frozenset({Act.REPORT}),
+    PackageKind.EDITION: frozenset({ProposalAction.REPORT}),
     PackageKind.CALL: frozenset(),
 }
-_TARGETS_BY_ACTION: Final[dict[Act, frozenset[str]]] = {
-    Act.REPORT: frozenset(Requested),
-    Act.ACKNOWLEDGE: frozenset({*Disagreement, *RETIRED_DISAGREEMENTS}),
+_TARGETS_BY_ACTION: Final[dict[ProposalAction, frozenset[str]]] = {
+    ProposalAction.REPORT: frozenset(Requested),
+    ProposalAction.ACKNOWLEDGE: frozenset({*Disagreement, *RETIRED_DISAGREEMENTS}),
 }
 _packages: Final = Cache[bytes, ExchangePackage](2)
 
@@ -142,7 +142,7 @@ def _check_events(package: ExchangePackage) -> None:
     for event in events:
         _require(event.act in _ACTIONS_BY_KIND[package.kind], "events.act")
         _check_event(event)
-    proposed = {event.key for event in events if event.act in {Act.PROPOSE, Act.REVISE}}
+    proposed = {event.key for event in events if event.act in {ProposalAction.PROPOSE, ProposalAction.REVISE}}
     offered = {offer.key for offer in package.offers}
     # A revision that a restored province has regained can lack its event.
     _require(proposed <= offered if package.states_amounts else proposed == offered, "events.offer")
@@ -198,7 +198,7 @@ def _check_event(event: EventEntry) -> None:
     _require(event.act not in _TARGETS_BY_ACTION or event.target in _TARGETS_BY_ACTION[event.act], "events.target")
     _require(len(event.reason) <= MAX_TEXT, "events.reason")
     _require(event.scope is not Scope.PAPER, "events.scope")
-    _require(event.due.year in YEARS if event.due else event.act is not Act.RETURN, "events.due")
+    _require(event.due.year in YEARS if event.due else event.act is not ProposalAction.RETURN, "events.due")
     with _report_as_malformed("events.at"):
         _require(event.time.tzinfo and event.time.year in YEARS, "events.at")
 

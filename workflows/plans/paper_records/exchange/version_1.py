@@ -11,7 +11,7 @@ from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
 from saanphaen.workflows.plans.content.offers.events import (
     NO_POSITION,
     POSITION_ACTIONS,
-    Act,
+    ProposalAction,
     Requested,
     Scope,
     Side,
@@ -25,11 +25,11 @@ from saanphaen.workflows.plans.paper_records.exchange.package import (
 )
 
 _ACTS: Final = {
-    AnswerOutcome.TAKEN: Act.ACCEPT,
-    AnswerOutcome.GONE: Act.ACCEPT,
-    AnswerOutcome.MERGED: Act.MERGE,
-    AnswerOutcome.DECLINED: Act.DECLINE,
-    AnswerOutcome.KEPT: Act.DEFER,
+    AnswerOutcome.TAKEN: ProposalAction.ACCEPT,
+    AnswerOutcome.GONE: ProposalAction.ACCEPT,
+    AnswerOutcome.MERGED: ProposalAction.MERGE,
+    AnswerOutcome.DECLINED: ProposalAction.DECLINE,
+    AnswerOutcome.KEPT: ProposalAction.DEFER,
 }
 
 
@@ -51,11 +51,11 @@ def infer_position(proposal: Proposal, listed: Offer | None, at: dt.datetime) ->
     position = proposal.last(Side.SENDER, *POSITION_ACTIONS)
     sent_ids = {event.offer_id for event in proposal.events if event.act in POSITION_ACTIONS}
     if listed and listed.id not in sent_ids:
-        return [new_event(listed, Side.SENDER, Act.REVISE if position else Act.PROPOSE, at=at)]
-    if position is None or position.act == Act.WITHDRAW or (listed and listed.id == position.offer_id):
+        return [new_event(listed, Side.SENDER, ProposalAction.REVISE if position else ProposalAction.PROPOSE, at=at)]
+    if position is None or position.act == ProposalAction.WITHDRAW or (listed and listed.id == position.offer_id):
         return []
-    withdrawal = new_event(proposal.revision_of(position).row, Side.SENDER, Act.WITHDRAW, at=at)
-    return [withdrawal, new_event(listed, Side.SENDER, Act.PROPOSE, at=at)] if listed else [withdrawal]
+    withdrawal = new_event(proposal.revision_of(position).row, Side.SENDER, ProposalAction.WITHDRAW, at=at)
+    return [withdrawal, new_event(listed, Side.SENDER, ProposalAction.PROPOSE, at=at)] if listed else [withdrawal]
 
 
 def infer_answer(
@@ -70,8 +70,8 @@ def infer_answer(
     is_gone = entry.outcome is AnswerOutcome.GONE
     answer = _answer_event(row, entry, at)
     events = []
-    if accepted and answer.act in (Act.DECLINE, Act.DEFER):
-        answer.scope = Scope.REVISION_ONLY if answer.act == Act.DECLINE else Scope.WHOLE
+    if accepted and answer.act in (ProposalAction.DECLINE, ProposalAction.DEFER):
+        answer.scope = Scope.REVISION_ONLY if answer.act == ProposalAction.DECLINE else Scope.WHOLE
         acceptance = _answer_event(*accepted[-1], at)
         if not _is_same_answer(acceptance, proposal.acceptance):
             events.append(acceptance)
@@ -84,14 +84,14 @@ def infer_answer(
     requested = Requested.OWN if accepted and not is_gone else Requested.ABSENT
     known = replace(proposal, events=[*proposal.events, *events]).requested_by(Side.RECEIVER)
     if known is None or (known is Requested.ABSENT) != (requested is Requested.ABSENT):
-        events.append(new_event(row, Side.RECEIVER, Act.REPORT, at=at, target=requested))
+        events.append(new_event(row, Side.RECEIVER, ProposalAction.REPORT, at=at, target=requested))
     return events
 
 
 def _basis_of_copy(proposal: Proposal, copied: Offer, listed: Sequence[Offer]) -> str:
     """Return the position that a copy from an edition replaces. A withdrawal or an unseen revision always stands."""
     position = proposal.last(Side.SENDER, *POSITION_ACTIONS)
-    if position is None or position.act == Act.WITHDRAW:
+    if position is None or position.act == ProposalAction.WITHDRAW:
         return NO_POSITION
     offer = proposal.revision_of(position).row
     if offer in listed:
@@ -112,7 +112,7 @@ def _answer_event(row: Offer, entry: AnswerEntry, at: dt.datetime) -> ProposalEv
 def _is_same_answer(listed: ProposalEvent, known: ProposalEvent | None) -> bool:
     if known is None or known.offer_id != listed.offer_id:
         return False
-    if (known.act, listed.act) == (Act.REFER, Act.DECLINE):
+    if (known.act, listed.act) == (ProposalAction.REFER, ProposalAction.DECLINE):
         return listed.reason.endswith(f"\n{known.reason}")
-    has_same_scope = listed.act != Act.DECLINE or listed.scope == known.scope
+    has_same_scope = listed.act != ProposalAction.DECLINE or listed.scope == known.scope
     return has_same_scope and (known.act, known.reason, known.target) == (listed.act, listed.reason, listed.target)

@@ -114,7 +114,7 @@ class ConsultationResult:
     attended: int
     answers: Mapping[str | None, int]
     notice: MeetingNotice | None
-    left_out: RoundSkips
+    skips: RoundSkips
     opened_at: dt.datetime
     # Set if the round was recorded from paper.
     paper_id: int | None = None
@@ -395,7 +395,7 @@ def _consultation_results(session: Session, ids: Sequence[int]) -> dict[int, lis
             attended=record.came,
             answers={count.disposition: count.opinions for count in counts.get(row.id, ())},
             notice=notices.get(row.id),
-            left_out=skips_by_round[row.id],
+            skips=skips_by_round[row.id],
             opened_at=row.opened_at,
             paper_id=row.paper_id,
         )

@@ -5,7 +5,7 @@ from saanphaen.web.processes.repairs.requests import ApprovalRuleForm
 from saanphaen.web.processes.roles import RenameRoleForm
 from tests.web.core.record_forms.routes import ADDS, CHANGES_STATE, OWN_DATA, READS, NoOverwrite, OwnVersion, Versioned
 
-OWN_TRIAL = NoOverwrite("It changes only the sender's own trial of a draft.")
+OWN_TEST_RUN = NoOverwrite("It changes only the sender's own trial of a draft.")
 
 ROUTES = {
     "processes.draft_action": CHANGES_STATE,
@@ -14,13 +14,13 @@ ROUTES = {
     "processes.answer_repair_request": OwnVersion("revision", "test_who_approves_sees_what_would_happen_now"),
     "processes.begin_decision": OwnVersion("assigned", "test_a_step_gets_its_new_table_which_then_stays"),
     "processes.begin_draft": ADDS,
-    "processes.begin_draft_trial": OWN_TRIAL,
+    "processes.begin_draft_test_run": OWN_TEST_RUN,
     "processes.begin_form": OwnVersion("assigned", "test_a_new_form_does_not_replace_a_colleagues_unseen"),
     "processes.carry_out_repair": OwnVersion("revision", "test_what_was_not_seen_is_not_done"),
     "processes.change_draft_files": OwnVersion("revision", "test_a_file_is_taken_out_and_that_is_undone"),
     "processes.change_steps": OwnVersion("seen", "test_a_stale_form_changes_nothing_and_keeps_what_was_typed"),
     "processes.choose": CHANGES_STATE,
-    "processes.choose_system_answer": OWN_TRIAL,
+    "processes.choose_system_answer": OWN_TEST_RUN,
     "processes.comment_on_draft": NoOverwrite("It adds a comment, or the answer to one that has none yet."),
     "processes.compare_meanwhile": READS,
     "processes.copy_draft": ADDS,
@@ -33,7 +33,7 @@ ROUTES = {
     "processes.move_back": CHANGES_STATE,
     "processes.name_form": Versioned(FormProperties, "test_older_form_settings_keep_a_colleagues_button_label"),
     "processes.name_role": Versioned(RenameRoleForm, "test_an_older_form_does_not_undo_a_new_role_name"),
-    "processes.play_trial": OWN_TRIAL,
+    "processes.play_test_run": OWN_TEST_RUN,
     "processes.present_at_draft": OWN_DATA,
     "processes.preview_form": READS,
     "processes.propose_draft": CHANGES_STATE,
@@ -55,7 +55,7 @@ ROUTES = {
     ),
     "processes.start": ADDS,
     "processes.tell_drawn": READS,
-    "processes.turn_trial_back": OWN_TRIAL,
+    "processes.undo_test_run_steps": OWN_TEST_RUN,
     "processes.undo_migration": CHANGES_STATE,
     "processes.undo_step": OwnVersion("revision", "test_an_older_page_neither_replaces_nor_undoes_a_condition"),
     "tasks.claim": CHANGES_STATE,

@@ -14,7 +14,7 @@ from saanphaen.workflows.core.places.calendar_areas import areas_of
 from saanphaen.workflows.install import known_work
 from saanphaen.workflows.simulation.test_runs.environment import environment_for_draft
 from saanphaen.workflows.simulation.test_runs.reminders import reminders
-from saanphaen.workflows.simulation.test_runs.runner import RefusalReason, Trial, play_script
+from saanphaen.workflows.simulation.test_runs.runner import DraftTestRun, RefusalReason, play_script
 from saanphaen.workflows.simulation.test_runs.script import (
     AdvanceClock,
     AdvanceToLastDay,
@@ -58,36 +58,36 @@ def script(*moves: Move) -> Script:
 
 
 @contextmanager
-def trial_of(driver: Driver, drawn: Builder, wanted: Script, *, seconds: float = 60) -> Iterator[Trial]:
+def play_on_new_draft(driver: Driver, drawn: Builder, wanted: Script, *, seconds: float = 60) -> Iterator[DraftTestRun]:
     """Play a script on a new draft."""
     with driver.engine.unit_of_work() as uow:
         draft = uow.drafts.create(drawn.file(), title="ร่าง")
     with (
         driver.engine.reading() as read,
-        play_script(environment_for_draft(read, draft.id), wanted, seconds=seconds) as trial,
+        play_script(environment_for_draft(read, draft.id), wanted, seconds=seconds) as test_run,
     ):
-        yield trial
+        yield test_run
 
 
-def due(trial: Trial) -> dict[str, dt.datetime | None]:
-    return {task.element_id: task.due_at for _answer, task in trial.tasks}
+def due(test_run: DraftTestRun) -> dict[str, dt.datetime | None]:
+    return {task.element_id: task.due_at for _answer, task in test_run.tasks}
 
 
 def test_due_dates_are_counted_on_the_real_calendar(memory_driver: Driver) -> None:
-    with trial_of(memory_driver, APPROVAL, script()) as trial:
-        assert due(trial) == {"write": end_of(dt.date(2026, 4, 22))}, "Songkran and two weekends lie between"
-        assert trial.next_clock_move == (day(12), AdvanceClock(until=day(12)))
+    with play_on_new_draft(memory_driver, APPROVAL, script()) as test_run:
+        assert due(test_run) == {"write": end_of(dt.date(2026, 4, 22))}, "Songkran and two weekends lie between"
+        assert test_run.next_clock_move == (day(12), AdvanceClock(until=day(12)))
 
 
 def test_what_falls_due_on_the_way_happens_at_its_own_moment(memory_driver: Driver) -> None:
-    with trial_of(memory_driver, APPROVAL, script(AdvanceClock(until=day(30)))) as trial:
-        assert trial.now == day(30)
-        assert due(trial)["ask"] == end_of(dt.date(2026, 4, 16)), "counted from the Sunday on which it was asked"
+    with play_on_new_draft(memory_driver, APPROVAL, script(AdvanceClock(until=day(30)))) as test_run:
+        assert test_run.now == day(30)
+        assert due(test_run)["ask"] == end_of(dt.date(2026, 4, 16)), "counted from the Sunday on which it was asked"
 
 
 def test_the_last_day_of_a_task_is_the_one_that_the_draft_gives_it(memory_driver: Driver) -> None:
-    with trial_of(memory_driver, APPROVAL, script(AdvanceToLastDay(element_id="write"))) as trial:
-        assert trial.now == moment_of(dt.date(2026, 4, 22), dt.time(12))
+    with play_on_new_draft(memory_driver, APPROVAL, script(AdvanceToLastDay(element_id="write"))) as test_run:
+        assert test_run.now == moment_of(dt.date(2026, 4, 22), dt.time(12))
 
 
 def test_a_run_is_played_to_its_end_and_nothing_is_left_of_it(memory_driver: Driver) -> None:
@@ -99,12 +99,12 @@ def test_a_run_is_played_to_its_end_and_nothing_is_left_of_it(memory_driver: Dri
     )
 
     for wanted in (done, read_script(serialize_script(done))):
-        with trial_of(memory_driver, APPROVAL, wanted) as trial:
-            assert trial.refused is None
-            assert trial.instance is not None
-            assert (trial.instance.state, trial.instance.ended_at) == (InstanceState.COMPLETED, day(29))
-            assert trial.instance.variables == {"unit": "TH-52", "text": "ขอ", "agreed": True}
-            assert [each.step for each in trial.applied_moves] == ["เขียนคำขอ", "answered", "", "sign"]
+        with play_on_new_draft(memory_driver, APPROVAL, wanted) as test_run:
+            assert test_run.refused is None
+            assert test_run.instance is not None
+            assert (test_run.instance.state, test_run.instance.ended_at) == (InstanceState.COMPLETED, day(29))
+            assert test_run.instance.variables == {"unit": "TH-52", "text": "ขอ", "agreed": True}
+            assert [each.step for each in test_run.applied_moves] == ["เขียนคำขอ", "answered", "", "sign"]
 
     with memory_driver.engine.reading() as read:
         assert (read.instances.find(), read.deployments.find()) == ([], [])
@@ -113,19 +113,19 @@ def test_a_run_is_played_to_its_end_and_nothing_is_left_of_it(memory_driver: Dri
 def test_a_move_that_is_not_possible_any_more_ends_the_playing_and_says_why(memory_driver: Driver) -> None:
     twice = (TaskAnswer(element_id="write"), TaskAnswer(element_id="write"), AdvanceClock(until=day(30)))
 
-    with trial_of(memory_driver, APPROVAL, script(*twice)) as trial:
-        assert trial.refused is not None
-        assert (trial.refused.why, len(trial.applied_moves)) == (RefusalReason.NO_TASK, 1)
-        assert [each.name for each in trial.blocking_events] == ["answered"]
+    with play_on_new_draft(memory_driver, APPROVAL, script(*twice)) as test_run:
+        assert test_run.refused is not None
+        assert (test_run.refused.why, len(test_run.applied_moves)) == (RefusalReason.NO_TASK, 1)
+        assert [each.name for each in test_run.blocking_events] == ["answered"]
 
 
 @pytest.mark.parametrize(
     ("until", "why"), [(day(9), RefusalReason.PAST), (day(10) + dt.timedelta(days=4_000), RefusalReason.TOO_FAR)]
 )
 def test_time_goes_on_and_not_for_ever(memory_driver: Driver, until: dt.datetime, why: RefusalReason) -> None:
-    with trial_of(memory_driver, APPROVAL, script(AdvanceClock(until=until))) as trial:
-        assert trial.refused is not None
-        assert trial.refused.why is why
+    with play_on_new_draft(memory_driver, APPROVAL, script(AdvanceClock(until=until))) as test_run:
+        assert test_run.refused is not None
+        assert test_run.refused.why is why
 
 
 def test_what_repeats_itself_without_end_takes_no_longer_than_a_page_may(memory_driver: Driver) -> None:
@@ -138,28 +138,28 @@ def test_what_repeats_itself_without_end_takes_no_longer_than_a_page_may(memory_
         .end("ticked")
     )
 
-    with trial_of(memory_driver, busy, script(AdvanceClock(until=day(30))), seconds=1) as trial:
-        assert trial.refused is not None
-        assert trial.refused.why is RefusalReason.TOO_LONG
+    with play_on_new_draft(memory_driver, busy, script(AdvanceClock(until=day(30))), seconds=1) as test_run:
+        assert test_run.refused is not None
+        assert test_run.refused.why is RefusalReason.TOO_LONG
 
 
 def test_deployed_processes_that_a_draft_calls_are_played_along(memory_driver: Driver) -> None:
     memory_driver.deploy(process("inner").start().user_task("inside", groups="x@TH").end())
     memory_driver.deploy(process("called").start().call("deeper", "inner").end())
 
-    with trial_of(memory_driver, process("outer").start().call("call", "called").end(), script()) as trial:
-        assert [task.element_id for _answer, task in trial.tasks] == ["inside"]
-        trial.do(TaskAnswer(element_id="inside"))
-        assert trial.is_over
+    with play_on_new_draft(memory_driver, process("outer").start().call("call", "called").end(), script()) as test_run:
+        assert [task.element_id for _answer, task in test_run.tasks] == ["inside"]
+        test_run.do(TaskAnswer(element_id="inside"))
+        assert test_run.is_over
 
 
 def test_a_process_may_wait_for_the_message_that_begins_it(memory_driver: Driver) -> None:
     heard = process("heard").start(message="come").user_task("act", groups="x@TH").end()
 
-    with trial_of(memory_driver, heard, script()) as trial:
-        assert (trial.instance, [each.name for each in trial.awaited_events]) == (None, ["come"])
-        trial.do(MessageMove(name="come"))
-        assert [task.element_id for _answer, task in trial.tasks] == ["act"]
+    with play_on_new_draft(memory_driver, heard, script()) as test_run:
+        assert (test_run.instance, [each.name for each in test_run.awaited_events]) == (None, ["come"])
+        test_run.do(MessageMove(name="come"))
+        assert [task.element_id for _answer, task in test_run.tasks] == ["act"]
 
 
 def test_what_is_left_to_choice_is_begun_by_hand_and_can_be_played_again(memory_driver: Driver) -> None:
@@ -168,14 +168,16 @@ def test_what_is_left_to_choice_is_begun_by_hand_and_can_be_played_again(memory_
     chosen = script(OptionalStepMove(element_id="some", chosen="ask"))
 
     for wanted in (chosen, read_script(serialize_script(chosen))):
-        with trial_of(memory_driver, free, wanted) as trial:
-            assert trial.refused is None
-            assert [each.step for each in trial.applied_moves] == ["สอบถาม"]
-            assert [task.element_id for _answer, task in trial.tasks] == ["ask"]
-            assert [choice.element_id for _run, choice in trial.choices] == ["some"]
-    with trial_of(memory_driver, free, script(OptionalStepMove(element_id="some", chosen="nothing"))) as trial:
-        assert trial.refused is not None
-        assert trial.refused.why is RefusalReason.NO_CHOICE
+        with play_on_new_draft(memory_driver, free, wanted) as test_run:
+            assert test_run.refused is None
+            assert [each.step for each in test_run.applied_moves] == ["สอบถาม"]
+            assert [task.element_id for _answer, task in test_run.tasks] == ["ask"]
+            assert [choice.element_id for _run, choice in test_run.choices] == ["some"]
+    with play_on_new_draft(
+        memory_driver, free, script(OptionalStepMove(element_id="some", chosen="nothing"))
+    ) as test_run:
+        assert test_run.refused is not None
+        assert test_run.refused.why is RefusalReason.NO_CHOICE
 
 
 def test_the_system_answers_as_somebody_has_chosen_wherever_the_work_is_done(memory_driver: Driver) -> None:
@@ -189,19 +191,19 @@ def test_the_system_answers_as_somebody_has_chosen_wherever_the_work_is_done(mem
     answers = {"keep": {"submission": {"edition": 7}}, "send": {"paid": True}}
     chosen = Script(begins=day(10), variables={"unit": "TH-52"}, answers=answers)
 
-    with trial_of(memory_driver, asks, script()) as usual:
+    with play_on_new_draft(memory_driver, asks, script()) as usual:
         assert usual.instance is not None
         assert usual.instance.variables["submission"]["edition"] == 1
         assert set(usual.stub_results) == {"keep", "send"}
-    with trial_of(memory_driver, asks, read_script(serialize_script(chosen))) as trial:
-        assert trial.instance is not None
-        assert trial.instance.variables == {"unit": "TH-52", "submission": {"edition": 7}, "paid": True}
+    with play_on_new_draft(memory_driver, asks, read_script(serialize_script(chosen))) as test_run:
+        assert test_run.instance is not None
+        assert test_run.instance.variables == {"unit": "TH-52", "submission": {"edition": 7}, "paid": True}
 
 
 def test_what_the_check_refuses_is_not_tried(memory_driver: Driver) -> None:
     unknown = process("outer").start().call("call", "nowhere").end()
 
-    with pytest.raises(DeploymentRejected), trial_of(memory_driver, unknown, script()):
+    with pytest.raises(DeploymentRejected), play_on_new_draft(memory_driver, unknown, script()):
         pass
 
 
@@ -214,14 +216,14 @@ def test_messages_to_others_are_told_apart_from_those_that_came(memory_driver: D
         .end()
     )
 
-    with trial_of(memory_driver, talks, script(MessageMove(name="heard", key="TH-52"))) as trial:
-        assert [(each.name, each.correlation_key) for each in trial.sent_messages] == [("told", "TH-52")]
-        assert trial.is_over
+    with play_on_new_draft(memory_driver, talks, script(MessageMove(name="heard", key="TH-52"))) as test_run:
+        assert [(each.name, each.correlation_key) for each in test_run.sent_messages] == [("told", "TH-52")]
+        assert test_run.is_over
 
 
 def test_reminders_are_those_of_the_ladders(memory_driver: Driver) -> None:
-    with trial_of(memory_driver, APPROVAL, script()) as trial:
-        (task,) = trial.recorded_events.tasks.values()
+    with play_on_new_draft(memory_driver, APPROVAL, script()) as test_run:
+        (task,) = test_run.recorded_events.tasks.values()
     with memory_driver.engine.reading() as read:
         found = [(one.days, one.at) for one in reminders(read.session, task, day(23))]
         *_, last = reminders(read.session, task, day(30, 5))

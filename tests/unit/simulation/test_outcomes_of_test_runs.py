@@ -9,9 +9,9 @@ import pytest
 
 from saanphaen.workflows.simulation.test_runs.outcomes import (
     DifferenceKind,
+    DraftTestOutcome,
     OutcomeDifference,
     TaskDueDate,
-    TrialRunOutcome,
     differences,
     read_outcome,
     serialize_outcome,
@@ -23,7 +23,7 @@ def april(day: int) -> dt.date:
 
 
 WAY = (("start", ""), ("draft", "ยกร่าง"), ("which", ""), ("sign", "ลงนาม"), ("end", ""))
-BEFORE = TrialRunOutcome(
+BEFORE = DraftTestOutcome(
     path=WAY, dues=(TaskDueDate("draft", "ยกร่าง", april(22)), TaskDueDate("sign", "ลงนาม", None)), ended=april(23)
 )
 

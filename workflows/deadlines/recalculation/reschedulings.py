@@ -11,15 +11,15 @@ from saanphaen.workflows.deadlines.recalculation.notifications import notify_res
 from saanphaen.workflows.plans.schedule.rescheduling import RescheduledDate
 
 
-def update_rescheduled_deadlines(session: Session, reissued: RescheduledDate, now: dt.datetime) -> None:
+def update_rescheduled_deadlines(session: Session, rescheduled: RescheduledDate, now: dt.datetime) -> None:
     """Record how the due dates are now counted, and notify the owners of the tasks that moved."""
-    order = reissued.order
+    order = rescheduled.order
     # `following` holds all tasks that are due at some distance from the step's date. Those whose due date stays are
     # included, because it now comes from the order.
-    store_calculations(session, ((task.task_id, task.offset, reissued.day) for task in reissued.following))
+    store_calculations(session, ((task.task_id, task.offset, rescheduled.day) for task in rescheduled.following))
     notify_rescheduled_owners(
         session,
-        {task.task_id: task.due for task in reissued.moved},
+        {task.task_id: task.due for task in rescheduled.moved},
         order.new_due,
         key=f"reissue:{order.id}",
         reason=f"{order.reason} ({order.order_ref})",
