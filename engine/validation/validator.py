@@ -1,7 +1,7 @@
 """Validates all files of a bundle before deployment, and returns the definitions and every problem.
 
-A bundle is the set of BPMN, DMN, form and text files that are deployed together, and the "gate" is this validation.
-`known` lists the processes, forms and decisions that exist outside the bundle.
+A bundle is the set of BPMN, DMN, form and text files that are deployed together. `known` lists the processes, forms and
+decisions that exist outside the bundle.
 """
 
 from __future__ import annotations

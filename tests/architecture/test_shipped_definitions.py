@@ -26,7 +26,7 @@ def tree(process_id: str) -> etree._ElementTree:
     return etree.parse(FOLDER / f"{process_id}.bpmn")
 
 
-def test_all_shipped_diagrams_pass_the_gate_without_a_warning() -> None:
+def test_all_shipped_diagrams_pass_validation_without_a_warning() -> None:
     files: dict[str, bytes] = {}
     for process_id in PLANNING_CYCLE_PROCESSES:
         files |= bundle(process_id)

@@ -1,7 +1,6 @@
 """Declares due dates, escalation, holidays and analytics to the web application.
 
-In endpoint names, `clocks` are task deadlines and `ladders` are escalation policies. A page's `key` is its keyboard
-shortcut, and the numbers set the display order.
+A page's `key` is its keyboard shortcut, and the numbers set the display order.
 """
 
 from __future__ import annotations

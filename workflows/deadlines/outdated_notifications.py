@@ -3,7 +3,7 @@
 A sender applies it to each parcel just before sending, on every channel. The deadline listener applies it when a task
 ends, moves or changes hands, so that the bell's entries are settled at once. An outdated notification is marked as read
 and is not sent. One that still holds is sent with the present name, due date and delay. A dropped reminder is queued
-again if it holds once more, for example after a take-back or a withdrawn migration.
+again if it holds once more, for example after a withdrawn answer or migration.
 
 In a notification's facts, `clock` is the deadline and `as` is the audience as which the person was notified.
 """

@@ -137,7 +137,7 @@ def test_a_planner_approves_a_photograph_on_the_visits_page(office):
     assert [photo.caption for photo in query(office, approved_photos, [1])[1]] == ["ถนน"]
 
 
-def test_backups_and_the_sweep_keep_photographs_until_the_visit_is_withdrawn(office):
+def test_backups_and_the_purge_keep_photographs_until_the_visit_is_withdrawn(office):
     def kept():
         for path in store_of(office).stored_paths():
             os.utime(path, (0, 0))

@@ -205,7 +205,7 @@ def test_a_hung_job_fails_and_the_next_job_runs_in_the_same_worker(engine, monke
 
 
 @pytest.mark.both_databases
-def test_the_sweep_deletes_only_jobs_that_ended_long_ago(engine, tmp_path):
+def test_the_purge_deletes_only_jobs_that_ended_long_ago(engine, tmp_path):
     enqueue(engine, Order("recent"), Order("waiting"))
     Example(engine).run_due(QueuedJob.key == "a")
     engine.clock.advance(days=31)

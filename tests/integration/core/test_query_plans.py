@@ -319,7 +319,7 @@ def test_a_worker_with_nothing_to_do_looks_at_the_first_due_jobs_only(country: Q
 
 
 @pytest.mark.both_databases
-def test_the_rungs_that_are_due_are_found_by_their_moment_however_many_wait(country: QueryPlanInspector) -> None:
+def test_the_levels_that_are_due_are_found_by_their_moment_however_many_wait(country: QueryPlanInspector) -> None:
     some = (
         select(TaskDeadline.id)
         .where(TaskDeadline.ended_at.is_(None), TaskDeadline.state == "running")

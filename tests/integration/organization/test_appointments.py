@@ -74,7 +74,7 @@ def groups(session: Session, who: str, at: dt.datetime, capacity: str = "") -> s
     return set(Directory().groups_of(session, Actor(who, capacity), at))
 
 
-def test_a_holding_begins_and_ends_to_the_moment(session: Session) -> None:
+def test_an_appointment_begins_and_ends_to_the_moment(session: Session) -> None:
     who = person(session)
     hold(session, who, PLANNERS, NOW, NOW + DAY)
 
@@ -136,7 +136,7 @@ def test_an_end_is_brought_forward_with_a_reason_and_never_moved_back(session: S
     assert (kept.ended_by, kept.end_reason) == (CLERK.id, "ย้าย")
 
 
-def test_a_holding_that_ends_at_its_start_never_was(session: Session) -> None:
+def test_an_appointment_that_ends_at_its_start_never_was(session: Session) -> None:
     first, second = person(session), person(session, "วิชัย คำปัน")
     held = hold(session, first, GOVERNOR)
     end_appointment(session, held.id, end=NOW, reason="คำสั่งถูกยกเลิก", actor=CLERK)

@@ -11,7 +11,7 @@ from tests.support.engine.bpmn import process
 
 
 @pytest.mark.both_databases
-def test_the_gate_compares_a_version_with_the_one_in_force(database_url: str) -> None:
+def test_validation_compares_a_version_with_the_one_in_force(database_url: str) -> None:
     before = process("p").start().script("sum", "=1", "total").script("twice", "=total * 2", "more").end()
     after = process("p").start().script("twice", "=total * 2", "more").end()
     engine = ProcessEngine.open(database_url, ports=Ports(version_rules=(lost_results,)))

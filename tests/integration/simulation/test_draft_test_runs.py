@@ -53,7 +53,7 @@ def day(number: int, month: int = 4) -> dt.datetime:
 
 
 def script(*moves: Move) -> Script:
-    """Return a trial that begins on the Friday before Songkran."""
+    """Return a test run that begins on the Friday before Songkran."""
     return Script(begins=day(10), variables={"unit": "TH-52"}, moves=moves)
 
 
@@ -221,7 +221,7 @@ def test_messages_to_others_are_told_apart_from_those_that_came(memory_driver: D
         assert test_run.is_over
 
 
-def test_reminders_are_those_of_the_ladders(memory_driver: Driver) -> None:
+def test_reminders_are_those_of_the_policies(memory_driver: Driver) -> None:
     with play_on_new_draft(memory_driver, APPROVAL, script()) as test_run:
         (task,) = test_run.recorded_events.tasks.values()
     with memory_driver.engine.reading() as read:
@@ -232,12 +232,12 @@ def test_reminders_are_those_of_the_ladders(memory_driver: Driver) -> None:
     assert last.days == 3, "An office's own process escalates no further than the governor."
 
 
-def test_every_work_of_the_product_has_an_answer_in_a_trial() -> None:
+def test_every_work_of_the_product_has_an_answer_in_a_test_run() -> None:
     assert set(StubHandlers().table()) == set(known_work())
 
 
 @pytest.mark.both_databases
-def test_nothing_in_the_calendar_of_a_trial_is_due_on_a_day_off(driver: Driver) -> None:
+def test_nothing_in_the_calendar_of_a_test_run_is_due_on_a_day_off(driver: Driver) -> None:
     with driver.engine.reading() as read:
         days_off = read_calendar(read.session, areas_of(read.session, "TH-52")).non_working_days
         begun = [dt.date(2026, 3, 1) + dt.timedelta(days=number) for number in range(40)]

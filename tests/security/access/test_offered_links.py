@@ -7,7 +7,7 @@ from tests.support.security.links import refused_links
 from tests.support.security.permissions import PermissionSite
 
 
-def test_auditors_read_versions_repairs_ladders_and_orders_and_are_offered_no_change(
+def test_auditors_read_versions_repairs_policies_and_orders_and_are_offered_no_change(
     permission_site: PermissionSite,
 ) -> None:
     pages = [

@@ -346,7 +346,7 @@ def test_every_address_has_a_key_that_fits(text: str) -> None:
     assert len(Bucket(f"name:{'x' * 40}@{network_of(text)}", LIMIT).key) <= 120
 
 
-def test_rows_that_count_for_nothing_any_more_are_swept(office: Accounts) -> None:
+def test_rows_that_count_for_nothing_any_more_are_purged(office: Accounts) -> None:
     for number in range(12):
         fail(office, f"name{number}", address=f"192.0.2.{number}")
     office.clock.advance(days=2)

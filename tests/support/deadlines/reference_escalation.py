@@ -30,11 +30,11 @@ class ReferenceDeadline:
     informed: dict[dt.datetime, set[str]] = field(default_factory=dict)
     """The people who have heard that a due date was missed, by that date."""
 
-    def move(self, due: dt.datetime, now: dt.datetime, rungs: Iterable[int], stands: LevelTime) -> None:
+    def move(self, due: dt.datetime, now: dt.datetime, escalation_levels: Iterable[int], stands: LevelTime) -> None:
         """Start again from a new due date. After an extension, reminders whose day has passed are skipped."""
         is_extension = due > self.due
         self.due, self.since, self.climbed = due, now, None
-        first = self.next(rungs, stands)
+        first = self.next(escalation_levels, stands)
         if is_extension and first is not None and first[1] == now and first[0] <= 0:
             self.climbed = first[0]
 
@@ -46,9 +46,11 @@ class ReferenceDeadline:
             informed |= hearing
         return hearing
 
-    def next(self, rungs: Iterable[int], stands: LevelTime) -> tuple[int, dt.datetime] | None:
+    def next(self, escalation_levels: Iterable[int], stands: LevelTime) -> tuple[int, dt.datetime] | None:
         """Return the next escalation level and its time."""
-        planned = [(day, stands(day)) for day in sorted(rungs) if self.climbed is None or day > self.climbed]
+        planned = [
+            (day, stands(day)) for day in sorted(escalation_levels) if self.climbed is None or day > self.climbed
+        ]
         behind = [day for day, at in planned if at <= self.since]
         if behind:
             return behind[-1], self.since

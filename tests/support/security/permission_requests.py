@@ -80,7 +80,7 @@ NEW_SUBSTITUTES: Final[Mapping[str, Any]] = {
     **{f"v:start:{part}": text for part, text in ANOTHER_DAY.items()},
     "v:reason": "x",
 }
-A_LADDER: Final[Mapping[str, Any]] = {
+A_POLICY: Final[Mapping[str, Any]] = {
     "v:title": "บันได",
     "v:rungs:row": "n0",
     "v:rungs:n0:days": "1",
@@ -309,7 +309,7 @@ def form_of(world: PermissionSite, who: Identity, endpoint: str, thing: str) -> 
         "opinions.change_reasons": {"text": "x"},
         "opinions.remove": {"revision": "1"},
         "escalation.assign": {"v:ladder": "invited", "v:role": "agency", "v:reason": "x"},
-        "escalation.save": A_LADDER,
+        "escalation.save": A_POLICY,
         "service_accounts.add": {
             "v:name": "x",
             "v:responsible": "x",

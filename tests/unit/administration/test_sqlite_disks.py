@@ -53,5 +53,5 @@ def test_versions_with_the_fault_are_known(version: tuple[int, ...], has_it: boo
     assert sqlite.has_wal_reset_fault(version) is has_it
 
 
-def test_the_product_brings_a_mended_sqlite() -> None:
+def test_the_product_brings_a_fixed_sqlite() -> None:
     assert platform.machine() != "x86_64" or not sqlite.has_wal_reset_fault()  # no wheel for other machines

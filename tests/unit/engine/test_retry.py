@@ -31,7 +31,7 @@ def test_the_last_attempt_is_given_up(retries: int) -> None:
 
 
 @pytest.mark.parametrize("code", sorted(NON_RETRYABLE_CODES))
-def test_what_no_second_attempt_can_mend_is_given_up_at_once(code: str) -> None:
+def test_what_no_second_attempt_can_fix_is_given_up_at_once(code: str) -> None:
     assert decide(EngineConfig(), retries=9, code=code, now=NOW).due_at is None
 
 

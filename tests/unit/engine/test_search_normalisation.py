@@ -28,7 +28,7 @@ def test_what_looks_alike_is_found_alike(one: str, other: str) -> None:
     assert fold(one) == fold(other)
 
 
-def test_a_mended_text_looks_as_it_did() -> None:
+def test_a_fixed_text_looks_as_it_did() -> None:
     assert mended("เเผน ๒๕๗๑\n น\u0e4d\u0e49\u0e32\u200bPlan") == "แผน ๒๕๗๑\n น้ำPlan"
 
 

@@ -107,7 +107,7 @@ def test_a_known_successor_is_not_undone_by_a_list_without_last_days():
     assert governor.terms[0].changes == (AppointmentChangeKind.TITLE,)
 
 
-def test_a_line_speaks_of_the_holding_of_its_own_period():
+def test_a_line_speaks_of_the_appointment_of_its_own_period():
     known = register(
         [KnownPerson("p1", "นายก้อง สมมติ")],
         [

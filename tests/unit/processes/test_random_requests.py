@@ -346,7 +346,7 @@ def test_an_impossible_choice_is_refused_at_its_field_and_in_an_uploaded_diagram
         ('=amount > 5 or vehicle = "air"', {"type": "number"}),
     ],
 )
-def test_a_condition_that_an_uploaded_form_breaks_is_refused_until_it_is_mended(engine, written, changes):
+def test_a_condition_that_an_uploaded_form_breaks_is_refused_until_it_is_fixed(engine, written, changes):
     edit = insert_step(TRIP, FILE, replace(REVIEW, only_if=(Condition("vehicle", "in", ("air",)),)), after="ask")
     diagram = DiagramSteps(edit.files[FILE])
     if written:

@@ -155,7 +155,7 @@ def test_a_server_that_is_none_is_refused_in_one_line(url: str) -> None:
 
 
 @pytest.mark.slow
-def test_a_quick_run_measures_the_product_beside_floor_and_peer() -> None:
+def test_a_quick_run_measures_the_product_beside_baseline_and_peer() -> None:
     found = bench("peer", "storage", "--quick", "--json", "--store", "sqlite")
 
     assert found.exit_code == 0, found.output

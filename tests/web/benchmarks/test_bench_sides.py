@@ -28,7 +28,7 @@ def count(floor: BaselineConnection, table: str, where: str = "1 = 1") -> int:
     return int(floor.execute(f"SELECT count(*) FROM {table} WHERE {where}").fetchone()[0])
 
 
-def test_the_floor_completes_an_approval_with_the_rows_it_promises(floor: ApprovalBaseline) -> None:
+def test_the_baseline_completes_an_approval_with_the_rows_it_promises(floor: ApprovalBaseline) -> None:
     instance = floor.start("planner@TH-52", {"unit": "TH-52"})
 
     floor.complete(floor.open_task(instance), "somebody", "governor@TH-52", {"approved": True})
@@ -61,7 +61,7 @@ def test_one_of_many_tasks_leaves_the_others_open(floor: ApprovalBaseline) -> No
     assert count(floor.connection, "floor_audit") == 1
 
 
-def test_a_transaction_of_the_floor_that_fails_leaves_nothing(floor: ApprovalBaseline) -> None:
+def test_a_transaction_of_the_baseline_that_fails_leaves_nothing(floor: ApprovalBaseline) -> None:
     def fail() -> None:
         with floor.connection.transaction():
             floor.connection.execute(
@@ -76,7 +76,7 @@ def test_a_transaction_of_the_floor_that_fails_leaves_nothing(floor: ApprovalBas
 
 
 @pytest.mark.both_databases
-def test_the_floor_fires_each_due_timer_once(database_url: str) -> None:
+def test_the_baseline_fires_each_due_timer_once(database_url: str) -> None:
     moments = [NOW + dt.timedelta(hours=number) for number in range(4)]
     with closing(TimerBaseline(database_url)) as timers:
         timers.fill(40, 12, moments)

@@ -33,7 +33,7 @@ def day(name: str, number: int, month: int = 3, year: int = 2569) -> dict[str, s
     return {f"v:{name}:day": str(number), f"v:{name}:month": str(month), f"v:{name}:year": str(year)}
 
 
-def test_a_ladder_is_changed_on_its_page_and_the_dry_run_follows(product: Product) -> None:
+def test_a_policy_is_changed_on_its_page_and_the_dry_run_follows(product: Product) -> None:
     admin = product.browser(product.holder(ADMIN).actor.id)
     row = {"v:rungs:row": "n0", "v:rungs:n0:days": "0", "v:rungs:n0:tells": "role:governor"}
 

@@ -216,16 +216,16 @@ def ticked(page: str) -> list[str]:
     return re.findall(r'name="take" value="([^"]+)"[^>]* checked', page)
 
 
-def test_a_file_is_shown_line_by_line_mended_and_taken(drafting: Product) -> None:
+def test_a_file_is_shown_line_by_line_fixed_and_taken(drafting: Product) -> None:
     browser = switched_browser(drafting, ADMIN)
     content = "วันที่;ชื่อวันหยุด\n3 มี.ค. 2570;วันหยุดพิเศษ\nไม่ทราบ;วันหยุดอื่น\n".encode("cp874")
 
     shown = browser.post("/holidays/import", {"file": (io.BytesIO(content), "a.csv")})
-    mended = {"text": content.decode("cp874").replace("ไม่ทราบ", "4/3/2570"), "act": "confirm", "seen": seen(shown.text)}
+    fixed = {"text": content.decode("cp874").replace("ไม่ทราบ", "4/3/2570"), "act": "confirm", "seen": seen(shown.text)}
     keys = ["2027-03-03|TH|วันหยุดพิเศษ", "2027-03-04|TH|วันหยุดอื่น"]
-    again = browser.post("/holidays/import", mended | {"shown": keys[0], "take": keys[0]})
-    unticked = browser.post("/holidays/import", mended | {"shown": "\r\n".join(keys), "act": "preview"})
-    done = browser.post("/holidays/import", mended | {"shown": "\r\n".join(keys), "take": keys})
+    again = browser.post("/holidays/import", fixed | {"shown": keys[0], "take": keys[0]})
+    unticked = browser.post("/holidays/import", fixed | {"shown": "\r\n".join(keys), "act": "preview"})
+    done = browser.post("/holidays/import", fixed | {"shown": "\r\n".join(keys), "take": keys})
 
     assert "อ่านวันที่ไม่ได้" in shown.text
     assert (ticked(again.text), ticked(unticked.text)) == (keys, [])  # the mended day is shown before it is kept

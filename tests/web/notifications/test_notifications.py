@@ -92,7 +92,7 @@ def test_messages_stand_under_their_day(office: Office) -> None:
     assert places == sorted(places)
 
 
-def test_what_several_rungs_say_of_a_task_on_one_day_stands_there_once(office: Office) -> None:
+def test_what_several_levels_say_of_a_task_on_one_day_stands_there_once(office: Office) -> None:
     tell(office, task_id="7", rung=-5, working_days_left=1)
     office.clock.advance(hours=1)
     newest = tell(office, task_id="7", rung=-1, working_days_left=1)

@@ -76,7 +76,7 @@ def test_opening_is_refused(product, scope, position, unit, error):
         open_as(product, position, unit)
 
 
-def test_the_planner_opens_a_cycle_and_reissues_its_dates(product):
+def test_the_planner_opens_a_cycle_and_reschedules_its_dates(product):
     set_scope(product, "TH-52")
     open_as(product, PLANNER, "TH-52")
     assert list(product.task(CYCLE, "adopt_criteria").candidate_groups) == [PLANNER]

@@ -21,7 +21,7 @@ from saanphaen.workflows.plans.models import Edition
 from tests.support.plans.paper_records import LoneOffice, ago
 
 PHONE = "080-000-0123"
-NOT_GATED = {
+NOT_MASKED = {
     "It sends only texts or files that ship with the product.": (
         "static",
         "openapi",
@@ -72,7 +72,7 @@ def is_public(app, endpoint):
     return declared_access(app, endpoint).kind is AccessLevel.PUBLIC or hasattr(app.view_functions[endpoint], _PUBLIC)
 
 
-def is_gated(app, rule):
+def is_masked(app, rule):
     """Run the application's response hooks on a page of this route that contains a phone number."""
     with app.test_request_context() as context:
         context.request.url_rule = rule
@@ -81,14 +81,14 @@ def is_gated(app, rule):
 
 def test_every_public_view_is_gated_or_has_a_reason(office):
     office.app.register_blueprint(demo_blueprint)  # Only a demo registers it.
-    not_gated = {
+    not_masked = {
         rule.endpoint
         for app in (office.app, create_api(office.app.extensions[EXTENSION]))
         for rule in app.url_map.iter_rules()
-        if is_public(app, rule.endpoint) and not is_gated(app, rule)
+        if is_public(app, rule.endpoint) and not is_masked(app, rule)
     }
 
-    assert not_gated == {endpoint for endpoints in NOT_GATED.values() for endpoint in endpoints}
+    assert not_masked == {endpoint for endpoints in NOT_MASKED.values() for endpoint in endpoints}
 
 
 def test_the_check_page_masks_a_typed_reference_and_keeps_its_hashes(office, monkeypatch):

@@ -162,7 +162,7 @@ def test_the_form_of_the_beginning_says_once_what_its_rows_are(admin: Browser, o
     assert "ข้อมูลเริ่มต้นอื่น" not in page.partition("<template")[2]
 
 
-def test_optional_work_is_begun_in_a_trial(admin: Browser, office: Office) -> None:
+def test_optional_work_is_begun_in_a_test_run(admin: Browser, office: Office) -> None:
     inside = Builder("inside").user_task("ask", name="สอบถาม", groups=PLANNERS, form="decide")
     free = process("free").start().ad_hoc("some", inside, until="= done").end()
     office.engine.deploy({**free.file(), "decide.form": json.dumps(DECIDE_FORM).encode()})

@@ -166,7 +166,7 @@ def test_one_administrator_goes_back_with_one_button(sqlite_url: str) -> None:
     office.close()
 
 
-def test_a_trial_that_has_changed_elsewhere_is_looked_at_before_it_is_kept(admin: Browser, office: Office) -> None:
+def test_a_test_run_that_has_changed_elsewhere_is_looked_at_before_it_is_kept(admin: Browser, office: Office) -> None:
     test_run = DraftTester(admin, office.engine, "plan")
     admin.post(test_run.address, BEGINNING)
 

@@ -2,8 +2,7 @@
 
 A province signs and submits an edition (numbered version) of its plan. An intake collects the submitted plans, the
 central team screens them, national bodies decide, and a circular (official letter) announces the result. This module
-finds skipped signatures, missed intakes, approvals and circulars. `left_out` holds the steps that an administrator
-skipped.
+finds skipped signatures, missed intakes, approvals and circulars.
 """
 
 from __future__ import annotations

@@ -10,7 +10,7 @@ without an audit entry. If a task that a repair moved past is deleted from the s
 still shows it.
 
 An edition is a numbered version of the plan, and a capacity is the position (role@unit) in which a person acted. A
-decision's `word` is the label of the chosen outcome, and `left_out` holds the skipped steps.
+decision's `word` is the label of the chosen outcome.
 """
 
 from __future__ import annotations

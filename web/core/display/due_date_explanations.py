@@ -1,7 +1,7 @@
 """Explains on pages how a due date was calculated and which changes have moved it.
 
 A due date may depend on a "cycle date", which is a date in the schedule of a planning cycle. Templates and endpoints
-call a deadline a "clock", and the explanation its "due sum".
+call the explanation a "due sum".
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Renders the escalation policy pages, with each policy's levels, assignments and versions.
 
-A policy says who is reminded before and after a due date. In stored names and template paths, a policy is a `ladder`
-and its levels are `rungs`.
+A policy says who is reminded before and after a due date. In stored names, a policy is a `ladder` and its levels are
+`rungs`.
 """
 
 from __future__ import annotations

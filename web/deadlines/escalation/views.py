@@ -1,7 +1,7 @@
 """The pages that list, assign and edit escalation policies, and show the versions of each.
 
-A policy (`ladders` in URLs) says who is reminded before and after a due date. Each form becomes a command, which a
-second administrator may have to approve.
+A policy says who is reminded before and after a due date. Each form becomes a command, which a second administrator may
+have to approve.
 """
 
 from __future__ import annotations

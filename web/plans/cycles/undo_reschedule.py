@@ -1,4 +1,4 @@
-"""Undoes a rescheduling ("reissue") in a planning cycle's calendar, on the page that takes entries back.
+"""Undoes a rescheduling in a planning cycle's calendar, on the page that withdraws entries.
 
 Restoring a date can move many tasks and close an intake, so the user also confirms the list of these effects.
 """

@@ -1,7 +1,6 @@
 """Prepares an edition's generated documents and their errors for display.
 
-When an edition (a version of a plan) is submitted, a print job generates the official forms from its content file. The
-blueprint and the templates call these documents "papers".
+When an edition (a version of a plan) is submitted, a print job generates the official forms from its content file.
 """
 
 from __future__ import annotations

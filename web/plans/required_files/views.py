@@ -1,7 +1,7 @@
 """The page on which administrators set the files that a plan needs at each submission step.
 
-The URLs call these files "enclosures". A file's role is its kind, and a `Demand` is how strictly it is required. The
-form sends each choice as `ask:<step>:<role>`, and its original value with the prefix `was:`.
+A file's role is its kind, and a `Demand` is how strictly it is required. The form sends each choice as
+`ask:<step>:<role>`, and its original value with the prefix `was:`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Refreshes the list of required files ("enclosures") that the chosen edition of a plan lacks."""
+"""Refreshes the list of required files that the chosen edition of a plan lacks."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
 """The pages on which one person tests a draft by playing every role and moving the date. No real data changes.
 
-Only the script of a test run (`DraftTestRun`) is stored: its start data and the tester's moves. Every request replays
-it. Forms carry the stored run's `mark`, which reveals a change from another window. Messages flashed as "due" are
-displayed as warnings.
+Only the script of a test run is stored: its start data and the tester's moves. Every request replays it. Forms carry
+the stored run's `mark`, which reveals a change from another window. Messages flashed as "due" are displayed as
+warnings.
 """
 
 from __future__ import annotations

@@ -287,7 +287,7 @@ class TaskEventBatch:
 
 
 def _losses(events: Sequence[Row[Any]]) -> Iterator[Row[Any]]:
-    """Yield the events in which somebody lost a task, except a colleague's take-back, which has its own notice.
+    """Yield the events in which somebody lost a task, except a colleague's withdrawal, which has its own notice.
 
     That take-back reopens the task, and the system releases it in the same moment for the colleague to claim.
     """

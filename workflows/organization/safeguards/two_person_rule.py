@@ -1,7 +1,7 @@
 """The two-person rule, which defines the actions that need a second person's approval.
 
-Each saved version of the rule is a `TwoPersonRuleRow` row. Its `acts` are the actions that need approval, and `known`
-lists all actions that existed when it was saved.
+Each saved version of the rule is a `TwoPersonRuleRow`. Its `acts` are the actions that need approval, and `known` lists
+all actions that existed when it was saved.
 """
 
 from __future__ import annotations

@@ -116,7 +116,7 @@ def test_root_looks_with_the_rights_of_the_service(
     assert pwd.getpwuid((tmp_path / "data").stat().st_uid).pw_name == "nobody"
 
 
-def test_whatever_the_service_may_not_use_is_named_with_the_command_that_mends_it(
+def test_whatever_the_service_may_not_use_is_named_with_the_command_that_fixes_it(
     sqlite_url: str, no_pages: dict[str, str], open_place: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     if os.geteuid() != 0:
@@ -151,9 +151,9 @@ def test_whatever_the_service_may_not_use_is_named_with_the_command_that_mends_i
         for check, command in commands.items():
             assert "The account nobody may not use" in found[check]
             subprocess.run(["/bin/sh", "-c", command], check=True)
-        mended = failing(installation, "--as", "nobody")
+        fixed = failing(installation, "--as", "nobody")
 
     assert commands["providers"] == f"chgrp nogroup {files['providers.toml']} && chmod 640 {files['providers.toml']}"
-    assert "providers" not in mended
-    assert "certificates" not in mended
-    assert not any("may not use" in mended.get(check, "") for check in _JUDGED)
+    assert "providers" not in fixed
+    assert "certificates" not in fixed
+    assert not any("may not use" in fixed.get(check, "") for check in _JUDGED)

@@ -190,7 +190,7 @@ def test_bytes_that_are_sent_again_meanwhile_are_not_taken_for_lost(store: Direc
     assert path.is_file()
 
 
-def test_the_worker_sweeps_at_its_first_look_and_then_once_a_day(product: Product, store: DirectoryStore) -> None:
+def test_the_worker_purges_at_its_first_look_and_then_once_a_day(product: Product, store: DirectoryStore) -> None:
     daily = DailyPurge(product.engine, Settings(), store)
     now = product.clock.now()
     fill(product, LONG_AGO)

@@ -145,7 +145,7 @@ class Clockwork:
                 yield from found
                 last = found[-1].id
 
-    def rungs(self) -> list[dict[str, Any]]:
+    def escalation_levels(self) -> list[dict[str, Any]]:
         """Return all rungs that were climbed, in order."""
         with self.driver.engine.reading() as read:
             rows = read.session.execute(

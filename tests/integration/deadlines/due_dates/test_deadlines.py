@@ -27,7 +27,7 @@ def kinds(clockwork: Clockwork, task_id: str) -> list[DeadlineEventKind]:
     return [line.kind for line in found.history if line.kind is not DeadlineEventKind.LEVEL]
 
 
-def test_a_task_with_a_due_date_starts_a_clock(clockwork: Clockwork) -> None:
+def test_a_task_with_a_due_date_starts_a_deadline(clockwork: Clockwork) -> None:
     clockwork.begin()
 
     clock = clockwork.clock()
@@ -97,7 +97,7 @@ def test_a_task_done_later_has_missed_it_by_working_days(clockwork: Clockwork, d
     assert kinds(clockwork, task.id) == [OPENED, MISSED]
 
 
-def test_a_cancelled_run_ends_its_clocks_and_their_ladders(clockwork: Clockwork) -> None:
+def test_a_cancelled_run_ends_its_deadlines_and_their_policies(clockwork: Clockwork) -> None:
     run = clockwork.begin()
     task = clockwork.driver.task("draft")
 
@@ -105,7 +105,7 @@ def test_a_cancelled_run_ends_its_clocks_and_their_ladders(clockwork: Clockwork)
     clockwork.at(DUE + dt.timedelta(days=30))
 
     assert kinds(clockwork, task.id) == [OPENED, CANCELLED]
-    assert clockwork.rungs() == []
+    assert clockwork.escalation_levels() == []
     assert clockwork.told("ann") == []
 
 
@@ -148,7 +148,7 @@ def test_a_due_date_taken_away_and_given_again_is_one_clock(clockwork: Clockwork
     assert kinds(clockwork, task.id) == [OPENED, CANCELLED, MOVED]
 
 
-def test_a_due_date_given_later_starts_a_clock(clockwork: Clockwork) -> None:
+def test_a_due_date_given_later_starts_a_deadline(clockwork: Clockwork) -> None:
     clockwork.begin(due=None)
 
     clockwork.set_due(end_of(DUE))
@@ -157,7 +157,7 @@ def test_a_due_date_given_later_starts_a_clock(clockwork: Clockwork) -> None:
     assert (clock.started_by, clock.due) == ("task_due_changed", end_of(DUE))
 
 
-def test_a_clock_is_the_same_after_suspension_and_restart(clockwork: Clockwork) -> None:
+def test_a_deadline_is_the_same_after_suspension_and_restart(clockwork: Clockwork) -> None:
     run = clockwork.begin()
     before = clockwork.clock()
 
@@ -188,7 +188,7 @@ def test_a_rejected_command_leaves_the_clock_as_it_was(clockwork: Clockwork) -> 
 
 
 @pytest.mark.both_databases
-def test_the_history_of_clocks_is_append_only(clockwork: Clockwork) -> None:
+def test_the_history_of_deadlines_is_append_only(clockwork: Clockwork) -> None:
     clockwork.begin()
 
     for statement in ("UPDATE clock_event SET reason = 'x'", "DELETE FROM clock_event"):
@@ -198,7 +198,7 @@ def test_the_history_of_clocks_is_append_only(clockwork: Clockwork) -> None:
     assert len(clockwork.clock().history) == 1
 
 
-def test_keeping_clocks_costs_two_statements_an_event(clockwork: Clockwork) -> None:
+def test_keeping_deadlines_costs_two_statements_an_event(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.driver.start("p", {"unit": "TH-52"})
     first, second = [task.id for task in clockwork.driver.engine.tasks(element_id="draft")]
@@ -216,7 +216,7 @@ def test_keeping_clocks_costs_two_statements_an_event(clockwork: Clockwork) -> N
     assert not [found for found in statements if "cal_" in found], "nothing is asked of the calendar in time"
 
 
-def test_a_clock_of_a_group_that_nobody_knows_counts_by_the_nation(clockwork: Clockwork) -> None:
+def test_a_deadline_of_a_group_that_nobody_knows_counts_by_the_nation(clockwork: Clockwork) -> None:
     clockwork.office.above[GOVERNOR] = "nesdc@TH"
     clockwork.deploy("working-days:10")
 

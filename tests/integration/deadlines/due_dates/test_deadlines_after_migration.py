@@ -20,7 +20,7 @@ from tests.support.engine.bpmn import process
         ("restart", dt.date(2026, 1, 14), "working-days:5", dt.date(2026, 1, 7)),
     ],
 )
-def test_a_clock_is_kept_restarted_or_counted_again_and_comes_back(
+def test_a_deadline_is_kept_restarted_or_counted_again_and_comes_back(
     clockwork: Clockwork, choice: str, due: dt.date, rule: str, since: dt.date
 ) -> None:
     run = clockwork.begin()

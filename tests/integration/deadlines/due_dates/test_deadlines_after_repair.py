@@ -56,7 +56,7 @@ def test_a_clock_goes_on_unchanged_with_the_task_that_begins_again(clockwork: Cl
     ("choice", "due", "since"),
     [("rebase", DUE, dt.date(2026, 1, 5)), ("restart", dt.date(2026, 1, 21), dt.date(2026, 1, 7))],
 )
-def test_a_clock_is_counted_again_from_when_it_began_or_from_now(
+def test_a_deadline_is_counted_again_from_when_it_began_or_from_now(
     clockwork: Clockwork, choice: str, due: dt.date, since: dt.date
 ) -> None:
     run = clockwork.begin()
@@ -71,7 +71,7 @@ def test_a_clock_is_counted_again_from_when_it_began_or_from_now(
     assert left.state is DeadlineState.CANCELLED
 
 
-def test_a_clock_that_an_order_has_stopped_stands_still_after_a_repair(clockwork: Clockwork) -> None:
+def test_a_deadline_that_an_order_has_stopped_stands_still_after_a_repair(clockwork: Clockwork) -> None:
     run = clockwork.begin()
     with clockwork.driver.engine.unit_of_work("boss") as uow:
         Orders(areas_of).pause(uow, clockwork.driver.task("draft").id, ORDER)

@@ -25,7 +25,7 @@ SOON = [("due_soon", -5), ("due_soon", -1)]
 OPENS = dt.time(8, 30)
 
 
-def test_no_rung_is_climbed_a_second_early(clockwork: Clockwork) -> None:
+def test_no_level_is_climbed_a_second_early(clockwork: Clockwork) -> None:
     clockwork.begin()
 
     before = clockwork.at(MINUS_5, "08:29:59")
@@ -37,7 +37,7 @@ def test_no_rung_is_climbed_a_second_early(clockwork: Clockwork) -> None:
     assert clockwork.told("ann") == [("due_soon", -5)]
 
 
-def test_each_rung_tells_those_whom_the_ladder_names(clockwork: Clockwork) -> None:
+def test_each_level_tells_those_whom_the_policy_names(clockwork: Clockwork) -> None:
     clockwork.begin()
 
     for day in (MINUS_5, MINUS_1, DUE, PLUS_1, PLUS_3, PLUS_5, PLUS_5 + dt.timedelta(days=60)):
@@ -47,7 +47,7 @@ def test_each_rung_tells_those_whom_the_ladder_names(clockwork: Clockwork) -> No
     assert clockwork.told("head") == [("overdue_below", 1)]
     assert clockwork.told("governor") == [("overdue_below", 3)]
     assert clockwork.told("desk") == [("overdue_below", 5)]
-    assert [rung["rung"] for rung in clockwork.rungs()] == [-5, -1, 0, 1, 3, 5]
+    assert [escalation_level["rung"] for escalation_level in clockwork.escalation_levels()] == [-5, -1, 0, 1, 3, 5]
     assert clockwork.clock().next_at is None
 
 
@@ -108,7 +108,7 @@ def test_a_person_in_two_parts_is_told_once(clockwork: Clockwork) -> None:
     assert clockwork.told("ann") == [*SOON, ("due_today", 0), ("overdue", 1)]
 
 
-def test_a_rung_for_which_there_is_nobody_is_kept_and_the_ladder_goes_on(
+def test_a_level_for_which_there_is_nobody_is_kept_and_the_policy_goes_on(
     clockwork: Clockwork, caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level("INFO")
@@ -119,7 +119,11 @@ def test_a_rung_for_which_there_is_nobody_is_kept_and_the_ladder_goes_on(
     clockwork.office.holders[PLANNER] = ["ann"]
     clockwork.at(DUE)
 
-    assert [rung["told"] for rung in clockwork.rungs()] == [{}, {"ann": "owner"}, {"ann": "owner"}]
+    assert [escalation_level["told"] for escalation_level in clockwork.escalation_levels()] == [
+        {},
+        {"ann": "owner"},
+        {"ann": "owner"},
+    ]
     assert "rung_without_anybody" in caplog.text
 
 
@@ -219,7 +223,7 @@ def test_a_host_clock_that_is_set_back_repeats_nothing_and_fires_nothing_early(c
     assert clockwork.told("ann") == [*before, ("overdue", 1)]
 
 
-def test_a_clock_that_begins_late_tells_only_the_newest_rung_of_those_passed(clockwork: Clockwork) -> None:
+def test_a_deadline_that_begins_late_tells_only_the_newest_level_of_those_passed(clockwork: Clockwork) -> None:
     clockwork.begin(due="2026-01-06")  # tomorrow
 
     clockwork.driver.engine.run_due()
@@ -238,7 +242,7 @@ def test_what_an_outage_has_left_does_not_ring_on_a_saturday_night(clockwork: Cl
     assert clockwork.told("ann")[-1] == ("overdue", 1)
 
 
-def test_a_clock_that_begins_overdue_climbs_from_the_day_on_which_it_came(clockwork: Clockwork) -> None:
+def test_a_deadline_that_begins_overdue_climbs_from_the_day_on_which_it_came(clockwork: Clockwork) -> None:
     clockwork.begin(due="2025-12-01")
 
     clockwork.driver.engine.run_due()
@@ -249,7 +253,7 @@ def test_a_clock_that_begins_overdue_climbs_from_the_day_on_which_it_came(clockw
     assert (facts["came_late"], facts["working_days_late"]) == (True, 0)
 
 
-def test_a_moved_due_date_moves_the_ladder(clockwork: Clockwork) -> None:
+def test_a_moved_due_date_moves_the_policy(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(DUE)
 
@@ -263,7 +267,7 @@ def test_a_moved_due_date_moves_the_ladder(clockwork: Clockwork) -> None:
     assert clockwork.told("head") == []
 
 
-def test_a_due_date_that_is_moved_and_moved_back_tells_no_rung_twice(clockwork: Clockwork) -> None:
+def test_a_due_date_that_is_moved_and_moved_back_tells_no_level_twice(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(DUE)
 
@@ -282,7 +286,7 @@ def test_a_task_done_in_time_is_told_nothing_more(clockwork: Clockwork) -> None:
     clockwork.driver.complete("draft")
     clockwork.at(PLUS_3)
 
-    assert [rung["rung"] for rung in clockwork.rungs()] == [-5]
+    assert [escalation_level["rung"] for escalation_level in clockwork.escalation_levels()] == [-5]
 
 
 def test_what_was_told_of_a_task_that_is_done_needs_no_reading_and_does_not_leave(clockwork: Clockwork) -> None:
@@ -333,7 +337,7 @@ def test_a_due_day_on_which_offices_are_closed_is_told_on_the_working_day_before
     assert clockwork.told("ann")[-1] == ("due_today", 0)
 
 
-def test_a_rung_is_not_told_early_when_days_off_were_announced_since(clockwork: Clockwork) -> None:
+def test_a_level_is_not_told_early_when_days_off_were_announced_since(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(DUE)
     with clockwork.driver.engine.unit_of_work() as uow:
@@ -352,7 +356,7 @@ def test_a_batch_that_fails_is_undone_and_told_once_when_it_can_be(clockwork: Cl
     clockwork.begin()
     clockwork.office.broken = True
     clockwork.at(MINUS_5)
-    undone = (clockwork.told("ann"), clockwork.rungs(), clockwork.clock().next_level)
+    undone = (clockwork.told("ann"), clockwork.escalation_levels(), clockwork.clock().next_level)
 
     clockwork.office.broken = False
     clockwork.at(MINUS_5, "09:00")
@@ -361,14 +365,14 @@ def test_a_batch_that_fails_is_undone_and_told_once_when_it_can_be(clockwork: Cl
     assert clockwork.told("ann") == [("due_soon", -5)]
 
 
-def test_the_worker_is_told_when_the_next_rung_is_due(clockwork: Clockwork) -> None:
+def test_the_worker_is_told_when_the_next_level_is_due(clockwork: Clockwork) -> None:
     clockwork.begin()
 
     assert clockwork.driver.engine.earliest_due() == moment_of(MINUS_5, OPENS)
 
 
 @pytest.mark.both_databases
-def test_the_sweep_costs_what_is_due_not_what_is_waiting(clockwork: Clockwork) -> None:
+def test_the_purge_costs_what_is_due_not_what_is_waiting(clockwork: Clockwork) -> None:
     clockwork.begin()
     seen: list[str] = []
 
@@ -389,7 +393,7 @@ def test_the_sweep_costs_what_is_due_not_what_is_waiting(clockwork: Clockwork) -
 
 
 @pytest.mark.both_databases
-def test_two_workers_tell_each_rung_to_each_person_exactly_once(clockwork: Clockwork) -> None:
+def test_two_workers_tell_each_level_to_each_person_exactly_once(clockwork: Clockwork) -> None:
     clocks = 150
     clockwork.deploy()
     with clockwork.driver.engine.unit_of_work() as uow:
@@ -408,7 +412,9 @@ def test_two_workers_tell_each_rung_to_each_person_exactly_once(clockwork: Clock
         worker.close()
     clockwork.driver.engine.run_due()
 
-    climbed = Counter((rung["clock"], rung["rung"]) for rung in clockwork.rungs())
+    climbed = Counter(
+        (escalation_level["clock"], escalation_level["rung"]) for escalation_level in clockwork.escalation_levels()
+    )
     assert set(climbed.values()) == {1}
     assert len(climbed) == 5 * clocks
     with clockwork.driver.engine.reading() as read:
@@ -430,4 +436,4 @@ def test_a_chain_of_positions_that_goes_in_a_circle_ends(clockwork: Clockwork) -
 
     clockwork.at(PLUS_3)
 
-    assert [rung["told"] for rung in clockwork.rungs()] == [{}, {}, {}, {}, {}]
+    assert [escalation_level["told"] for escalation_level in clockwork.escalation_levels()] == [{}, {}, {}, {}, {}]

@@ -29,17 +29,19 @@ ADMIN = Actor("admin", "system_admin@TH")
 PLUS_1, PLUS_2, PLUS_3, PLUS_4 = (dt.date(2026, 1, day) for day in (20, 21, 22, 23))
 
 
-def change(clockwork: Clockwork, *rungs: EscalationLevel, name: str = "default") -> None:
+def change(clockwork: Clockwork, *escalation_levels: EscalationLevel, name: str = "default") -> None:
     with clockwork.driver.engine.unit_of_work(ADMIN) as uow:
-        save_escalation_policy(uow.session, name, "บันได", rungs, actor=ADMIN, reason="ทดลอง", now=uow.now)
+        save_escalation_policy(uow.session, name, "บันได", escalation_levels, actor=ADMIN, reason="ทดลอง", now=uow.now)
 
 
-def use(clockwork: Clockwork, ladder: str, **place: str) -> None:
+def use(clockwork: Clockwork, policy_name: str, **place: str) -> None:
     with clockwork.driver.engine.unit_of_work(ADMIN) as uow:
-        assign_escalation_policy(uow.session, PolicyTarget(**place), ladder, actor=ADMIN, reason="ทดลอง", now=uow.now)
+        assign_escalation_policy(
+            uow.session, PolicyTarget(**place), policy_name, actor=ADMIN, reason="ทดลอง", now=uow.now
+        )
 
 
-def test_open_clocks_follow_a_changed_ladder_and_nothing_is_told_twice(clockwork: Clockwork) -> None:
+def test_open_deadlines_follow_a_changed_policy_and_nothing_is_told_twice(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(PLUS_1)
     before = clockwork.told("ann")
@@ -59,7 +61,7 @@ def test_open_clocks_follow_a_changed_ladder_and_nothing_is_told_twice(clockwork
 
 
 @pytest.mark.both_databases
-def test_what_a_new_ladder_would_have_told_long_ago_is_told_by_its_newest_rung_only(clockwork: Clockwork) -> None:
+def test_what_a_new_policy_would_have_told_long_ago_is_told_by_its_newest_level_only(clockwork: Clockwork) -> None:
     change(clockwork, EscalationLevel(days=0, tells=("owner",)))
     clockwork.begin()
     clockwork.at(PLUS_4)
@@ -70,7 +72,7 @@ def test_what_a_new_ladder_would_have_told_long_ago_is_told_by_its_newest_rung_o
     assert clockwork.told("head") == [("overdue_below", 3)]
 
 
-def test_what_an_outage_left_is_still_told_after_the_ladder_changed(clockwork: Clockwork) -> None:
+def test_what_an_outage_left_is_still_told_after_the_policy_changed(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(DUE)
     clockwork.driver.clock.set("2026-01-23T10:00:00+07:00")  # nobody has climbed +1 and +3
@@ -97,7 +99,7 @@ def test_somebody_who_has_heard_of_a_delay_hears_again_by_a_new_channel_or_a_rep
     assert [level for _kind, level in clockwork.told("governor")] == [1, 3, 4]
 
 
-def test_a_rung_speaks_again_every_so_many_working_days_until_somebody_has_the_task(clockwork: Clockwork) -> None:
+def test_a_level_speaks_again_every_so_many_working_days_until_somebody_has_the_task(clockwork: Clockwork) -> None:
     change(clockwork, EscalationLevel(days=1, tells=("group",), every=2, times=4, until=Until.TAKEN))
     clockwork.begin()
 
@@ -110,7 +112,7 @@ def test_a_rung_speaks_again_every_so_many_working_days_until_somebody_has_the_t
 
 
 @pytest.mark.both_databases
-def test_the_most_particular_ladder_counts(clockwork: Clockwork) -> None:
+def test_the_most_particular_policy_counts(clockwork: Clockwork) -> None:
     for name in ("step", "named", "ours", "roles"):
         change(clockwork, EscalationLevel(days=0, tells=("owner",)), name=name)
     use(clockwork, "roles", role="governor")
@@ -131,7 +133,7 @@ def test_the_most_particular_ladder_counts(clockwork: Clockwork) -> None:
     assert book.policy_for("p", "next", "governor").name == "roles"
 
 
-def test_a_diagram_names_the_ladder_of_a_task(clockwork: Clockwork) -> None:
+def test_a_diagram_names_the_policy_of_a_task(clockwork: Clockwork) -> None:
     change(clockwork, EscalationLevel(days=2, tells=("owner",)), name="gentle")
     builder = process("p").start().user_task("draft", groups="planner@TH-52", due="working-days:10").end()
     xml = builder.xml().replace(
@@ -146,7 +148,7 @@ def test_a_diagram_names_the_ladder_of_a_task(clockwork: Clockwork) -> None:
     assert clockwork.told("ann") == [("overdue", 2)]
 
 
-def test_a_rung_raises_the_priority_and_offers_the_task_further(clockwork: Clockwork) -> None:
+def test_a_level_raises_the_priority_and_offers_the_task_further(clockwork: Clockwork) -> None:
     acts = (
         EscalationAction(EscalationActionKind.PRIORITY, "80"),
         EscalationAction(EscalationActionKind.RELEASE),
@@ -170,7 +172,7 @@ def test_a_rung_raises_the_priority_and_offers_the_task_further(clockwork: Clock
 
 @pytest.mark.both_databases
 @pytest.mark.parametrize("signer", ["governor@TH-52", "deputy_governor@TH-52"])
-def test_no_rung_lets_others_decide_for_a_body(clockwork: Clockwork, signer: str) -> None:
+def test_no_level_lets_others_decide_for_a_body(clockwork: Clockwork, signer: str) -> None:
     change(
         clockwork,
         EscalationLevel(days=1, acts=(EscalationAction(EscalationActionKind.OFFER, "position:system_admin@TH"),)),
@@ -185,7 +187,7 @@ def test_no_rung_lets_others_decide_for_a_body(clockwork: Clockwork, signer: str
     assert set(DecisionBody) == DECIDING_ROLES
 
 
-def test_a_rung_escalates_into_the_run_and_the_diagram_catches_it(clockwork: Clockwork) -> None:
+def test_a_level_escalates_into_the_run_and_the_diagram_catches_it(clockwork: Clockwork) -> None:
     level = EscalationLevel(days=1, acts=(EscalationAction(EscalationActionKind.ESCALATION, "late"),))
     change(clockwork, level, name="local")  # The case is not part of a plan.
     flow = process("p").start().user_task("draft", groups="planner@TH-52", due="working-days:10").end()
@@ -212,7 +214,7 @@ def test_a_deed_on_a_suspended_run_waits_until_it_goes_on(clockwork: Clockwork) 
 
 
 @pytest.mark.parametrize(
-    ("why", "rung"),
+    ("why", "escalation_level"),
     [
         ("days", EscalationLevel(days=400, tells=("owner",))),
         ("days", EscalationLevel(days=200, tells=("owner",), every=10, times=9)),
@@ -226,9 +228,11 @@ def test_a_deed_on_a_suspended_run_waits_until_it_goes_on(clockwork: Clockwork) 
         ("act", EscalationLevel(days=1, acts=(EscalationAction(EscalationActionKind.ESCALATION, ""),))),
     ],
 )
-def test_a_ladder_that_cannot_be_climbed_is_refused(clockwork: Clockwork, why: str, rung: EscalationLevel) -> None:
+def test_a_policy_that_cannot_be_climbed_is_refused(
+    clockwork: Clockwork, why: str, escalation_level: EscalationLevel
+) -> None:
     with pytest.raises(EscalationPolicyRefused) as refused:
-        change(clockwork, rung)
+        change(clockwork, escalation_level)
 
     assert refused.value.facts["why"] == why
 

@@ -27,7 +27,7 @@ def climb(tell: Connection[Any, Any], url: str, now: str) -> None:
     engine.run_due()
 
 
-def test_killed_at_any_moment_no_rung_is_lost_or_told_twice(clockwork: Clockwork) -> None:
+def test_killed_at_any_moment_no_level_is_lost_or_told_twice(clockwork: Clockwork) -> None:
     clockwork.deploy()
     with clockwork.driver.engine.unit_of_work() as uow:
         for number in range(CLOCKS):
@@ -40,11 +40,13 @@ def test_killed_at_any_moment_no_rung_is_lost_or_told_twice(clockwork: Clockwork
         work_until_killed(climb, clockwork.driver.url, now.isoformat(), seconds=rng.uniform(0.01, 0.4))
     clockwork.driver.run_due_at(now)
 
-    climbed = Counter((rung["clock"], rung["rung"]) for rung in clockwork.rungs())
+    climbed = Counter(
+        (escalation_level["clock"], escalation_level["rung"]) for escalation_level in clockwork.escalation_levels()
+    )
     assert len(climbed) == 6 * CLOCKS
     assert set(climbed.values()) == {1}
-    for person, rungs in (("ann", [-5, -1, 0, 1]), ("head", [1]), ("governor", [3]), ("desk", [5])):
+    for person, escalation_levels in (("ann", [-5, -1, 0, 1]), ("head", [1]), ("governor", [3]), ("desk", [5])):
         told = Counter((message.facts["clock"], message.facts["rung"]) for message in clockwork.all_messages(person))
-        assert len(told) == len(rungs) * CLOCKS, person
-        assert {rung for _clock, rung in told} == set(rungs)
+        assert len(told) == len(escalation_levels) * CLOCKS, person
+        assert {escalation_level for _clock, escalation_level in told} == set(escalation_levels)
         assert set(told.values()) == {1}

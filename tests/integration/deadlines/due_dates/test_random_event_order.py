@@ -80,7 +80,7 @@ class AnyOrder(RuleBasedStateMachine):
         for name in ("first", "second"):
             self.work.deploy_with_timer(name, then="sign")
         self.off = {one.date for one in shipped_holidays() if one.area in areas_or_nation("TH-52")}
-        self.rungs: tuple[EscalationLevel, ...] = SHIPPED_POLICIES["default"].levels
+        self.escalation_levels: tuple[EscalationLevel, ...] = SHIPPED_POLICIES["default"].levels
         self.clocks: list[Kept] = []
         self.told: set[tuple[str, str, int, dt.datetime]] = set()
         self.to_be_counted = False
@@ -211,12 +211,12 @@ class AnyOrder(RuleBasedStateMachine):
                 clock.counted = (day, 0)  # it was set for that very day
 
     @rule(which=st.integers(0, len(OTHERS) - 1))
-    def the_ladder_changes(self, which: int) -> None:
+    def the_policy_changes(self, which: int) -> None:
         with self.work.driver.engine.unit_of_work() as uow:
             save_escalation_policy(uow.session, "default", "บันได", OTHERS[which], actor=SYSTEM, reason="x", now=uow.now)
-        if OTHERS[which] == self.rungs:
+        if OTHERS[which] == self.escalation_levels:
             return
-        self.rungs = OTHERS[which]
+        self.escalation_levels = OTHERS[which]
         for clock in (clock for clock in self.clocks if not clock.paused):
             if clock.look is None or clock.look > self.now:
                 clock.since = self.now
@@ -302,20 +302,29 @@ class AnyOrder(RuleBasedStateMachine):
         return reference_level_time(day_of(max(clock.due, clock.came)), days, self.off)
 
     def _days(self) -> list[int]:
-        return sorted({rung.days + time * rung.every for rung in self.rungs for time in range(rung.times)})
+        return sorted(
+            {
+                escalation_level.days + time * escalation_level.every
+                for escalation_level in self.escalation_levels
+                for time in range(escalation_level.times)
+            }
+        )
 
     def _people(self, clock: Kept, day: int) -> set[str]:
         told = [
             audience
-            for rung in self.rungs
-            if day in {rung.days + time * rung.every for time in range(rung.times)}
-            for audience in rung.tells
+            for escalation_level in self.escalation_levels
+            if day in {escalation_level.days + time * escalation_level.every for time in range(escalation_level.times)}
+            for audience in escalation_level.tells
         ]
         named_before = {"owner", "group"}.union(
             *(
-                rung.tells
-                for rung in self.rungs
-                if any(0 < rung.days + time * rung.every < day for time in range(rung.times))
+                escalation_level.tells
+                for escalation_level in self.escalation_levels
+                if any(
+                    0 < escalation_level.days + time * escalation_level.every < day
+                    for time in range(escalation_level.times)
+                )
             )
         )
         people, repeated = (

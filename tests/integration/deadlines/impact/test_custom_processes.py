@@ -133,7 +133,7 @@ def lengths(impact):
 
 
 @pytest.mark.parametrize("name", DIAGRAMS)
-def test_every_date_equals_that_of_a_trial_run(engine, name):
+def test_every_date_equals_that_of_a_test_run(engine, name):
     draft = new_draft(engine, DIAGRAMS[name].file())
     script = Script(begins=noon(START), variables={"unit": "TH"})
     with engine.reading() as read, play_script(environment_for_draft(read, draft), script, seconds=200) as test_run:

@@ -42,7 +42,7 @@ def verdicts(impact, process=0):
         ("P61D", "sign_submission"),
     ],
 )
-def test_every_date_equals_that_of_a_trial_run(product, days, before):
+def test_every_date_equals_that_of_a_test_run(product, days, before):
     cycle = product.open_cycle(["TH-52"])
     draft = new_draft(product.engine, with_review(days, before))
     with product.engine.reading() as read:

@@ -228,12 +228,12 @@ def test_what_is_killed_in_the_middle_goes_on_and_moves_each_once(
     for number in range(5):
         office.driver.start("p", {"unit": "TH-52"}, f"k{number}")
     office.announce(run=False)
-    (duty, *_) = office.driver.ports.duties
+    (scheduled_job, *_) = office.driver.ports.duties
 
     with office.driver.engine.unit_of_work() as uow:
-        duty.run(uow)
+        scheduled_job.run(uow)
     with pytest.raises(KeyboardInterrupt), office.driver.engine.unit_of_work() as uow:
-        _killed_after(duty.run(uow))
+        _killed_after(scheduled_job.run(uow))
     half = office.rows("SELECT seen, moved FROM recount_run")
     office.driver.restart().engine.run_due()
 

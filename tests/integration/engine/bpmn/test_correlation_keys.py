@@ -187,7 +187,7 @@ def test_a_key_that_cannot_be_read_stops_only_those_who_wait_for_it(driver: Driv
         assert driver.path(run).count("e3") == (2 if key == "7" else 0)
 
 
-def test_a_message_mends_a_key_that_could_not_be_read(driver: Driver):
+def test_a_message_fixes_a_key_that_could_not_be_read(driver: Driver):
     run = _stuck(driver)
     driver.engine.correlate("answer", "7")
     assert driver.variables(run)["correlation_orders"] == "7"

@@ -94,7 +94,7 @@ def test_a_form_that_was_taken_back_is_not_shown_for_the_version_that_gets_its_n
         assert reading.deployments.form(definition.id, "ask-form") == FORM
 
 
-def test_what_the_gate_refuses_is_refused_whole_with_every_problem(driver: Driver) -> None:
+def test_what_validation_refuses_is_refused_whole_with_every_problem(driver: Driver) -> None:
     bad = process("bad").start().service_task("one", "").service_task("two", "").end()
 
     with pytest.raises(DeploymentRejected) as refused:

@@ -233,7 +233,7 @@ def test_nobody_edits_what_another_looks_at_and_it_comes_back_with_a_reason(driv
     assert (back.state, last.kind, last.note) == (DraftState.EDITING, "returned", "ขาดกำหนดเวลา")
 
 
-def test_what_the_gate_refuses_is_not_proposed(driver: Driver) -> None:
+def test_what_validation_refuses_is_not_proposed(driver: Driver) -> None:
     draft = _begin(driver, process("approval").start().script("a", "1 +", "x").end())
 
     with pytest.raises(DeploymentRejected):
@@ -304,7 +304,7 @@ def test_the_same_files_under_one_key_are_one_proposal(driver: Driver) -> None:
         assert len(read.drafts.find()) == 1
 
 
-def test_what_the_gate_refuses_leaves_no_draft(driver: Driver) -> None:
+def test_what_validation_refuses_leaves_no_draft(driver: Driver) -> None:
     with pytest.raises(DeploymentRejected), driver.engine.unit_of_work(ANONG) as uow:
         uow.proposals.submit(process("approval").start().script("a", "1 +", "x").end().file(), note="x")
 

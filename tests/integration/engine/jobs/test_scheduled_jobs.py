@@ -34,23 +34,23 @@ class Reminders:
         return len(due)
 
 
-def test_what_is_due_of_a_duty_runs_in_batches_and_not_before(driver: Driver) -> None:
+def test_what_is_due_of_a_scheduled_job_runs_in_batches_and_not_before(driver: Driver) -> None:
     start = driver.clock.now()
     hours = [start + dt.timedelta(hours=number) for number in (1, 2, 3)]
-    duty = Reminders(*hours)
-    driver.plug(duties=(duty,))
+    scheduled_job = Reminders(*hours)
+    driver.plug(duties=(scheduled_job,))
 
     early = driver.engine.run_due()
     done = driver.pass_time(hours=2)
 
     assert (early, done) == (0, 2)
-    assert duty.done == [(hours[0], hours[1]), (hours[1], hours[1])]
+    assert scheduled_job.done == [(hours[0], hours[1]), (hours[1], hours[1])]
 
 
-def test_the_next_due_moment_is_that_of_jobs_and_duties(driver: Driver) -> None:
+def test_the_next_due_moment_is_that_of_jobs_and_scheduled_jobs(driver: Driver) -> None:
     start = driver.clock.now()
-    duty = Reminders(start + dt.timedelta(hours=5))
-    driver.plug(duties=(duty,))
+    scheduled_job = Reminders(start + dt.timedelta(hours=5))
+    driver.plug(duties=(scheduled_job,))
     driver.deploy(process("p").start().catch("wait", timer="PT8H").end())
 
     alone = driver.engine.earliest_due()
@@ -62,7 +62,7 @@ def test_the_next_due_moment_is_that_of_jobs_and_duties(driver: Driver) -> None:
     assert driver.engine.earliest_due() == start + dt.timedelta(hours=8)
 
 
-def test_a_duty_acts_on_processes_and_what_it_causes_runs_after_it(driver: Driver) -> None:
+def test_a_scheduled_job_acts_on_processes_and_what_it_causes_runs_after_it(driver: Driver) -> None:
     class Starter(Reminders):
         def run(self, uow: UnitOfWork) -> int:
             done = super().run(uow)
@@ -82,7 +82,7 @@ def test_a_duty_acts_on_processes_and_what_it_causes_runs_after_it(driver: Drive
 
 
 @pytest.mark.both_databases
-def test_what_a_duty_makes_due_at_once_is_done_in_the_same_run(driver: Driver) -> None:
+def test_what_a_scheduled_job_makes_due_at_once_is_done_in_the_same_run(driver: Driver) -> None:
     class Starter(Reminders):
         def run(self, uow: UnitOfWork) -> int:
             done = super().run(uow)
@@ -98,7 +98,7 @@ def test_what_a_duty_makes_due_at_once_is_done_in_the_same_run(driver: Driver) -
     assert driver.open() == ["after"]
 
 
-def test_a_duty_that_fails_stops_neither_jobs_nor_other_duties(
+def test_a_scheduled_job_that_fails_stops_neither_jobs_nor_other_scheduled_jobs(
     driver: Driver, caplog: pytest.LogCaptureFixture
 ) -> None:
     moment = driver.clock.now() + dt.timedelta(hours=1)
@@ -119,7 +119,7 @@ def test_a_duty_that_fails_stops_neither_jobs_nor_other_duties(
     assert [due for due, _ in broken.done] == [moment]
 
 
-def test_a_duty_that_loses_the_database_waits_without_a_traceback(
+def test_a_scheduled_job_that_loses_the_database_waits_without_a_traceback(
     memory_driver: Driver, caplog: pytest.LogCaptureFixture
 ) -> None:
     class CutOff(Reminders):
@@ -128,30 +128,30 @@ def test_a_duty_that_loses_the_database_waits_without_a_traceback(
                 raise DatabaseUnavailable(reason="unreachable")
             return super().run(uow)
 
-    duty = CutOff(memory_driver.clock.now())
-    duty.broken = True
-    memory_driver.plug(duties=(duty,)).engine.run_due()
+    scheduled_job = CutOff(memory_driver.clock.now())
+    scheduled_job.broken = True
+    memory_driver.plug(duties=(scheduled_job,)).engine.run_due()
 
     assert [(one.getMessage(), one.exc_info) for one in caplog.records if one.levelname == "WARNING"] == [
         ("duty_waits duty=CutOff reason=unreachable", None)
     ]
-    duty.broken = False
+    scheduled_job.broken = False
     assert memory_driver.engine.run_due() == 1
 
 
-def test_a_duty_that_cannot_say_when_is_asked_again(driver: Driver, caplog: pytest.LogCaptureFixture) -> None:
+def test_a_scheduled_job_that_cannot_say_when_is_asked_again(driver: Driver, caplog: pytest.LogCaptureFixture) -> None:
     class Silent(Reminders):
         def earliest(self, session: Session) -> dt.datetime | None:
             if self.broken:
                 raise RuntimeError("no answer")
             return super().earliest(session)
 
-    duty = Silent(driver.clock.now())
-    duty.broken = True
-    driver.plug(duties=(duty,))
+    scheduled_job = Silent(driver.clock.now())
+    scheduled_job.broken = True
+    driver.plug(duties=(scheduled_job,))
 
     silent = (driver.engine.run_due(), driver.engine.earliest_due())
-    duty.broken = False
+    scheduled_job.broken = False
 
     assert silent == (0, None)
     assert "duty_unreadable" in caplog.text
@@ -165,30 +165,30 @@ def test_what_a_failed_batch_wrote_is_undone(driver: Driver) -> None:
             uow.instances.start("p")
             return super().run(uow)
 
-    duty = Half(driver.clock.now())
-    duty.broken = True
+    scheduled_job = Half(driver.clock.now())
+    scheduled_job.broken = True
     driver.deploy(process("p").start().user_task("work").end())
-    driver.plug(duties=(duty,))
+    driver.plug(duties=(scheduled_job,))
 
     driver.engine.run_due()
 
     assert driver.engine.instances() == []
 
 
-def test_the_worker_does_a_duty_at_its_moment_not_at_the_next_beat(sqlite_url: str) -> None:
+def test_the_worker_does_a_scheduled_job_at_its_moment_not_at_the_next_beat(sqlite_url: str) -> None:
     opened = ProcessEngine.open(sqlite_url)
-    duty = Reminders(opened.clock.now() + dt.timedelta(seconds=0.4))
+    scheduled_job = Reminders(opened.clock.now() + dt.timedelta(seconds=0.4))
     opened.close()
     engine = ProcessEngine.open(
-        sqlite_url, ports=Ports(duties=(duty,)), config=EngineConfig(heartbeat=dt.timedelta(seconds=60))
+        sqlite_url, ports=Ports(duties=(scheduled_job,)), config=EngineConfig(heartbeat=dt.timedelta(seconds=60))
     )
     worker = Worker(engine)
     worker.start()
 
     end = time.monotonic() + 10
-    while not duty.done and time.monotonic() < end:
+    while not scheduled_job.done and time.monotonic() < end:
         time.sleep(0.02)
 
     worker.stop()
     engine.close()
-    assert len(duty.done) == 1
+    assert len(scheduled_job.done) == 1

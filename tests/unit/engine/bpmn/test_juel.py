@@ -146,7 +146,7 @@ def test_any_text_is_translated_or_refused(text: str):
         assert to_feel(f"${{{text}}}")
 
 
-def test_the_gate_shows_both_texts_and_the_diagram_is_deployable():
+def test_validation_shows_both_texts_and_the_diagram_is_deployable():
     data = bpmn_file(
         '<bpmn:startEvent id="s"/><bpmn:exclusiveGateway id="g" default="g_b"/><bpmn:endEvent id="a"/><bpmn:endEvent id="b"/>'
         + line("s", "g")

@@ -268,7 +268,7 @@ def test_a_file_without_a_drawing_gets_one():
     assert b"BPMNShape" in steps.written()
 
 
-def test_the_gate_finds_nothing_new_in_a_changed_process():
+def test_validation_finds_nothing_new_in_a_changed_process():
     steps = small()
     new = steps.insert(TASK, "a_b", name="ตรวจ")
     steps.move(new, "s_a")

@@ -52,7 +52,7 @@ def test_the_models_of_the_interchange_group_are_read_and_every_reason_is_told(p
 
 
 @pytest.mark.parametrize("path", sorted(SHIPPED.glob("*.bpmn")), ids=lambda path: path.stem)
-def test_the_work_for_a_shipped_diagram_is_done_without_errors_of_the_gate_itself(path: Path):
+def test_the_work_for_a_shipped_diagram_is_done_without_errors_of_validation_itself(path: Path):
     answer(path.read_bytes())
 
 

@@ -33,7 +33,7 @@ ELSEWHERE = {
 
 
 @pytest.mark.parametrize(("rule", "element_id", "data"), CASES, ids=[f"{n}-{case[0]}" for n, case in enumerate(CASES)])
-def test_the_gate_names_rule_and_element(rule: str, element_id: str | None, data: bytes):
+def test_validation_names_rule_and_element(rule: str, element_id: str | None, data: bytes):
     result = validate({"a.bpmn": data}, known=Known(processes=frozenset({"known"}), decisions=frozenset({"known"})))
 
     found = [problem for problem in result.problems if problem.rule == rule]

@@ -96,7 +96,7 @@ def test_a_reason_must_be_given(database: Path) -> None:
     assert run(database, "privacy", "anonymise", PERSON, "--yes").exit_code == 2
 
 
-def test_a_sweep_changes_nothing_unless_it_is_asked_to(database: Path) -> None:
+def test_a_purge_changes_nothing_unless_it_is_asked_to(database: Path) -> None:
     looked, swept = run(database, "privacy", "sweep"), run(database, "privacy", "sweep", "--apply")
 
     assert (looked.exit_code, swept.exit_code) == (0, 0)

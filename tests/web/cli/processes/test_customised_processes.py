@@ -256,12 +256,12 @@ def test_no_other_entry_point_replaces_a_customised_version(tmp_path):
         assert (in_force(engine, "consultation"), drafts_of(engine)) == (own, [])
 
 
-def test_message_texts_ladders_and_print_templates_survive_an_upgrade(engine, command, monkeypatch):
-    rungs = SHIPPED_POLICIES[DEFAULT].levels[:1]
+def test_message_texts_policies_and_print_templates_survive_an_upgrade(engine, command, monkeypatch):
+    escalation_levels = SHIPPED_POLICIES[DEFAULT].levels[:1]
     with engine.unit_of_work() as uow:
         by = {"actor": SYSTEM, "reason": "own", "now": uow.now}
         save_wording(uow.session, "overdue", "th", subject="own", body="own text", after=0, **by)
-        save_escalation_policy(uow.session, DEFAULT, "own", rungs, **by)
+        save_escalation_policy(uow.session, DEFAULT, "own", escalation_levels, **by)
         style = DocumentStyle()
         look = {"digits": style.digits, "money": style.money, "font": style.font, "layout": "own layout", "source": ""}
         uow.session.add(Template(unit="", from_year=2560, note="", actor=FIRST, capacity="", at=uow.now, **look))
@@ -272,6 +272,6 @@ def test_message_texts_ladders_and_print_templates_survive_an_upgrade(engine, co
 
     with engine.reading() as read:
         assert newest_wording(read.session, "overdue", "th").body == "own text"
-        assert read_escalation_policies(read.session).policies_by_name[DEFAULT].levels == rungs
+        assert read_escalation_policies(read.session).policies_by_name[DEFAULT].levels == escalation_levels
         (style,) = (form_versions.load_style(read.session, one) for one in form_versions.list_versions(read.session))
     assert (style.layout, style.letters) == ("own layout", "new letters")

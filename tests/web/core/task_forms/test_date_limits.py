@@ -92,7 +92,7 @@ def test_a_day_off_is_pointed_out_once_and_taken() -> None:
 
 
 @pytest.mark.usefixtures("english")
-def test_a_trial_takes_the_nearest_day_for_its_example() -> None:
+def test_a_test_run_takes_the_nearest_day_for_its_example() -> None:
     bound = submit_with_examples(limited({"earliest": {"day": "today", "days": 3}}), {}, None, TODAY)
 
     assert bound.values["meeting"] == dt.date(2026, 11, 27)

@@ -89,7 +89,7 @@ def test_the_paragraphs_of_a_cell_stay_one_opinion(sheet: str, first: str) -> No
     assert len(remarks(bound)) == 1
 
 
-def test_a_remark_goes_once_its_row_is_mended() -> None:
+def test_a_remark_goes_once_its_row_is_fixed() -> None:
     bound = minutes({"opinions:pasted": "ส่วนราชการ\tสำนักงานเกษตรจังหวัดลำพูน\t\tขอฝาย\nส่วนราชการ\tแขวงทางหลวง\t\tขอถนน"})
     carried = "\n".join(remark.carried for one in bound.controls if one.filled for remark in one.filled.remarks)
 

@@ -218,7 +218,7 @@ def test_a_day_off_is_not_given_to_one_province_after_the_other(two: Product, fi
     assert "08:00–15:30" in approve(two, second, "days_off")
 
 
-def test_reminders_do_not_go_by_fewer_repetitions_nor_behind_another_ladder(two: Product, first: Browser) -> None:
+def test_reminders_do_not_go_by_fewer_repetitions_nor_behind_another_policy(two: Product, first: Browser) -> None:
     with two.engine.unit_of_work() as uow:
         said = {"actor": SYSTEM, "reason": "เร่งรัด", "now": uow.now}
         save_escalation_policy(
@@ -233,8 +233,10 @@ def test_reminders_do_not_go_by_fewer_repetitions_nor_behind_another_ladder(two:
     )
 
     with two.engine.reading() as read:
-        ladder = read_escalation_policies(read.session).policy_for("provincial-plan", "return_data", "agency")
-    assert [step.days for step in ladder.steps] == [1, 2, 3]
+        escalation_policy = read_escalation_policies(read.session).policy_for(
+            "provincial-plan", "return_data", "agency"
+        )
+    assert [step.days for step in escalation_policy.steps] == [1, 2, 3]
     hidden, fewer = (differences(first.get(f"/approvals/{number}").text) for number in waiting(two))
     ((_day, repeated, single),) = fewer
     assert ("3 ครั้ง" in repeated, "ครั้ง" in single) == (True, False)

@@ -47,17 +47,17 @@ def test_a_list_of_a_head_waits_once_it_appoints_outside_the_own_unit(two: Produ
 def test_reminders_stay_until_the_second_administrator_lets_them_go(
     two: Product, first: Browser, second: Browser
 ) -> None:
-    def rungs() -> int:
+    def escalation_levels() -> int:
         with two.engine.reading() as read:
             return len(read_escalation_policies(read.session).policies_by_name["default"].levels)
 
-    before = rungs()
+    before = escalation_levels()
     only = {"v:rungs:row": "n0", "v:rungs:n0:days": "0", "v:rungs:n0:tells": "role:governor"}
 
     asked = send_edit_form(
         first, "/escalation-policies/default", {**only, "v:title": "เกณฑ์ใหม่", "v:reason": "แจ้งบ่อยเกินไป"}
     ).location
-    assert rungs() == before > 1
+    assert escalation_levels() == before > 1
     assert second.post(f"{asked}/approved").status_code == 303
 
-    assert rungs() == 1
+    assert escalation_levels() == 1

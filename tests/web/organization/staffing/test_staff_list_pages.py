@@ -113,15 +113,15 @@ def test_what_came_of_a_list_adds_up(drafting: Product) -> None:
     assert "นางเก่า สมมติ" in said
 
 
-def test_what_is_not_taken_comes_back_and_can_be_mended(drafting: Product) -> None:
+def test_what_is_not_taken_comes_back_and_can_be_fixed(drafting: Product) -> None:
     browser = drafting.browser(ADMIN)
     address = send(browser, workbook(*GOOD, UNCLEAR)).location
     browser.post(address, {**fields(browser.get(address).text), "act": "take"})
 
     returned = browser.get(f"{address}/returned")
     rows = list(load_workbook(io.BytesIO(returned.data)).active.iter_rows(values_only=True))
-    mended = [cell if cell != "หน่วยเฉพาะกิจ" else "สำนักงานประมงจังหวัดน่าน" for cell in rows[1]]
-    again = browser.get(send(browser, workbook(mended, heads=rows[0])).location).text
+    fixed = [cell if cell != "หน่วยเฉพาะกิจ" else "สำนักงานประมงจังหวัดน่าน" for cell in rows[1]]
+    again = browser.get(send(browser, workbook(fixed, heads=rows[0])).location).text
     untouched = browser.get(send(browser, returned.data).location).text
 
     assert rows[0][:-1] == HEADS
@@ -175,12 +175,12 @@ def test_answers_hold_for_the_next_list_with_the_same_words(drafting: Product) -
     browser.post(second, {**again, "act": "take"})
     third = send(browser, workbook(GOOD[1], (2, "นายใหม่ สมมติ", *UNCLEAR[2:]))).location
     returned = browser.get(f"{second}/returned").data
-    mended = fields(browser.get(send(browser, returned).location).text)
+    fixed = fields(browser.get(send(browser, returned).location).text)
 
     assert (again[question], again["take"]) == (["leave"], ["1"])
     assert names(drafting, "province_strategy@TH-55") == ["นางสาวบุญ สมมติ"]
     assert fields(browser.get(third).text)[question] == ["leave"]
-    assert (mended[question], mended["take"]) == ([""], ["0"])  # what came back is there to be taken
+    assert (fixed[question], fixed["take"]) == ([""], ["0"])  # what came back is there to be taken
 
 
 def test_what_was_unticked_is_left_out(drafting: Product) -> None:

@@ -57,8 +57,8 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
     _heads, row = book.worksheets[0].rows
     assert ("แถวที่ 3" in row[0].value, "รอประมาณราคา" in row[0].value, "ชมรมชาวนา" in row[0].value) == (True,) * 3
     next(cell for cell in row if cell.value == "รอประมาณราคา").value = 100_000
-    book.save(mended := io.BytesIO())
-    address = upload(planner, mended.getvalue()).location
+    book.save(fixed := io.BytesIO())
+    address = upload(planner, fixed.getvalue()).location
     shown, taken = planner.get(address), take(planner, address)
     for page in (shown, taken):
         assert not texts_at(page, "//*[@data-lacking]"), "the corrected rows are only a part of the list"
@@ -356,11 +356,11 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     canal = do(working_copy).every(Project)[-1]
     do(commands.change, canal.uid, replace(canal.body, typed=()), revision=canal.revision)
     do(commands.add, Activity(money=(Money(year=2028, satang=408_120_000),)), parent=canal.uid)
-    mended = do(working_copy).items
+    fixed = do(working_copy).items
     shown = planner.get(address := upload(planner, slip).location)
     take(planner, address)
-    assert (texts_at(shown, "//*[@data-line='changed']"), do(working_copy).items) == ([], mended)
-    assert mended[canal.uid].body.stated_total == 408_120_000
+    assert (texts_at(shown, "//*[@data-line='changed']"), do(working_copy).items) == ([], fixed)
+    assert fixed[canal.uid].body.stated_total == 408_120_000
     more = workbook(HEADS[:1] + HEADS[3:], ("ฝาย", 5_000, 2_000, 7_000))
     (activity,) = do(working_copy).parts(weir.uid, Activity)
     do(commands.change, activity.uid, replace(activity.body, money=money), revision=activity.revision)

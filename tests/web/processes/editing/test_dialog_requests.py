@@ -61,18 +61,18 @@ def test_steps_that_a_return_repeats_keep_their_answers(product, place):
     assert kept == dict.fromkeys(typed, "7")
 
 
-def test_saving_an_approval_mends_a_return_that_was_drawn_out_of_its_branch(product):
+def test_saving_an_approval_fixes_a_return_that_was_drawn_out_of_its_branch(product):
     edit = insert_step(with_parallel_steps(TRIP), FILE, REVIEW, after="hotel")
     selected, diagram = SelectedStep(edit.files, FILE, edit.step), DiagramSteps(edit.files[FILE])
     undo_branch_return(diagram, selected.process, return_flow_of(selected))
     drawn = {**edit.files, FILE: diagram.written()}
 
-    mended = change_step(drawn, FILE, edit.step, REVIEW).files
+    fixed = change_step(drawn, FILE, edit.step, REVIEW).files
 
     with product.engine.reading() as read:
-        checked = [read.deployments.check_proposed(files) for files in (drawn, mended)]
+        checked = [read.deployments.check_proposed(files) for files in (drawn, fixed)]
     assert [any(problem.severity == "error" for problem in problems) for problems in checked] == [True, False]
-    assert change_step(mended, FILE, edit.step, REVIEW).files == mended
+    assert change_step(fixed, FILE, edit.step, REVIEW).files == fixed
 
 
 def test_a_request_is_asked_back_after_one_of_its_parallel_steps(product):

@@ -42,7 +42,7 @@ BESIDE = {
     "a.form": b'{"id": "a", "components": []}',
     "a.dmn": DECISION.encode(),
 }
-MENDED = {"x.bpmn": OTHER, "x.form": _form(FIELD), "x.dmn": DECISION.replace('"d"', '"e"').encode()}
+FIXED = {"x.bpmn": OTHER, "x.form": _form(FIELD), "x.dmn": DECISION.replace('"d"', '"e"').encode()}
 FAULTY: dict[str, tuple[str, bytes]] = {
     "wrong_encoding": ("x.bpmn", bytes(range(256))),
     "doctype": ("x.bpmn", b"<!DOCTYPE d><definitions/>"),
@@ -173,13 +173,13 @@ def test_no_rule_is_without_an_example() -> None:
 
 
 @pytest.mark.parametrize("rule", FAULTY)
-def test_a_mended_file_heals(product: Product, admin: Browser, rule: str) -> None:
+def test_a_fixed_file_heals(product: Product, admin: Browser, rule: str) -> None:
     name, faulty = FAULTY[rule]
     draft, address = _draft(product, {**BESIDE, name: faulty})
     assert rule in _found(product, draft)
     assert admin.get(f"/processes/drafts/{draft}").text.count(f'href="{address}"') > 1  # also beside the finding
 
-    done = admin.post(address, {"revision": 1, **_sent({name: MENDED[name]})})
+    done = admin.post(address, {"revision": 1, **_sent({name: FIXED[name]})})
 
     assert (done.status_code, _found(product, draft)) == (303, set())
 
@@ -205,7 +205,7 @@ def test_what_a_draft_cannot_hold_is_refused_at_its_door(product: Product, admin
     assert (refused.status_code, _found(product, draft)) == (422, set())
 
 
-def test_a_start_that_cannot_be_worked_out_is_healed_by_a_mended_file(product: Product, admin: Browser) -> None:
+def test_a_start_that_cannot_be_worked_out_is_healed_by_a_fixed_file(product: Product, admin: Browser) -> None:
     faulty = {"x.bpmn": process("other").start(date="=never").manual_task("do").end().xml()}
     draft, address = _draft(product, faulty)
     with pytest.raises(DeploymentRejected, match="start_event_value"):

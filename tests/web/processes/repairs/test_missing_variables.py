@@ -67,7 +67,7 @@ def _start(product: Product, key: str) -> str:
 
 
 @pytest.mark.parametrize("for_two", [False, True])
-def test_a_task_without_an_office_is_foreseen_told_and_mended(
+def test_a_task_without_an_office_is_foreseen_told_and_fixed(
     product: Product, admin: Browser, *, for_two: bool
 ) -> None:
     engine, key = product.engine, f"travel{for_two:d}"

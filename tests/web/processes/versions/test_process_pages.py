@@ -241,7 +241,7 @@ def test_all_problems_are_told_at_once_in_thai_and_what_was_typed_is_kept(office
         assert read.deployments.latest("plan").version == 1
 
 
-def test_what_the_gate_only_remarks_stands_on_the_page_of_the_version(office: Office, admin: Browser) -> None:
+def test_what_validation_only_remarks_stands_on_the_page_of_the_version(office: Office, admin: Browser) -> None:
     plan = (
         process("plan")
         .start()
@@ -327,7 +327,7 @@ def test_the_same_bytes_at_once_make_one_version_and_both_are_told(busy_office: 
 # -- words ----------------------------------------------------------------------------------------------------------
 
 
-def test_every_rule_of_the_gate_is_told_in_thai_with_all_its_facts(office: Office) -> None:
+def test_every_rule_of_validation_is_told_in_thai_with_all_its_facts(office: Office) -> None:
     def facts(text: str) -> set[str]:
         return {name for _literal, name, _spec, _conversion in Formatter().parse(text) if name}
 

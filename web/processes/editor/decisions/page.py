@@ -1,7 +1,7 @@
-"""The decision table editor's page, with readable cells, validation results for each cell, and a trial run.
+"""The decision table editor's page, with readable cells, validation results for each cell, and a test run.
 
 A `Grid` is a DMN decision table in a process draft, and each rule is one row. Cells are stored as FEEL expressions and
-formatted for display. A trial run evaluates the table with values that the user enters.
+formatted for display. A test run evaluates the table with values that the user enters.
 """
 
 from __future__ import annotations
@@ -242,7 +242,7 @@ def open_table_page(
         draft_id: The ID of the draft.
         decision: The ID of the decision, or an empty string for the first table.
         unsaved_input: The submitted values that could not be saved.
-        test_values: The values entered for a trial run.
+        test_values: The values entered for a test run.
     """
     draft = read.drafts.get(draft_id)
     files = read.drafts.files(draft_id)

@@ -35,7 +35,7 @@ FAILURES: Final[dict[str, LazyString]] = {
 
 @dataclass(frozen=True, slots=True)
 class DecisionTestInput:
-    """A variable that the user enters for a trial run of a table."""
+    """A variable that the user enters for a test run of a table."""
 
     name: str
     column: GridColumn  # Supplies the variable's type and choices.
@@ -44,7 +44,7 @@ class DecisionTestInput:
 
 @dataclass(frozen=True, slots=True)
 class DecisionTestResult:
-    """The result of a trial run: the IDs of the matching rules, the output as text, and any failure messages."""
+    """The result of a test run: the IDs of the matching rules, the output as text, and any failure messages."""
 
     matched: frozenset[str]
     result: str

@@ -318,7 +318,7 @@ def _without_agenda_repairs(entries: Sequence[HistoryEntry]) -> list[HistoryEntr
 
 
 def _with_withdrawals_once(entries: Sequence[HistoryEntry]) -> list[HistoryEntry]:
-    """Leave a take-back and its reason to its own entry. `entries` are newest first.
+    """Leave a withdrawal and its reason to its own entry. `entries` are newest first.
 
     The tasks that it cancels repeat the reason, and the system releases the task if a colleague takes it over.
     """

@@ -137,7 +137,7 @@ def test_an_act_can_be_kept_when_what_follows_fails() -> None:
     with pytest.raises(StepFailed):
         again.run(100)
 
-    mended = run._load(kept._state(""))
-    mended.set_variables("p", {"n": 1})
-    assert mended.run(100)
-    assert "low" in [effect.element_id for effect in mended.drain() if isinstance(effect, ElementEntered)]
+    fixed = run._load(kept._state(""))
+    fixed.set_variables("p", {"n": 1})
+    assert fixed.run(100)
+    assert "low" in [effect.element_id for effect in fixed.drain() if isinstance(effect, ElementEntered)]
