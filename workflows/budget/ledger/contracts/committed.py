@@ -23,7 +23,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from itertools import pairwise
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from saanphaen.workflows.budget.ledger.contracts.values import Contract, PlacedShare, ShareKey, Terms, Version
 from saanphaen.workflows.budget.ledger.reconciliation import SpendingFigure
@@ -100,6 +100,9 @@ class _Contracts(NamedTuple):
     amount: int
     cuts: int
     repetition: Disagreement | None
+
+
+_NO_CONTRACTS: Final = _Contracts(0, 0, None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -224,11 +227,11 @@ class ActivitySpending:
         signed_days = [signed for share in self.shares if (signed := share.contract.terms.signed_on) <= day]
         knows_committed = bool(signed_days) or any(entry.total is not None for entry in stated)
         knows_paid = bool(signed_days) or any(entry.figure.paid is not None for entry in stated)
-        figure = SpendingFigure(day, max(0, used - paid) if knows_committed else None, paid if knows_paid else None)
+        amounts = max(0, used - paid) if knows_committed else None, paid if knows_paid else None
         if stated:
-            return figure._replace(as_of=stated[-1].figure.as_of, report_id=stated[-1].figure.report_id)
+            return SpendingFigure(stated[-1].figure.as_of, *amounts, stated[-1].figure.report_id)
         changed_days = [changed for changed in self.contract_days if changed <= day]
-        return figure._replace(as_of=max((*signed_days, *changed_days), default=day))
+        return SpendingFigure(max((*signed_days, *changed_days), default=day), *amounts)
 
     def _stated(self, until: dt.date) -> list[_Stated]:
         stated = []
@@ -240,6 +243,8 @@ class ActivitySpending:
         return stated
 
     def _contracts(self, day: dt.date) -> _Contracts:
+        if not self.shares:
+            return _NO_CONTRACTS
         own_ids = {share.contract.id for share in self.shares}
         copy_ids = set()
         repetition = None

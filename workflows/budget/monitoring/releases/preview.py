@@ -6,6 +6,7 @@ import datetime as dt
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
+from functools import lru_cache
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session, undefer
@@ -51,7 +52,6 @@ def build_snapshot(session: Session, year: BudgetYear, today: dt.date) -> Releas
         activities[activity.project_id].append(activity)
     query = select(YearProject).filter_by(year_id=year.id, administration=False).options(undefer(YearProject.brief))
     projects = []
-    mask = PUBLIC_ANSWER.mask
     for row in session.scalars(query.order_by(YearProject.id)):
         project_activities = activities[row.id]
         if listed := [
@@ -71,8 +71,8 @@ def build_snapshot(session: Session, year: BudgetYear, today: dt.date) -> Releas
             project = ReleasedProject(
                 id=row.id,
                 uid=row.uid,
-                name=mask(row.name),
-                owner=mask(row.owner_name),
+                name=_mask(row.name),
+                owner=_mask(row.owner_name),
                 activities=parts,
                 spending_on=spending_on,
                 status=status,
@@ -89,6 +89,12 @@ def build_snapshot(session: Session, year: BudgetYear, today: dt.date) -> Releas
     return ReleaseSnapshot(
         tuple(projects), outside, dates.get("budget"), dates.get("paid") or dates.get("committed"), leftover
     )
+
+
+@lru_cache(maxsize=20_000)
+def _mask(text: str) -> str:
+    """Mask each text once, because a withdrawal compares two snapshots while it holds the year's lock."""
+    return PUBLIC_ANSWER.mask(text)
 
 
 def _released_positions(position: YearPosition) -> dict[int, BudgetPosition]:
@@ -114,7 +120,7 @@ def _released_activity(
     activities: Sequence[YearActivity], districts: Mapping[str, str], money: BudgetBreakdown
 ) -> ReleasedActivity:
     codes = {districts[activity.uid] for activity in activities}
-    name = PUBLIC_ANSWER.mask(" · ".join(activity.name for activity in activities))
+    name = _mask(" · ".join(activity.name for activity in activities))
     return ReleasedActivity(name, codes.pop() if len(codes) == 1 else SHARED, money)
 
 
@@ -125,8 +131,8 @@ def _released_span(span: Span) -> ReleasedSpan:
 def _released_contract(contract: Contract) -> ReleasedContract:
     terms = contract.terms
     return ReleasedContract(
-        number=PUBLIC_ANSWER.mask(terms.number),
-        contractor=PUBLIC_ANSWER.mask(terms.contractor) if terms.is_company else "",
+        number=_mask(terms.number),
+        contractor=_mask(terms.contractor) if terms.is_company else "",
         value=terms.value,
         signed_on=terms.signed_on,
         ends_on=terms.ends_on,
@@ -146,7 +152,7 @@ def _with_progress(project: ReleasedProject, progress: ReportedStatus | None) ->
         reported_on=progress.as_of,
         expected_end=progress.expected_end if project.status.is_running else None,
         finished_on=progress.finished_on,
-        outputs=PUBLIC_ANSWER.mask(progress.current_outputs),
+        outputs=_mask(progress.current_outputs),
     )
 
 
