@@ -6,6 +6,7 @@ import pytest
 from lxml import html
 
 from saanphaen.web.budget.monitoring.year_end import list_form
+from saanphaen.web.budget.project_changes import form as change_form
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.monitoring.progress_sheet import target_choices
 from saanphaen.workflows.budget.monitoring.reports.status import reported_statuses
@@ -72,6 +73,17 @@ def test_the_year_end_records_the_changes_of_all_pages(office, monkeypatch):
     money = ledger(office).activities
     assert [money[key].carried / MILLION for key in range(1, 6)] == [0.1, 0.2, 0.2, 0.2, 0]
     assert money[3].returned == 500
+
+
+def test_a_long_year_end_list_can_be_printed_whole(office, monkeypatch):
+    large_year(office, 3, 2569)
+    monkeypatch.setattr(list_form, "_PAGE_SIZE", 2)
+    (link,) = found(office.client.get("/budget/1/year-end"), "//a[contains(@href, 'whole')]/@href")
+
+    whole = office.client.get(link)
+
+    assert found(whole, "//tr/@data-row") == ["1", "2", "3"]
+    assert not found(whole, "//form[@id='year-end']//button")
 
 
 def test_a_reason_on_another_page_keeps_the_amount_that_it_explains(office, monkeypatch):
@@ -167,6 +179,40 @@ def test_a_preview_keeps_the_choices_of_all_pages_and_finds_any_project(office, 
 
     money = ledger(office).activities
     assert (money[37].paid, money[38].paid) == (400_000_00, 400_021_00)
+
+
+def test_enter_in_a_preview_imports_unless_a_search_was_typed(office, monkeypatch):
+    monkeypatch.setattr(target_choices, "_MAX_LISTED", 1)
+    large_year(office, 2, 2569)
+    first = office.client.get(upload(office, sheet(2, [None, "งานอื่น", "", 1_000_000, 600_000, 400_000])))
+    (default_button,) = found(first, "(//form[@id='sheet-form']//button)[1]/@name")
+    paid = ledger(office).total.paid
+
+    searched = office.client.get(press(office, first, "shown", default_button, {"find": "002"}).location)
+    assert "P2" in found(searched, "//option/@value")
+    assert ledger(office).total.paid == paid
+
+    assert press(office, searched, "shown", default_button).status_code == 303
+    assert ledger(office).total.paid == paid + 400_000_00
+
+
+def test_a_change_offers_few_projects_and_finds_the_others(office, monkeypatch):
+    monkeypatch.setattr(change_form, "_MAX_OFFERED", 2)
+    large_year(office, 6, 2570)
+    first = office.client.get("/budget/1/changes/new?project=1")
+
+    def offered(page, name):
+        return found(page, f"//select[@name='v:{name}']/option[@value!='']/@value")
+
+    assert (offered(first, "source"), offered(first, "target")) == (["a2", "a3"], ["new", "activity:a2"])
+
+    searched = press(office, first, "seen", "enter", {"find": "006", "v:source": "a2", "v:budget_0": "1,100,000"})
+    assert searched.status_code == 200
+    assert (offered(searched, "source"), offered(searched, "target")) == (["a2", "a6"], ["new", "activity:a6"])
+
+    preview = press(office, searched, "seen", "enter", {"v:source": "a6", "v:reason": "ราคาสูงขึ้น"})
+    assert OpenForm(office.client, preview, "shown").send().status_code == 303
+    assert ledger(office).activities[6].reserved == 100_000_00
 
 
 def test_turning_a_previews_page_drops_no_answer_silently(office):

@@ -10,13 +10,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import asdict, replace
-from typing import Any
+from typing import Any, Final
 
 from flask_babel import gettext as _
 from sqlalchemy import select
 from typing_extensions import override
 
+from saanphaen.engine import fold
 from saanphaen.web.budget.project_changes.labels import FIELDS
+from saanphaen.web.budget.project_search import ProjectSearch
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.inputs import Code, Flag, Parameter, Query
 from saanphaen.web.core.record_forms import Checkbox, Choice, Form, FormField, Group, LongText, Money, Text
@@ -49,6 +51,7 @@ from saanphaen.workflows.core.places.area_names import thai_area_name
 
 KeyedField = tuple[str, FormField[Any]]
 NEW_PROJECT = "new"
+_MAX_OFFERED: Final = 200  # A province's usual year needs no search.
 
 
 class TargetQuery(Query):
@@ -67,6 +70,8 @@ class ChangeForm(Form):
 
     project_digest = Parameter(str, name="seen")
     previewed_digest = Code(name="shown")
+    sent_source = Code(name="v:source")
+    sent_target = Code(name="v:target")
 
     def __init__(
         self,
@@ -93,6 +98,10 @@ class ChangeForm(Form):
         }
         self.lapsed = {f"lapse:{key}": contract for key, contract in lapsed_contracts(session, year, access).items()}
         self.sources = dict(self._sources()) if self.project else {}
+        self.targets = dict(self._targets())
+        self.search = ProjectSearch()
+        self.max_offered = _MAX_OFFERED
+        self.needs_search = max(len(self.sources), len(self.targets)) > _MAX_OFFERED
         self.may_skip = len(waiting) > 1
         values: dict[str, object] = {"new_owner": min(access.offices, default=None)}
         values |= _values_of(self.project) if self.project else {}
@@ -144,6 +153,20 @@ class ChangeForm(Form):
             message = _("%(missing)s baht are missing. Ask for less, or lower another activity's budget.", **facts)
         self.add_error(key, message)
 
+    @property
+    def found_count(self) -> int:
+        """The number of matches in the list that has more of them."""
+        return max(len(self._found(self.sources)), len(self._found(self.targets)))
+
+    def _found(self, choices: Mapping[str, str]) -> list[str]:
+        words = fold(self.search.text).split()
+        return [key for key, label in choices.items() if all(word in fold(label) for word in words)]
+
+    def _offered(self, choices: Mapping[str, str], *kept: object) -> dict[str, str]:
+        """Return the first choices that match the search, and those in `kept`, such as the chosen one."""
+        keys = {*self._found(choices)[:_MAX_OFFERED], *kept}
+        return {key: label for key, label in choices.items() if key in keys}
+
     def _fields(self) -> Iterator[KeyedField]:
         if self.project:
             yield from self._project_fields(self.project)
@@ -152,7 +175,7 @@ class ChangeForm(Form):
             "It gets what this request frees, and then the year's leftover money of %(amount)s baht.",
             amount=format_baht(self.position.pool.available or 0),
         )
-        targets = dict(self._targets())
+        targets = self._offered(self.targets, NEW_PROJECT, self.sent_target, self.initial.get("target"))
         yield "target", Choice(_("Receiving project"), targets, required=not self.project, hint=hint, group=group)
         hint = _("Leave this empty to fund a Y2 project or a lapsed contract in full.")
         yield "amount", _amount_field(_("Amount to give"), group, hint)
@@ -171,7 +194,8 @@ class ChangeForm(Form):
                 amount=format_baht(self.position.pool.available or 0),
             )
             label = _("Project that gives the added money")
-            yield "source", Choice(label, self.sources, required=False, hint=hint, group=group)
+            sources = self._offered(self.sources, self.sent_source, self.initial.get("source"))
+            yield "source", Choice(label, sources, required=False, hint=hint, group=group)
         hint = _("Money that is neither committed nor paid is freed. The project's other edits are ignored.")
         yield "cancel", Checkbox(_("Cancel this project"), hint=hint, group=group)
         group = Group(_("Edit the brief, place or owner"))
@@ -333,7 +357,7 @@ class ChangeForm(Form):
                 values |= {"target": f"lapse:{compensation.activity_id}", "amount": compensation.amount}
                 continue
             activity_target = f"activity:{''.join(difference.amounts)}"
-            target = activity_target if activity_target in dict(self._targets()) else f"y2:{difference.after.uid}"
+            target = activity_target if activity_target in self.targets else f"y2:{difference.after.uid}"
             values |= {
                 "target": NEW_PROJECT if difference.is_new else target,
                 "amount": sum(difference.amounts.values()),

@@ -23,6 +23,7 @@ from saanphaen.web.core.composition import Reading, reading, transact
 from saanphaen.web.core.error_pages.refusals import redirect_if_refused
 from saanphaen.web.core.forms.confirm_effects import sent_again
 from saanphaen.web.core.forms.confirmations import confirm_outcome
+from saanphaen.web.core.http.post_redirect_get import keep_page
 from saanphaen.web.core.http.request_limits import takes_files, takes_long_form
 from saanphaen.web.core.inputs import Code, Parameter, Query, QueryOrAction
 from saanphaen.web.core.pagination import PAGE_SIZE, cursor_page, int_cursor
@@ -118,7 +119,10 @@ def new(year_id: int) -> ResponseReturnValue:
             return response
         form = ChangeForm(read, frame.year, frame.access, project, earlier.proposal if earlier else None)
     project_digest = form.seen if form.project_digest is None else form.project_digest
-    if form.validate():
+    if form.search.is_requested:
+        form.show_as_typed()
+        keep_page()
+    elif form.validate():
         try:
             change_request = form.request(project_digest)
             if form.previewed_digest:

@@ -109,8 +109,7 @@ class EditForm(Form, Generic[Record]):
     def submit_unchanged(self, action: FormAction[Result]) -> Saved[Result] | None:
         """Run an action that ignores the entries, such as removing the record, unless the record has changed."""
         self.is_submitted = True
-        with current_or_new_reading() as read:
-            self.bound = self._decorate(self._task_form(read).open(self._variables(), self.submission()))
+        self.show_as_typed()
         if self._unversioned_keys:
             self._show_unversioned_fields()
             self.problems.append(_unversioned_message())

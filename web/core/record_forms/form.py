@@ -114,6 +114,11 @@ class Form(FieldSet, Action):
             self._bind()
         return not self.errors
 
+    def show_as_typed(self) -> None:
+        """Keep the entries of a POST request for the next page, without validating them."""
+        with current_or_new_reading() as read:
+            self.bound = self._decorate(self._task_form(read).open(self._variables(), self.submission()))
+
     def render(self, template: str, **context: object) -> tuple[str, int]:
         """Return the response for a page that shows this form as `form`."""
         return render_template(template, form=self, **context), self.status

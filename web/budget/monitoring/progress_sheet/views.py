@@ -24,11 +24,12 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.budget.layout import load_readable_year, load_writable_year
 from saanphaen.web.budget.monitoring.withdrawal_figures import year_figures
+from saanphaen.web.budget.project_search import MAX_SEARCH_LENGTH, ProjectSearch
 from saanphaen.web.budget.withdrawal_dependents import repeat_questions, year_dependents
 from saanphaen.web.core.composition import Reading, current_access, reading, trying
 from saanphaen.web.core.http.downloads import download_sheet
 from saanphaen.web.core.http.request_limits import takes_files
-from saanphaen.web.core.inputs import Action, Button, ByKey, Parameter, Query
+from saanphaen.web.core.inputs import Action, ByKey, Parameter, Query
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -72,7 +73,6 @@ from saanphaen.workflows.organization.approvals.undo import load_undo_record
 _REJECTED_CODES: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
 # Begins the name of the input that holds the planner's choice for an unmatched row.
 _ROW_PREFIX: Final = "row:"
-_MAX_SEARCH: Final = 100
 
 blueprint: Final = Blueprint("progress_sheet", __name__, url_prefix="/budget")
 set_access_heading(blueprint, "budget")
@@ -100,12 +100,10 @@ class PreviewPlace(Query):
 
 
 class PreviewButton(Action):
-    """The buttons that turn a page or search. They send the form, so that no answer is lost."""
+    """The buttons that turn a page. They send the form, so that no answer is lost."""
 
     page = Parameter(int)
     unmatched = Parameter(int)
-    find = Parameter(str, default="")
-    searches = Button(name="search")
 
 
 class SheetForm(Form):
@@ -278,7 +276,7 @@ class SheetImporter(TableImporter):
             "describe_row_location": describe_row_location,
             "page": offset_page("page", len(lines)),
             "unmatched_page": offset_page("unmatched", len(review.unmatched), size=20),
-            "search": (search := PreviewPlace().find[:_MAX_SEARCH]),
+            "search": (search := ProjectSearch().text or PreviewPlace().find[:MAX_SEARCH_LENGTH]),
             "choices": TargetChoices(review.targets, search),
             "max_found": MAX_FOUND,
             "totals": [sum_known_amounts(*column) for column in zip(*lines, strict=True)],
@@ -398,8 +396,8 @@ def download(year_id: int) -> Response:
 
 def _url_to_browse(import_id: int) -> str:
     """Return the part of the preview for which a button asks, or an empty text if the user wants to import."""
-    button = PreviewButton()
-    if not (button.page or button.unmatched or button.searches):
+    button, search = PreviewButton(), ProjectSearch()
+    if not (button.page or button.unmatched or search.is_requested):
         return ""
     place = PreviewPlace()
     return url_for(
@@ -407,7 +405,7 @@ def _url_to_browse(import_id: int) -> str:
         import_id=import_id,
         page=button.page or place.page,
         unmatched=button.unmatched or place.unmatched,
-        find=button.find[:_MAX_SEARCH] or None,
+        find=search.text or None,
         _anchor="rows" if button.page else "unmatched",
     )
 

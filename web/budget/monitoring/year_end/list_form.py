@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 
 from saanphaen.web.budget.labels import more_errors_message
 from saanphaen.web.core.error_pages.user_messages import user_message
-from saanphaen.web.core.inputs import Action, Button, Code
+from saanphaen.web.core.inputs import Action, Button, Code, Flag, Query
 from saanphaen.web.core.pagination import Page, offset_page
 from saanphaen.web.core.task_forms import FormError
 from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
@@ -23,6 +23,12 @@ from saanphaen.workflows.core.typed_values.numbers import parse_baht
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 _PAGE_SIZE: Final = 200  # A province's usual year fits on one page.
+
+
+class ListQuery(Query):
+    """The request for all lines on one page, without inputs, so that they can be printed."""
+
+    is_whole = Flag(name="whole")
 
 
 class YearEndForm(Action):
@@ -40,6 +46,7 @@ class YearEndForm(Action):
 
     def __init__(self, settlement: Settlement) -> None:
         self.settlement = settlement
+        self.is_whole = ListQuery().is_whole
         self.values: dict[str, str] = {}
         self.problems: dict[str, str] = {}
         self.decisions: dict[int | None, SettlementDecision] = {}
@@ -71,6 +78,8 @@ class YearEndForm(Action):
     def page(self) -> Page:
         """The page that the user has asked for, or else the first one with a problem."""
         rows = self.settlement.rows
+        if self.is_whole:
+            return Page("page", 1, len(rows), max(1, len(rows)))
         keys = {_row_key(name) for name in self.problems}
         first = next((index for index, row in enumerate(rows) if str(row.key or 0) in keys), None)
         values = request.values if first is None else {"page": str(first // _PAGE_SIZE + 1)}
