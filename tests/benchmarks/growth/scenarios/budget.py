@@ -1,12 +1,14 @@
 """A fiscal year with its sheets, statements, contracts, transfers, year end and pages. The usual one has 150 projects."""
 
 import datetime as dt
+import json
 import re
 from types import SimpleNamespace
 
 from sqlalchemy import select
 
 from saanphaen.engine import Actor
+from saanphaen.workflows.administration.exchange.submissions import MAX_ENTRIES
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.project_changes.models import ProjectChange
 from saanphaen.workflows.core.calendar import day_of
@@ -119,6 +121,7 @@ def grow_year_end(trial):
     page = year.send("Record the year end", page.form("carry-"))
     assert (year.total().carried, year.total().lapsed) == (budget // 5, budget * 2 // 5)
     form = page.form("carry-")
+    year.open("The year-end list for printing", f"{year.url}/year-end?whole=1")
     keys = [name.removeprefix("carry-") for name in form.values if name.startswith("carry-")][:100]
     changes = {f"{name}-{key}": value for key in keys for name, value in (("returned", "1"), ("reason", _REASON))}
     page = year.send("Correct the year end", form, changes)
@@ -197,12 +200,40 @@ def grow_running_year(trial):
         trial.run_worker()
     for name, path in _PAGES.items():
         year.open(name, year.url + path)
+
+
+def grow_api(trial):
+    """Another system reads the year and submits progress. The API has no way to write spending."""
+    year = Year(trial, has_ended=False).fill()
+    year_id = year.url.rpartition("/")[2]
     token = Api(SimpleNamespace(engine=trial.engine)).token(_UNIT)
-    for name, path in (("A year's totals", ""), ("A year's projects", "/projects")):
-        with trial.measure(name, through="API"):
-            url = f"/api/v1/budget-years/{year.url.rpartition('/')[2]}{path}"
-            answer = trial.visitor().get(url, headers={"Authorization": f"Bearer {token}"})
-        assert answer.status == 200, answer.data[:300]
+    headers = {"Authorization": f"Bearer {token}", "Idempotency-Key": "first"}
+    system = trial.visitor()
+
+    def call(path, body=None):
+        answer = system.request("POST" if body else "GET", f"/api/v1/{path}", headers=headers, json=body)
+        assert answer.status == (202 if body else 200), answer.data[:300]
+        return json.loads(answer.data)
+
+    def all_projects():
+        projects, after = [], ""
+        while after is not None:
+            page = call(f"budget-years/{year_id}/projects?limit=200" + (after and f"&after={after}"))
+            projects, after = projects + page["items"], page["next"]
+        return projects
+
+    with trial.measure("A year's totals", through="API"):
+        call(f"budget-years/{year_id}")
+    with trial.measure("All pages of a year's projects", through="API"):
+        projects = all_projects()
+    assert len(projects) == len(year.budgets)
+    progress = {"milestone": "half", "percent": 60, "expectedEnd": str(year.today + dt.timedelta(days=60))}
+    entries = [{"projectId": project["id"], **progress} for project in projects[: trial.size(20, limit=MAX_ENTRIES)]]
+    with trial.measure("Submit progress", through="API"):
+        submission = call("submissions/progress", {"yearId": year_id, "asOf": str(year.today), "entries": entries})
+    page = year.open("Review submitted progress", f"/confirmations/{submission['id']}")
+    year.send("Confirm submitted progress", page.form("seen"))
+    assert sum(project["progress"]["percent"] == 60 for project in all_projects()) == len(entries)
 
 
 _PAGES = {
