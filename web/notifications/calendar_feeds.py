@@ -128,8 +128,8 @@ def _event(task: Task, subject_title: str, revision: Revision | None) -> Event:
     assert task.due_at is not None
     day = bangkok_date(task.due_at)
     event = Event()
-    # `revision.clock` identifies the deadline, so the event keeps its UID when the date moves.
-    name = revision.clock if revision is not None else f"{task.id}:{task.created_at.isoformat()}"
+    # `revision.deadline_key` identifies the deadline, so the event keeps its UID when the date moves.
+    name = revision.deadline_key if revision is not None else f"{task.id}:{task.created_at.isoformat()}"
     event.add("uid", f"{uuid.uuid5(_UID_NAMESPACE, name)}@saanphaen")
     event.add("dtstamp", revision.at if revision is not None else task.created_at)
     event.add("sequence", revision.number if revision is not None else 0)

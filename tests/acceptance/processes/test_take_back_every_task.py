@@ -25,7 +25,7 @@ from saanphaen.workflows.organization.approvals.commands import Attachment
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
 from saanphaen.workflows.plans.paper_records.external_decisions import RecordDecisions, ReportedDecision
 from saanphaen.workflows.plans.paper_records.recording import Letter
-from saanphaen.workflows.plans.process.withdraw import withdraw_answer
+from saanphaen.workflows.plans.process.withdrawing_answers import withdraw_answer
 from saanphaen.workflows.simulation.replay.player import sample_pdf
 from tests.support.pages.task_targets.demo_run import copy_of_demo, demo_run
 from tests.support.pages.task_targets.scripts import OPINION, REMARK, every_task, name_of, shipped_tasks

@@ -25,7 +25,7 @@ from saanphaen.workflows.participation.committees.resolutions import Attendance,
 from saanphaen.workflows.participation.committees.seats import save_committee
 from saanphaen.workflows.plans.errors import ReasonRequired
 from saanphaen.workflows.plans.models import Decision
-from saanphaen.workflows.plans.process.withdraw import withdraw_answer
+from saanphaen.workflows.plans.process.withdrawing_answers import withdraw_answer
 from saanphaen.workflows.simulation.replay.participation.committees import hold_meeting
 from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession, office_with_matters
 from tests.support.plans.paper_records import ADOPTED, LoneOffice

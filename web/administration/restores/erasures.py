@@ -28,13 +28,17 @@ from saanphaen.workflows.plans.states import OpinionState
 def missing_anonymisations(uow: UnitOfWork, later: Decisions) -> list[Row]:
     """Return the entries of the other database's log that the restored one lacks."""
     logged = set(uow.session.execute(select(PrivacyAction.at, PrivacyAction.person_id).filter_by(kind="anonymise")))
-    return [act for act in later.rows("web_privacy_act") if (moment(act["at"]), act["person_id"]) not in logged]
+    return [
+        anonymisation
+        for anonymisation in later.rows("web_privacy_act")
+        if (moment(anonymisation["at"]), anonymisation["person_id"]) not in logged
+    ]
 
 
-def repeat_anonymisations(uow: UnitOfWork, later: Decisions, acts: list[Row]) -> Counter[Carried]:
+def repeat_anonymisations(uow: UnitOfWork, later: Decisions, anonymisations: list[Row]) -> Counter[Carried]:
     """Erase the same names with the same references, and copy the entries that prove the original erasures."""
     carried: Counter[Carried] = Counter()
-    if not acts:
+    if not anonymisations:
         return carried
     names = defaultdict(list)
     found = _names_in_change_logs(uow, later) | find_erased_names(uow.session.connection(), later)
@@ -46,22 +50,26 @@ def repeat_anonymisations(uow: UnitOfWork, later: Decisions, acts: list[Row]) ->
             continue
         subject = find_subject(uow.session, row["id"], other_names=names.pop(reference, ()))
         if not subject.is_erased:
-            _erase_again(uow, subject, reference, acts)
+            _erase_again(uow, subject, reference, anonymisations)
             carried[Carried.PEOPLE] += 1
     for reference, spellings in names.items():
-        _erase_again(uow, named_subject(spellings[0], other_names=spellings), reference, acts)
+        _erase_again(uow, named_subject(spellings[0], other_names=spellings), reference, anonymisations)
         carried[Carried.NAMES] += 1
-    uow.session.add_all(PrivacyAction(**row_values("web_privacy_act", act)) for act in acts)
+    uow.session.add_all(
+        PrivacyAction(**row_values("web_privacy_act", anonymisation)) for anonymisation in anonymisations
+    )
     uow.session.flush()
     return carried
 
 
-def _erase_again(uow: UnitOfWork, subject: DataSubject, reference: str, acts: list[Row]) -> None:
+def _erase_again(uow: UnitOfWork, subject: DataSubject, reference: str, anonymisations: list[Row]) -> None:
     """Erase a name, and decide each doubtful passage as the administrator did.
 
     If an anonymisation asked nobody, only the passages that name another member of staff stay.
     """
-    logged = [act.get("passages") for act in acts if act["person_id"] == subject.id]
+    logged = [
+        anonymisation.get("passages") for anonymisation in anonymisations if anonymisation["person_id"] == subject.id
+    ]
     erased = {key for keys in logged for key in json.loads(keys or "[]")}
     mentions = find_mentions(uow, subject)
     answers = {

@@ -87,10 +87,12 @@ def _carry_over(
     report.carried.update(carry_staff(uow, later, skipped=skipped))
     report.carried.update(repeat_withdrawals(uow, later, is_complete=is_complete))
     uow.session.flush()
-    acts = missing_anonymisations(uow, later)
-    report.carried.update(repeat_anonymisations(uow, later, acts))
+    anonymisations = missing_anonymisations(uow, later)
+    report.carried.update(repeat_anonymisations(uow, later, anonymisations))
     report.carried.update(carry_unpublishing(uow, later, is_complete=is_complete))
-    report.anonymisations += (f"{act['at'][:10]}, {act['reason']}" for act in acts)
+    report.anonymisations += (
+        f"{anonymisation['at'][:10]}, {anonymisation['reason']}" for anonymisation in anonymisations
+    )
     if is_complete:
         uow.session.execute(update(Installation).values(decided_until=latest_activity(later)))
     return is_complete

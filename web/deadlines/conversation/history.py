@@ -86,7 +86,6 @@ def with_withdrawal_reasons(
 
 def _describe_entry(entry: DeadlineHistoryEntry, names: HistoricalNames, title: str) -> HistoryLine:
     author = " · ".join(part for part in (names.at(entry.actor, entry.at), title) if part)
-    # RUNG is a triggered escalation level, and DEED is an action that a level ran.
     if entry.kind is DeadlineEventKind.LEVEL:
         return _line(entry.at, _describe_escalation(entry, names), author, tuple(_describe_notification_delay(entry)))
     if entry.kind is DeadlineEventKind.ACTION:

@@ -192,7 +192,7 @@ def _render_queue(read: Reading, round_page: RoundPage, form: DecisionForm, erro
         was_read=is_fully_shown,
         wrong=error_message,
         form=form,
-        acts=actions,
+        history_entries=actions,
         names=directory().names_of(session, {action.actor for action in actions}),
         **moderation_helpers(read, round_),
     )

@@ -39,11 +39,11 @@ def restore_facts(found: FileChanges) -> Iterator[tuple[str, str]]:
     for receipt in delivery.unknown:
         yield _("File that this system has forgotten"), _file(receipt.kind, receipt.letter_number, receipt.time)
     for change in found.changes:
-        if acts := [event for event in change.forgotten if event.act != ProposalAction.REPORT]:
-            yield _("The sender has forgotten"), _acts(found, change, acts, _consequence(found, change))
+        if actions := [event for event in change.forgotten if event.act != ProposalAction.REPORT]:
+            yield _("The sender has forgotten"), _describe_actions(found, change, actions, _consequence(found, change))
         if change.regained:
             regained = _("The import puts it back into this plan's record of offers.")
-            yield _("This system has forgotten"), _acts(found, change, change.regained, regained)
+            yield _("This system has forgotten"), _describe_actions(found, change, change.regained, regained)
     if names := [proposal.name for proposal in found.offers_to_answer_again]:
         advice = _("Answers that you gave after the backup are lost. Answer these offers before you send a new file.")
         yield _("Offers without an answer"), "\n".join([*names, advice])
@@ -52,7 +52,7 @@ def restore_facts(found: FileChanges) -> Iterator[tuple[str, str]]:
         yield _("How to agree again"), advice
 
 
-def _acts(found: FileChanges, change: ProposalChange, events: list[ProposalEvent], consequence: str) -> str:
+def _describe_actions(found: FileChanges, change: ProposalChange, events: list[ProposalEvent], consequence: str) -> str:
     lines = [change.after.name]
     for event in events:
         baht = _("%(baht)s baht", baht=format_baht(found.satang(change.after.revision_of(event).row)))

@@ -23,7 +23,7 @@ class Revision:
 
     number: int
     at: dt.datetime
-    clock: str
+    deadline_key: str
     """A permanent identifier of the deadline, which stays the same if a repair moves it to another task."""
 
 

@@ -125,7 +125,6 @@ def _dependent_deadlines(uow: UnitOfWork, change: CalendarChange, *, since: dt.d
         TaskDeadline.state.in_((DeadlineState.MET, DeadlineState.MISSED)) & (TaskDeadline.ended_at >= since)
     )
     events = select(DeadlineEvent.id).where(DeadlineEvent.clock_id == TaskDeadline.id, DeadlineEvent.at >= since)
-    # A RUNG event records that an escalation level was triggered.
     escalated = events.where(DeadlineEvent.kind == DeadlineEventKind.LEVEL).exists().label("escalated")
     query = (
         select(TaskDeadline.__table__, escalated)

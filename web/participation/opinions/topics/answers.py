@@ -248,7 +248,7 @@ def group_page(
         is_overtaken=is_outdated,
         seen=newest_seen_id,
         joined=counts.opinions - shown.size,
-        acts=actions,
+        history_entries=actions,
         names=directory().names_of(session, {action.actor for action in actions} | {opinion_group.answered_by or ""}),
         owner=directory().group_title(session, opinion_group.owner) if opinion_group.owner else "",
         choices=topic_choices(read, round_page) if round_page.may_edit_round else [],

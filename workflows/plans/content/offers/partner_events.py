@@ -81,10 +81,10 @@ def _notify_of_import(
     notify = partial(notify_of_offers, uow.session, holder, now=uow.now)
     proposed = []
     for proposal in load_proposals(uow.session, holder):
-        acts = {event.act for event in added.intersection(proposal.events)}
-        if ProposalAction.WITHDRAW in acts and proposal.position is Position.WITHDRAWN:
+        actions = {event.act for event in added.intersection(proposal.events)}
+        if ProposalAction.WITHDRAW in actions and proposal.position is Position.WITHDRAWN:
             notify([proposal.current.row], event=proposal.last(Side.SENDER, ProposalAction.WITHDRAW))
-        elif acts & {ProposalAction.PROPOSE, ProposalAction.REVISE, ProposalAction.KEEP} and proposal.awaits_answer:
+        elif actions & {ProposalAction.PROPOSE, ProposalAction.REVISE, ProposalAction.KEEP} and proposal.awaits_answer:
             proposed.append(proposal.current.row)
         elif proposal.state is OfferState.GONE and states[proposal.key] is not OfferState.GONE:
             notify([proposal.current.row], fate=OfferFate.REMOVED)

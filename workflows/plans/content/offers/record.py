@@ -176,9 +176,9 @@ class Proposal:
         """Return the letter number of the file that first brought an event, if it is known."""
         return self.restated.get(event, event).file
 
-    def last(self, side: Side, *acts: ProposalAction) -> ProposalEvent | None:
+    def last(self, side: Side, *actions: ProposalAction) -> ProposalEvent | None:
         """Return a side's latest event with one of these acts."""
-        return next((event for event in reversed(self.events_of(side)) if event.act in acts), None)
+        return next((event for event in reversed(self.events_of(side)) if event.act in actions), None)
 
     def revision_of(self, event: ProposalEvent) -> OfferWithState:
         """Return the revision that an event concerns."""
