@@ -61,10 +61,7 @@ def _compare_forecasts(
         origin = origins.get(step.id)
         name = step.name or step.id
         if origin is None:
-            outlook = after.outlook(step.id) or (
-                StepOutlook.PASSED if after.has_passed(step.id, visited) else StepOutlook.OFF_ROUTE
-            )
-            yield StepChange(step.id, name, outlook, is_new=True)
+            yield StepChange(step.id, name, _outlook_of_new_step(after, step.id, visited), is_new=True)
         elif by_certainty or _relative_position(before, origin) != _relative_position(after, step.id):
             old_outlook = before.outlook(origin)
             new_outlook = after.outlook(step.id)
@@ -72,9 +69,24 @@ def _compare_forecasts(
             is_normal_repeat = origin in entered_ids and new_outlook is StepOutlook.IF_RETURNED and not old_outlook
             if new_outlook is not None and new_outlook != old_outlook and not is_normal_repeat:
                 yield StepChange(step.id, name, new_outlook, again=origin in entered_ids)
+    yield from _lost_steps(before, after, element_map, entered_ids)
+
+
+def _outlook_of_new_step(forecast: Forecast, step_id: str, visited: set[str]) -> StepOutlook:
+    """Return how certainly the instance reaches a new step, or else why it does not."""
+    if outlook := forecast.outlook(step_id):
+        return outlook
+    return StepOutlook.PASSED if forecast.has_passed(step_id, visited) else StepOutlook.OFF_ROUTE
+
+
+def _lost_steps(
+    before: Forecast, after: Forecast, element_map: Mapping[str, str], entered_ids: Collection[str]
+) -> Iterator[StepChange]:
+    """Yield the steps that only the first forecast can still reach, except those that only a return would repeat."""
+    mapped_ids = set(element_map.values())
     for step in _activities(before.process):
-        # A step that keeps its ID but changes its type or sub-process cannot be mapped, and is listed as new above.
-        target_id = element_map.get(step.id, None if step.id in origins else step.id)
+        # A step that keeps its ID but changes its type or sub-process cannot be mapped, and is listed as new instead.
+        target_id = element_map.get(step.id, None if step.id in mapped_ids else step.id)
         is_gone = step.id in before.ahead and target_id not in after.ahead
         if is_gone and not (step.id in entered_ids and before.outlook(step.id) is StepOutlook.IF_RETURNED):
             yield StepChange(step.id, step.name or step.id, StepOutlook.LOST, again=step.id in entered_ids)

@@ -257,20 +257,20 @@ def check_unread(
         entry.element_id for entry in unread if entry.attribute == "scriptFormat" and violated_rule(entry) is not None
     }
     for entry in unread:
-        if entry.tag == f"{{{BPMN}}}script" and not entry.attribute and entry.element_id in ids_with_foreign_script:
-            continue  # already rejected for its language
-        if local(entry.tag) == "field" and entry.element_id in ids_with_foreign_code:
-            continue  # the code that receives this field is already rejected
-        if entry.process in non_executable_ids and entry.process:
+        # A script is rejected for its language, and a field together with the code that receives it.
+        is_script_text = entry.tag == f"{{{BPMN}}}script" and not entry.attribute
+        is_foreign_script = is_script_text and entry.element_id in ids_with_foreign_script
+        is_foreign_field = local(entry.tag) == "field" and entry.element_id in ids_with_foreign_code
+        is_non_executable = bool(entry.process) and entry.process in non_executable_ids
+        if is_foreign_script or is_foreign_field or is_non_executable:
             continue
-        # Even a harmless element is rejected if it hides a flow node, which would never be executed.
-        rule = violated_rule(entry) or (
-            refusal_rules.NOT_EXECUTED if entry.inside and not _is_root_choreography(entry) else None
+        own_rule = violated_rule(entry)
+        rule = own_rule or _rule_for_hidden_node(entry)
+        follows_from_rejection = entry.element_id in unsupported_ids and rule in (
+            refusal_rules.NOT_EXECUTED,
+            refusal_rules.MISPLACED_SETTING,
         )
-        if rule is None or (
-            entry.element_id in unsupported_ids
-            and rule in (refusal_rules.NOT_EXECUTED, refusal_rules.MISPLACED_SETTING)
-        ):
+        if rule is None or follows_from_rejection:
             continue
         tag = entry.attribute or entry.tag
         if rule is refusal_rules.UNKNOWN_EXTENSION:  # report each tag once, because such files repeat it on every shape
@@ -281,10 +281,15 @@ def check_unread(
             element_id=entry.element_id,
             file=file,
             line=entry.line,
-            name=entry.inside if violated_rule(entry) is None else local(tag),
+            name=entry.inside if own_rule is None else local(tag),
             namespace=namespace(tag) or 'xmlns=""',
             value=entry.value,
         )
+
+
+def _rule_for_hidden_node(entry: Unread) -> Rule | None:
+    """Return the rule that even a harmless element breaks if it hides a flow node, which would never be executed."""
+    return refusal_rules.NOT_EXECUTED if entry.inside and not _is_root_choreography(entry) else None
 
 
 def _is_root_choreography(unread: Unread) -> bool:

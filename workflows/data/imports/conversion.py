@@ -45,16 +45,7 @@ def convert(indicators: IndicatorList, notes: SourceNotes, options: DataOptions)
     findings = [finding for finding in indicators.findings if not _is_resolved(finding, zeros)]
     series: list[TableSeries] = []
     for line in _separate_repeats(_separate_regions(indicators.lines, findings), findings):
-        by_source: defaultdict[str, list[Cell]] = defaultdict(list)
-        position = None
-        source = ""
-        for figure in line.figures.values():
-            if figure.at is not position:
-                position = figure.at
-                stated = "" if is_blank_cell(figure.source) else figure.source
-                source = options.source or stated or notes.source_of(position) or options.default_source
-            if cell := _convert_figure(figure, findings):
-                by_source[source].append(cell)
+        by_source = _cells_by_source(line, notes, options, findings)
         area, _level, place, within, _guessed = line.location
         series += (
             TableSeries(
@@ -74,6 +65,23 @@ def convert(indicators: IndicatorList, notes: SourceNotes, options: DataOptions)
             for source, cells in by_source.items()
         )
     return DataTable(series, findings, options)
+
+
+def _cells_by_source(
+    line: IndicatorLine, notes: SourceNotes, options: DataOptions, findings: list[ReaderFinding]
+) -> dict[str, list[Cell]]:
+    """Convert a series' figures, and group them by source: the user's, the row's own, a note's, or the default."""
+    by_source: defaultdict[str, list[Cell]] = defaultdict(list)
+    row = None
+    source = ""
+    for figure in line.figures.values():
+        if figure.at is not row:  # The figures of one row share their source.
+            row = figure.at
+            stated = "" if is_blank_cell(figure.source) else figure.source
+            source = options.source or stated or notes.source_of(row) or options.default_source
+        if cell := _convert_figure(figure, findings):
+            by_source[source].append(cell)
+    return by_source
 
 
 def with_repeat_question(interpretation: Interpretation, table: DataTable, choices: Choices) -> Interpretation:

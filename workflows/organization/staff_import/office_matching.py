@@ -248,27 +248,40 @@ class _PositionMatcher:
                 continue
             suggestion = suggestions.get(key, "")
             if answer.startswith(RENAME):
-                is_gone = answer.removeprefix(RENAME) in self._gone_offices and not office.is_ambiguous
-                suggestion, answer = (answer.removeprefix(RENAME), answer) if is_gone else (suggestion, "")
-            kind = office.parsed.kind
-            is_clear = (
-                kind and not (suggestion or office.is_ambiguous) and self._maybe_national.isdisjoint(office.lines)
-            )
-            paired = self._register.offices.get(suggestion)
-            options = [f"{RENAME}{suggestion}"] if suggestion in self._gone_offices else []
-            options += [f"same:{paired.name if paired else names[suggestion]}"] if suggestion else []
-            options += [f"new:{new_kind}" for new_kind in ([kind] if paired and kind else IN_PROVINCES)]
-            question = StaffImportQuestion(
-                key=f"office:{key}",
-                asked=QuestionKind.OFFICE,
-                words=office.parsed.name,
-                lines=office.lines,
-                options=[*options, SKIP_LINES],
-                answer=answer or (f"new:{kind}" if is_clear else ""),
-                paired_with=paired.code if paired else "",
-            )
+                code = answer.removeprefix(RENAME)
+                if code in self._gone_offices and not office.is_ambiguous:
+                    suggestion = code
+                else:
+                    answer = ""  # Only an office that the list no longer has can be renamed.
+            question = self._office_question(key, office, suggestion, answer, names)
             self.matches.questions.append(question)
             self._apply_office_answer(question, key)
+
+    def _office_question(
+        self, key: str, office: _UnknownOffice, suggestion: str, answer: str, names: Mapping[str, str]
+    ) -> StaffImportQuestion:
+        """Return the question about an unknown office, which is answered already if the office is clearly new.
+
+        `suggestion` is the code of a similar registered office, or the key in `names` of a similar unknown one.
+        """
+        kind = office.parsed.kind
+        paired = self._register.offices.get(suggestion)
+        options = [f"{RENAME}{suggestion}"] if suggestion in self._gone_offices else []
+        if suggestion:
+            options.append(f"same:{paired.name if paired else names[suggestion]}")
+        new_kinds = [kind] if paired and kind else IN_PROVINCES
+        options += [f"new:{new_kind}" for new_kind in new_kinds]
+        is_like_another = suggestion or office.is_ambiguous
+        is_clearly_new = kind and not is_like_another and self._maybe_national.isdisjoint(office.lines)
+        return StaffImportQuestion(
+            key=f"office:{key}",
+            asked=QuestionKind.OFFICE,
+            words=office.parsed.name,
+            lines=office.lines,
+            options=[*options, SKIP_LINES],
+            answer=answer or (f"new:{kind}" if is_clearly_new else ""),
+            paired_with=paired.code if paired else "",
+        )
 
     def _apply_office_answer(self, question: StaffImportQuestion, office_key: str) -> None:
         """Apply the answer about an office to the lines that name it."""

@@ -94,12 +94,7 @@ def _term_actions(read: UnitOfWork, rules: StaffingRules, change: StaffChange) -
 
     Holders name their own substitutes, and an order that only follows an appointment is no decision of its own.
     """
-    gained = [
-        row
-        for before, row in change.terms
-        if _exceeds(row, before)
-        and (isinstance(row, PositionAppointment) or (row.absence_id is None and not _was_cut(before)))
-    ]
+    gained = [row for before, row in change.terms if _exceeds(row, before) and _is_deliberate_gain(row, before)]
     departures = {row.id: before for before, row in change.corrected if _leaves_at(row) < _leaves_at(before)}
     # Somebody whose last day is today has been dismissed already.
     dismissed = {
@@ -110,19 +105,21 @@ def _term_actions(read: UnitOfWork, rules: StaffingRules, change: StaffChange) -
     redated = [row for _before, row in change.terms if isinstance(row, PositionAppointment)]
     with_appointment = {*(row.person_id for row in redated), *(row.position for row in redated)}
 
+    def is_side_effect(order: ActingOrder) -> bool:
+        """Return whether an order ends because an absence or an appointment changes."""
+        follows_appointment = order.person_id in with_appointment or order.position in with_appointment
+        return order.absence_id is not None or _was_cut(order) or follows_appointment
+
     def is_dismissal(before: Authorisation, row: Authorisation) -> bool:
-        if isinstance(row, ActingOrder):
-            follows = row.absence_id is not None or _was_cut(row) or {row.person_id, row.position} & with_appointment
-            if follows or not rules.actions(orders=[row.position]):
-                return False
+        if isinstance(row, ActingOrder) and (is_side_effect(row) or not rules.actions(orders=[row.position])):
+            return False
         if row.person_id in departures:
             return row.person_id in dismissed
         resigns = row.person_id == read.actor.id and row.valid_from == before.valid_from and _end(row) >= read.now
         return not resigns
 
-    ends = [
-        row.position for before, row in change.terms if before and _exceeds(before, row) if is_dismissal(before, row)
-    ]
+    shortened = ((before, row) for before, row in change.terms if before and _exceeds(before, row))
+    ends = [row.position for before, row in shortened if is_dismissal(before, row)]
     begins = [row.position for row in gained if isinstance(row, PositionAppointment)]
     returns = any(_leaves_at(row) > _leaves_at(before) for before, row in change.corrected)
     return rules.actions(
@@ -131,6 +128,11 @@ def _term_actions(read: UnitOfWork, rules: StaffingRules, change: StaffChange) -
         ends=ends if ends or dismissed else None,
         gaining=[row.person_id for row in gained],
     )
+
+
+def _is_deliberate_gain(term: Authorisation, before: Authorisation | None) -> bool:
+    """Return whether a term that grows is an appointment, or an order that is no substitution and was not cut."""
+    return isinstance(term, PositionAppointment) or (term.absence_id is None and not _was_cut(before))
 
 
 def _reopened_accounts(read: UnitOfWork, change: StaffChange) -> Iterator[str]:

@@ -74,8 +74,8 @@ def read_workbook(content: bytes, keys: Collection[str], names: Mapping[str, str
     addresses_by_key: dict[str, dict[str, str]] = defaultdict(dict)
     sheets = open_file(content).sheets
     for sheet in sheets:
-        unusable = dict.fromkeys(sheet.uncomputed, SkipReason.UNCOMPUTED)
-        unusable |= {(mark.row, mark.column): SkipReason.STRUCK for mark in sheet.marks if mark.kind is MarkKind.STRUCK}
+        sheet_prefix = f"{sheet.name}!" if len(sheets) > 1 else ""
+        unusable = _unusable_cells(sheet)
         for row, texts, periods in _read_data_rows(sheet):
             code = next(filter(_CODE.fullmatch, texts), "")
             is_grid |= code in names
@@ -83,15 +83,13 @@ def read_workbook(content: bytes, keys: Collection[str], names: Mapping[str, str
             is_misplaced = code in names and names[code] not in texts and not all_names.isdisjoint(texts)
             for column, period in periods.items():
                 text = texts[column] if column < len(texts) else ""
-                key = f"{code}:{period}"
-                reason = unusable.get((row.number, column))
-                if text in {"", NOT_ASKED} and reason is not SkipReason.UNCOMPUTED:
+                defect = unusable.get((row.number, column))
+                if text in {"", NOT_ASKED} and defect is not SkipReason.UNCOMPUTED:
                     continue
-                address = (f"{sheet.name}!" if len(sheets) > 1 else "") + f"{column_to_letters(column)}{row.number}"
-                if is_misplaced:
-                    loaded.skipped[SkipReason.MISPLACED].append(address)
-                elif reason or key not in keys:
-                    loaded.skipped[reason or SkipReason.NOT_REQUESTED].append(address)
+                key = f"{code}:{period}"
+                address = f"{sheet_prefix}{column_to_letters(column)}{row.number}"
+                if reason := _skip_reason(defect, is_misplaced=is_misplaced, is_requested=key in keys):
+                    loaded.skipped[reason].append(address)
                 else:
                     addresses_by_key[key][text[: MAX_LENGTH + 1]] = address
     if not is_grid:
@@ -102,6 +100,21 @@ def read_workbook(content: bytes, keys: Collection[str], names: Mapping[str, str
         else:
             loaded.skipped[SkipReason.CONFLICT] += addresses_by_text.values()
     return loaded
+
+
+def _unusable_cells(sheet: Sheet) -> dict[tuple[int, int], SkipReason]:
+    """Return the formulas without a result and the struck-out cells, by row and column."""
+    struck = {(mark.row, mark.column): SkipReason.STRUCK for mark in sheet.marks if mark.kind is MarkKind.STRUCK}
+    return dict.fromkeys(sheet.uncomputed, SkipReason.UNCOMPUTED) | struck
+
+
+def _skip_reason(defect: SkipReason | None, *, is_misplaced: bool, is_requested: bool) -> SkipReason | None:
+    """Return the most important reason not to load a cell, or None if it has none."""
+    if is_misplaced:
+        return SkipReason.MISPLACED
+    if defect:
+        return defect
+    return None if is_requested else SkipReason.NOT_REQUESTED
 
 
 def _read_data_rows(sheet: Sheet) -> Iterator[tuple[SheetRow, list[str], dict[int, str]]]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, cached_property
 from typing import Final
@@ -251,20 +251,7 @@ def _stages_by_paper_dates(
     working_days: WorkingDays,
 ) -> dict[tuple[int, str], FinishedStage]:
     """Return the stages that have paper records, with lateness counted to the date on the paper."""
-    plans = {record.document_id for record in papers.values()}
-    stages = {record.stage for record in papers.values()}
-    completed_steps = (
-        step
-        for steps in STEPS.of_each(session, plans).values()
-        for step in steps
-        if step.state == StepState.DONE and not step.discarded
-    )
-    relevant_steps = (
-        step for step in completed_steps if step.stage in stages and step.element_id != ANSWER_REJECTION_STEP
-    )
-    steps: dict[tuple[int | None, str], list[PlanStep]] = defaultdict(list)
-    for step in sorted(relevant_steps, key=lambda step: (step.done_at or step.opened_at, step.id)):
-        steps[step.document_id, step.stage].append(step)
+    steps = _completed_steps_by_stage(session, papers.values())
     paper_stages = {}
     for key, latest in {(record.document_id, record.stage): record for record in papers.values()}.items():
         # Entering the amended draft does not change when an earlier consultation was held.
@@ -275,16 +262,9 @@ def _stages_by_paper_dates(
         durations: list[int] = []  # of the steps that were already overdue when they opened
         for step in stage_steps:
             paper = papers.get(step.paper_id or 0)
-            if paper:
-                is_late = paper.is_after(step.due)
-            else:
-                is_late = step.due is not None and step.done_at is not None and step.done_at > step.due
-            if not is_late:
-                continue
-            if was_overdue_on_arrival(step.due, step.opened_at):
-                durations.append(days_late(session, step, paper, working_days))
-            else:
-                delays.append(days_late(session, step, paper, working_days))
+            if _ended_late(step, paper):
+                figures = durations if was_overdue_on_arrival(step.due, step.opened_at) else delays
+                figures.append(days_late(session, step, paper, working_days))
         is_one_of_many = latest.kind in {
             PaperRecordKind.AGENCY_REPLY,
             PaperRecordKind.FROM_MEMBER,
@@ -301,6 +281,30 @@ def _stages_by_paper_dates(
             paper_record=latest if finished_the_stage else None,
         )
     return paper_stages
+
+
+def _completed_steps_by_stage(
+    session: Session, papers: Collection[Provenance]
+) -> defaultdict[tuple[int | None, str], list[PlanStep]]:
+    """Return the completed steps in the plans and stages of some paper records, in the order of their completion."""
+    stages = {record.stage for record in papers}
+    steps_by_plan = STEPS.of_each(session, {record.document_id for record in papers})
+    done = (step for steps in steps_by_plan.values() for step in steps if step.state == StepState.DONE)
+    relevant = (
+        step
+        for step in done
+        if not step.discarded and step.stage in stages and step.element_id != ANSWER_REJECTION_STEP
+    )
+    by_stage: defaultdict[tuple[int | None, str], list[PlanStep]] = defaultdict(list)
+    for step in sorted(relevant, key=lambda step: (step.done_at or step.opened_at, step.id)):
+        by_stage[step.document_id, step.stage].append(step)
+    return by_stage
+
+
+def _ended_late(step: PlanStep, paper: Provenance | None) -> bool:
+    if paper:
+        return paper.is_after(step.due)
+    return step.due is not None and step.done_at is not None and step.done_at > step.due
 
 
 def days_late(session: Session, step: PlanStep, paper: Provenance | None, working_days: WorkingDays) -> int:

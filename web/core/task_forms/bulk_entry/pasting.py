@@ -145,33 +145,55 @@ def _paste_into_list(
 ) -> Filled:
     """Write pasted lines into the inputs of one list and describe the result."""
     month_first = writes_month_first(cell for line in lines for cell in line.cells)
-    before = dict(inputs)
     if supports_cell_paste(node.field):
-        fixed_lists = [other_node for other_node in tree.walk() if other_node.field.fixed_rows and not other_node.row]
         convert_cell = partial(_cell_to_inputs, options=options, month_first=month_first)
-        report = paste_cells(node, lines, inputs, convert_cell, fixed_lists)
-        others = find_others_table(node.field, tree)
-        has_others = others is not None and add_unlisted_attendees(others, report, inputs, convert_cell)
-        remarks = (
-            *_describe_lines(report.overflow),
-            *(_describe_unmatched_line(line, node.field, tree) for line in report.unmatched),
-            *report.remarks,
-        )
-        if report.refusal:
-            return Filled(report.refusal, (), is_done=False)
-        if (report.unmatched or has_others) and not report.count and not report.unreadable_count:
-            return Filled(_("No pasted line names a row of this list."), remarks)
-        return Filled(
-            _summary_message(
-                report.count,
-                len(report.overflow) + report.unreadable_count,
-                report.repeated_count,
-                is_emptied=bool(report.inputs_by_remark),
-            ),
-            remarks,
-            about=report.inputs_by_remark,
-        )
-    # In any other list, each line is assigned to a row, and its cells fill the row's fields in order.
+        return _paste_into_table(node, lines, inputs, convert_cell, tree)
+    return _paste_line_by_line(node, lines, inputs, options, month_first=month_first)
+
+
+def _paste_into_table(
+    node: FieldNode,
+    lines: Sequence[PastedLine],
+    inputs: dict[str, Sequence[str]],
+    convert_cell: CellConverter,
+    tree: Tree,
+) -> Filled:
+    """Write each pasted cell into its column of a table."""
+    fixed_lists = [other_node for other_node in tree.walk() if other_node.field.fixed_rows and not other_node.row]
+    report = paste_cells(node, lines, inputs, convert_cell, fixed_lists)
+    others = find_others_table(node.field, tree)
+    has_others = others is not None and add_unlisted_attendees(others, report, inputs, convert_cell)
+    remarks = (
+        *_describe_lines(report.overflow),
+        *(_describe_unmatched_line(line, node.field, tree) for line in report.unmatched),
+        *report.remarks,
+    )
+    if report.refusal:
+        return Filled(report.refusal, (), is_done=False)
+    if (report.unmatched or has_others) and not report.count and not report.unreadable_count:
+        return Filled(_("No pasted line names a row of this list."), remarks)
+    return Filled(
+        _summary_message(
+            report.count,
+            len(report.overflow) + report.unreadable_count,
+            report.repeated_count,
+            is_emptied=bool(report.inputs_by_remark),
+        ),
+        remarks,
+        about=report.inputs_by_remark,
+    )
+
+
+def _paste_line_by_line(
+    node: FieldNode,
+    lines: Sequence[PastedLine],
+    inputs: dict[str, Sequence[str]],
+    options: OptionsOf,
+    *,
+    month_first: bool,
+) -> Filled:
+    """Assign each line to a row of a list that takes no cells, and fill the row's fields in order."""
+    before = dict(inputs)
     assignments: list[tuple[Sequence[FieldNode], PastedLine, Sequence[str]]]
     repeated_indexes: set[int] = set()
     if node.field.fixed_rows:

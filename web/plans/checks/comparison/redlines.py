@@ -155,7 +155,10 @@ def _chapter_lines(
 def _figure_differences(
     old_object: Item[Body] | None, new_object: Item[Body] | None
 ) -> Iterator[tuple[str, list[FigureDifference]]]:
+    """Yield the title of each series of yearly figures that has changed, with the years that differ."""
     before, after = (dict(yearly_figures(version.body)) if version else {} for version in (old_object, new_object))
+    latest = new_object or old_object
+    is_money = latest is not None and isinstance(latest.body, Activity)
     for title in {**after, **before}:
         old = before.get(title, {})
         new = after.get(title, {})
@@ -163,20 +166,13 @@ def _figure_differences(
         for year in sorted({*old, *new}):
             old_value, old_text = old.get(year, (None, ""))
             new_value, new_text = new.get(year, (None, ""))
-            if old_text != new_text:
-                # At least one version exists, because there are figures.
-                is_money = isinstance((new_object or old_object).body, Activity)  # type: ignore[union-attr]
-                difference = (
-                    (new_value or 0) - (old_value or 0) if is_money or None not in (old_value, new_value) else 0
-                )
-                prefix = "+" if difference > 0 else ""
-                rows.append(
-                    FigureDifference(
-                        year_label(year),
-                        old_text,
-                        new_text,
-                        f"{prefix}{number(difference)}" if difference else "",
-                    )
-                )
+            if old_text == new_text:
+                continue
+            # A missing amount of money is zero, but another missing figure is unknown.
+            is_comparable = is_money or None not in (old_value, new_value)
+            difference = (new_value or 0) - (old_value or 0) if is_comparable else 0
+            sign = "+" if difference > 0 else ""
+            change = f"{sign}{number(difference)}" if difference else ""
+            rows.append(FigureDifference(year_label(year), old_text, new_text, change))
         if rows:
             yield title, rows

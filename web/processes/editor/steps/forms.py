@@ -137,38 +137,46 @@ def step_settings_from_form(
     step: Step, values: Mapping[str, object], results: Sequence[KnownValue], *, shared: bool
 ) -> dict[str, str]:
     """Return the settings that a filled form gives a step. `shared` is for a process of provinces and clusters."""
-    settings = {name: str(values.get(name) or "") for name in _PICKED_SETTINGS.get(step.kind, ())}
+    settings = {name: _answer(values, name) for name in _PICKED_SETTINGS.get(step.kind, ())}
     if step.kind is ElementKind.BUSINESS_RULE_TASK:
-        settings["result"] = str(values.get("result") or "")
+        settings["result"] = _answer(values, "result")
     if step.kind is ElementKind.USER_TASK:
-        role = settings["role"]
-        unit = str(values.get("unit") or "")
-        if unit_kind_of_role(role):
-            settings["role"] = write_assignee(
-                role, str(values.get("office") or "") or default_unit_of_role(role) or unit
-            )
-        current_role = step.settings.get("role", "")
-        if shared:
-            is_unchanged = read_assignee(current_role) is not None and read_assignee(current_role) == read_assignee(
-                settings["role"]
-            )
-            settings["role"] = current_role if is_unchanged else for_provinces_and_clusters(settings["role"])
-        settings["role"] = result_assignment_from_form(values, current_role, results) or settings["role"]
+        settings["role"] = _assignee_from_form(step, settings["role"], values, results, shared=shared)
         settings["due"] = due_date_from_values(values)
         # The setting `ladder` names the escalation policy.
-        settings["ladder"] = str(values.get("ladder") or "")
+        settings["ladder"] = _answer(values, "ladder")
     if step.event is EventKind.MESSAGE:
-        settings |= {name: str(values.get(name) or "") for name in ("message", "key")}
+        settings |= {name: _answer(values, name) for name in ("message", "key")}
     if values.get("time") is not None:
         # `whole` marks a statutory period, which does not end on a holiday.
         settings["time"] = write_wait(int(str(values["time"])), statutory=values.get("whole") is True)
     if step.event is EventKind.TIMER and step.attached_to:
         settings |= {"at": AT_DUE, "time": ""} if values.get("at_due") is True else {"at": ""}
     if step.kind in ACTIVITY_KINDS:
-        settings["documentation"] = str(values.get("documentation") or "")
-        law = str(values.get("law") or NO_LAW)
-        settings["law"] = {NO_LAW: "", OTHER_LAW: str(values.get("other_law") or "")}.get(law, law)
+        settings["documentation"] = _answer(values, "documentation")
+        law = _answer(values, "law") or NO_LAW
+        settings["law"] = {NO_LAW: "", OTHER_LAW: _answer(values, "other_law")}.get(law, law)
     return settings
+
+
+def _answer(values: Mapping[str, object], name: str) -> str:
+    return str(values.get(name) or "")
+
+
+def _assignee_from_form(
+    step: Step, role: str, values: Mapping[str, object], results: Sequence[KnownValue], *, shared: bool
+) -> str:
+    """Return the expression for who does a task: the chosen role at its unit, or a role for each answer of a result."""
+    assignee = role
+    if unit_kind_of_role(role):
+        unit = _answer(values, "office") or default_unit_of_role(role) or _answer(values, "unit")
+        assignee = write_assignee(role, unit)
+    current = step.settings.get("role", "")
+    if shared:
+        current_role_and_unit = read_assignee(current)
+        is_unchanged = current_role_and_unit is not None and current_role_and_unit == read_assignee(assignee)
+        assignee = current if is_unchanged else for_provinces_and_clusters(assignee)
+    return result_assignment_from_form(values, current, results) or assignee
 
 
 def _mark_needed_fields(form: BoundForm) -> BoundForm:

@@ -233,8 +233,10 @@ def read_inbox(
     """Return one page of the inbox, which has the tasks of all of a person's positions."""
     areas = areas_or_nation(user.capacity.unit if user.capacity else NATION)
     bounds = due_bounds(read.now, read_calendar(read.session, areas).non_working_days)
-    searched = criteria.text if len(criteria.text) >= MIN_SEARCH_LENGTH or criteria.text.isdecimal() else ""
-    search_text = (subject_of_cited_case(read, searched) or _NUMBER_LABEL.sub("", criteria.text)) if searched else ""
+    searched = len(criteria.text) >= MIN_SEARCH_LENGTH or criteria.text.isdecimal()
+    search_text = ""
+    if searched:
+        search_text = subject_of_cited_case(read, criteria.text) or _NUMBER_LABEL.sub("", criteria.text)
     limits = dict.fromkeys(TABS, PART_LIMIT) if searched else TAB_COUNT_LIMITS
     user_filter = replace(task_filter(user), groups=user.all_groups)
     search, counts = _resolve_search(read, user_filter, search_text, limits)
@@ -251,49 +253,32 @@ def read_inbox(
         )
     by_due_date = page.items
     is_divided = bool(page.next or criteria.after)
-    if is_divided and not searched and criteria.active_tab is TaskList.TO_DO and counts[TaskList.TO_DO] <= COUNT_LIMIT:
+    browses_to_do = not searched and criteria.active_tab is TaskList.TO_DO
+    if is_divided and browses_to_do and counts[TaskList.TO_DO] <= COUNT_LIMIT:
         page = bring_to_first_page(read, criteria.tab, page_filter, page, size=PAGE_SIZE, is_first=not criteria.after)
     shows_meetings = criteria.tab is not TaskList.DONE and criteria.due in {None, Urgency.SOON}
     if shows_meetings and criteria.due and not criteria.after:
         due_later = _filter_by_urgency(list_filter, Urgency.LATER, bounds)
         meeting_soon = tasks_meeting_soon(read, criteria.tab, due_later, bounds, size=PAGE_SIZE)
         page = TaskPage((*page.items, *meeting_soon), page.next)
-    keys = sorted({task.business_key for task in page.items if task.business_key})
-    subjects = panels.subjects(read, keys, linked=False)
-    assignees = describe_assignees(page.items) if criteria.tab is TaskList.WAITING else {}
-    decided = summarize_task_decisions(read, page.items) if criteria.tab is TaskList.DONE else {}
-    arrival_times = task_arrival_times(read.session, page.items)
-    case_numbers = case_numbers_of(read, page.items)
-    requests = request_notes(read, page.items)
     meetings = meeting_days(read.session, page.items) if shows_meetings else {}
-    round_ids = _tasks_in_rounds(read, page.items) if criteria.tab is TaskList.WAITING else set()
-    rows: list[InboxRow] = []
-    for task in page.items:
-        assignee = assignees.get(task.id, AssigneeLabel())
-        arrived_at = arrival_times[task.id]
-        rows.append(
-            InboxRow(
-                task=task,
-                subject=subjects.get(task.business_key or ""),
-                working_days=count_days(late_from(task.due_at, arrived_at), unit_of(task.candidate_groups)),
-                arrived_at=arrived_at,
-                holder=assignee.words,
-                is_hidden=assignee.is_hidden,
-                decision_summary=decided.get(task.id, ""),
-                case_number=case_numbers.get(task.id, ""),
-                meeting_day=meetings.get(task.id),
-                is_in_round=task.id in round_ids,
-                request=requests.get(task.id),
-            )
-        )
+    rows = _inbox_rows(
+        read,
+        page.items,
+        criteria.tab,
+        meetings,
+        panels=panels,
+        count_days=count_days,
+        describe_assignees=describe_assignees,
+    )
     if criteria.tab is TaskList.DONE:
         groups = [UrgencyGroup(None, len(rows), rows)] if rows else []
     else:
         groups = _group_by_urgency(rows, bounds)
-        # In the order of due dates, only the first and the last group can extend beyond the page.
-        split = (groups[:1] if criteria.after else []) + (groups[-1:] if page.next else [])
         if is_divided and (meetings or page.items != by_due_date):
             split = groups
+        else:  # In the order of due dates, only the first and the last group can extend beyond the page.
+            split = (groups[:1] if criteria.after else []) + (groups[-1:] if page.next else [])
         groups = _with_total_counts(
             read, criteria, list_filter, groups, bounds, split_groups={group.urgency for group in split}
         )
@@ -304,7 +289,7 @@ def read_inbox(
         groups=groups,
         pagination=CursorPage("after", page.next),
         filtered=filtered,
-        searched=bool(searched),
+        searched=searched,
         substituted_text=mended(search.text) if search.text != search_text else "",
         stages=search.stages,
     )
@@ -327,6 +312,47 @@ def _resolve_search(
         if any(counts.values()):
             return alternative, counts
     return literal, literal_counts
+
+
+def _inbox_rows(
+    read: Reading,
+    tasks: Sequence[Task],
+    tab: TaskList,
+    meetings: Mapping[str, dt.date],
+    *,
+    panels: Panels,
+    count_days: DayCounter,
+    describe_assignees: AssigneeLookup,
+) -> list[InboxRow]:
+    """Return a row for each task of a page. What the rows show is read once for all of them."""
+    keys = sorted({task.business_key for task in tasks if task.business_key})
+    subjects = panels.subjects(read, keys, linked=False)
+    assignees = describe_assignees(tasks) if tab is TaskList.WAITING else {}
+    decided = summarize_task_decisions(read, tasks) if tab is TaskList.DONE else {}
+    arrival_times = task_arrival_times(read.session, tasks)
+    case_numbers = case_numbers_of(read, tasks)
+    requests = request_notes(read, tasks)
+    round_ids = _tasks_in_rounds(read, tasks) if tab is TaskList.WAITING else set()
+    rows: list[InboxRow] = []
+    for task in tasks:
+        assignee = assignees.get(task.id, AssigneeLabel())
+        arrived_at = arrival_times[task.id]
+        rows.append(
+            InboxRow(
+                task=task,
+                subject=subjects.get(task.business_key or ""),
+                working_days=count_days(late_from(task.due_at, arrived_at), unit_of(task.candidate_groups)),
+                arrived_at=arrived_at,
+                holder=assignee.words,
+                is_hidden=assignee.is_hidden,
+                decision_summary=decided.get(task.id, ""),
+                case_number=case_numbers.get(task.id, ""),
+                meeting_day=meetings.get(task.id),
+                is_in_round=task.id in round_ids,
+                request=requests.get(task.id),
+            )
+        )
+    return rows
 
 
 def _with_total_counts(

@@ -435,27 +435,39 @@ def find_other_header(table: SheetTable, field_of: FieldOf, required: str) -> in
 def _find_unknown_header(table: SheetTable, kind: TableKind) -> int | None:
     """Return the index of the first row that heads another table, whatever its words.
 
-    Such a row has a label, no number, and words in columns that held only numbers so far. A record such as "passed" has
-    them too, so the row must also follow a break and have several such headings, or the numbers must end with it.
+    Such a row has a label, no number, and words in columns that held only numbers so far.
     """
     rows = table.rows if kind.has_figures else ()
-    numeric: set[int] = set()
-    worded: set[int] = set()
+    number_columns: set[int] = set()
+    word_columns: set[int] = set()
     for index, row in enumerate(rows[:-1]):
         words = {position: str(value) for position, value in enumerate(row.values) if _has_words(value)}
-        headings = {position: words[position] for position in words if position in numeric and position not in worded}
+        headings = {position: words[position] for position in (words.keys() & number_columns) - word_columns}
         has_label = len(words) > len(headings)
-        if headings and has_label and not any(map(_is_number, row.values)) and _may_be_headings(list(words.values())):
-            follows_break = _follows_break(rows[index - 1], row)
-            below = rows[index + 1 :]
-            numbers_end = not any(_is_number(other.cell(position)) for other in below for position in headings)
-            if (follows_break and len(set(headings.values())) > 1) or (numbers_end and (follows_break or below[1:])):
-                return index
-        unknown = (position for position in range(len(row.values)) if position not in numeric and position not in words)
-        numeric.update(position for position in unknown if _is_number(row.values[position]))
-        if words and sum(value is not None for value in row.values) > 1:  # A title is in no column.
-            worded.update(words)
+        looks_like_header = (
+            headings and has_label and not any(map(_is_number, row.values)) and _may_be_headings(list(words.values()))
+        )
+        if looks_like_header and _begins_table(rows, index, headings):
+            return index
+        for position, value in enumerate(row.values):
+            if position not in number_columns and position not in words and _is_number(value):
+                number_columns.add(position)
+        if words and sum(value is not None for value in row.values) > 1:  # A title belongs to no column.
+            word_columns.update(words)
     return None
+
+
+def _begins_table(rows: Sequence[SheetRow], index: int, headings: Mapping[int, str]) -> bool:
+    """Return whether words in columns of numbers are headings, and not the values of a record, such as "passed".
+
+    The row must follow a break and have several different words, or the numbers of those columns must end with it.
+    """
+    follows_break = _follows_break(rows[index - 1], rows[index])
+    if follows_break and len(set(headings.values())) > 1:
+        return True
+    below = rows[index + 1 :]
+    numbers_end = not any(_is_number(row.cell(position)) for row in below for position in headings)
+    return numbers_end and (follows_break or len(below) > 1)
 
 
 def _has_words(value: Value) -> bool:

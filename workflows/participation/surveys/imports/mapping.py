@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from itertools import pairwise
@@ -209,49 +209,46 @@ class ConvertedReplies:
 
 
 def suggest_uses(file: ReplyFile, unit: str, questions: Sequence[SurveyQuestion]) -> list[ColumnUse]:
-    """Return the likely use of each column."""
+    """Return the likely use of each column: an existing question, a group of respondents, none, or a new question."""
     uses: list[ColumnUse] = []
     has_ticks = any(_holds_ticks(column.cells) and not all(column.cells) for column in file.columns)
     has_answers = _has_answers(file)
     for column in file.columns:
         used_targets = {use.target for use in uses}
-        name = _heading_key(column.heading)
-        matching = [
-            question
-            for question in questions
-            if str(question.key) not in used_targets
-            and name in (_heading_key(question.text), _heading_key(question.heading))
-        ]
-        if matching:
-            exact = next(
-                (question for question in matching if column.heading in (question.heading, question.text)), matching[0]
-            )
-            uses.append(ColumnUse(str(exact.key), _new_options(exact, _with_tick_answers(exact, column, has_answers))))
-        elif group := next(
-            (
-                group_name
-                for group_name in _GROUP_HEADINGS
-                if group_name not in used_targets and _is_group_column(column, group_name, unit)
-            ),
-            None,
-        ):
+        free_questions = (question for question in questions if str(question.key) not in used_targets)
+        free_groups = (group for group in _GROUP_HEADINGS if group not in used_targets)
+        if question := _question_with_heading(column.heading, free_questions):
+            new_options = _new_options(question, _with_tick_answers(question, column, has_answers))
+            uses.append(ColumnUse(str(question.key), new_options))
+        elif group := next((group for group in free_groups if _is_group_column(column, group, unit)), None):
             uses.append(ColumnUse(group))
-        elif SUMMARY.fullmatch(name) and not file.has_timestamps:
+        elif SUMMARY.fullmatch(_heading_key(column.heading)) and not file.has_timestamps:
             uses.append(ColumnUse(""))
         else:
-            stem = column.heading.rpartition("[")[0]  # The rows of a grid share their options.
-            grid = [
-                other for other in file.columns if other is column or (stem and other.heading.startswith(f"{stem}["))
-            ]
-            heading = unnumbered(column.heading)
-            cells = [cell for other in grid for cell in other.cells]
-            if has_ticks and _holds_ticks(cells) and not asks_for_number(heading):
-                kind = QuestionKind.SINGLE
-                options = TICK_OPTIONS
-            else:
-                kind, options = infer_question(heading, cells)
-            uses.append(ColumnUse(kind.value, options))
+            uses.append(_use_as_new_question(column, file, has_ticks=has_ticks))
     return uses
+
+
+def _question_with_heading(heading: str, questions: Iterable[SurveyQuestion]) -> SurveyQuestion | None:
+    """Return the question that a heading names. An exact match is preferred to one that is spelled differently."""
+    key = _heading_key(heading)
+    similar = [
+        question for question in questions if key in (_heading_key(question.text), _heading_key(question.heading))
+    ]
+    exact = [question for question in similar if heading in (question.heading, question.text)]
+    return next(iter(exact or similar), None)
+
+
+def _use_as_new_question(column: ReplyColumn, file: ReplyFile, *, has_ticks: bool) -> ColumnUse:
+    """Infer a question from its answers. The rows of a grid, such as `Roads [Safety]` and `Roads [Cost]`, pool them."""
+    stem = column.heading.rpartition("[")[0]
+    grid = [other for other in file.columns if other.heading.startswith(f"{stem}[")] if stem else [column]
+    cells = [cell for other in grid for cell in other.cells]
+    heading = unnumbered(column.heading)
+    if has_ticks and _holds_ticks(cells) and not asks_for_number(heading):
+        return ColumnUse(QuestionKind.SINGLE.value, TICK_OPTIONS)
+    kind, options = infer_question(heading, cells)
+    return ColumnUse(kind.value, options)
 
 
 def require_distinct(uses: Sequence[ColumnUse]) -> None:

@@ -106,26 +106,26 @@ class HolidayReader:
             texts = visible_texts(self._sheet, row)
             is_dated = any(map(names_day, texts))
             in_signature_block = not is_dated and is_signature(texts, in_signature_block=in_signature_block)
-            is_record = "entry" in self._columns or (self._table.is_literal and row.number in self._table.record_rows)
-            if is_record or (is_dated and self._cell(row, "date") and self._cell(row, "name")):
-                role = RowRole.DATA
-            elif (
-                not texts
-                or in_signature_block
-                or self._is_note(texts)
-                or (texts == [self._cell(row, "number")] and is_running_number(texts[0]))
-            ):
-                role = RowRole.NOTE
-            elif not is_dated and TOTAL.match(texts[0]):
-                role = RowRole.TOTAL
-            else:
-                is_alone = len(texts) == 1 and not self._ends_sentence(texts[0])
-                role = RowRole.HEADING if is_alone and self._context.is_heading(texts[0]) else RowRole.DATA
-            role = self._tally.assign(row, role)
+            proposed = self._role_of(row, texts, is_dated=is_dated, in_signature_block=in_signature_block)
+            role = self._tally.assign(row, proposed)
             if role is RowRole.HEADING:
                 self._context.apply_heading(" ".join(texts))
             elif role is RowRole.DATA:
                 yield row, texts
+
+    def _role_of(self, row: SheetRow, texts: list[str], *, is_dated: bool, in_signature_block: bool) -> RowRole:
+        """Return the role that a row's cells suggest. `is_dated` means that one of them names a day."""
+        is_record = "entry" in self._columns or (self._table.is_literal and row.number in self._table.record_rows)
+        if is_record or (is_dated and self._cell(row, "date") and self._cell(row, "name")):
+            return RowRole.DATA
+        if not texts or in_signature_block or self._is_note(texts):
+            return RowRole.NOTE
+        if texts == [self._cell(row, "number")] and is_running_number(texts[0]):  # an unused line of a form
+            return RowRole.NOTE
+        if not is_dated and TOTAL.match(texts[0]):
+            return RowRole.TOTAL
+        stands_alone = len(texts) == 1 and not self._ends_sentence(texts[0])
+        return RowRole.HEADING if stands_alone and self._context.is_heading(texts[0]) else RowRole.DATA
 
     def _is_note(self, texts: Sequence[str]) -> bool:
         if "sentence" not in self._columns:

@@ -298,23 +298,21 @@ class RowClassifier:
         """Classify a row with a single text, which may be a title, a group heading, a note or part of a project."""
         cells = entry.cells
         layout = self._layout
-        is_wide = self._is_wide(cells, column)
         is_parent = cells.at in self._first_child
         follows_data = self._open_row == cells.at.row - 1
-        is_in_margin = is_wide or (
-            column < layout.name and not (follows_data and column in layout.text_columns.values())
-        )
-        if not entry.number and (is_in_margin or not follows_data or text.startswith("แบบ ")):
-            is_project = entry.money.has_amount and not _YEAR_HEADING.match(text)
-            if is_page_title(text) and not is_project:
-                return RowRole.HEADING
-        restarts = self._next is not None and self._next.number == "1" and column == layout.name
-        may_continue = follows_data and not (is_in_margin or restarts or entry.number)
+        is_below_text = follows_data and column in layout.text_columns.values()
+        is_in_margin = self._is_wide(cells, column) or (column < layout.name and not is_below_text)
+        may_be_title = not entry.number and (is_in_margin or not follows_data or text.startswith("แบบ "))  # "Form"
+        if may_be_title and is_page_title(text) and not _is_funded_project(entry, text):
+            return RowRole.HEADING
+        precedes_number_one = self._next is not None and self._next.number == "1" and column == layout.name
+        may_continue = follows_data and not (is_in_margin or precedes_number_one or entry.number)
         group = self._group(entry, column, text, may_continue=may_continue)
-        if group is None and not (is_in_margin or is_parent):
-            stands_apart = self._is_numbered and not (entry.number or entry.money.has_amount or may_continue)
-            if column != layout.name or not stands_apart:
-                return RowRole.DATA
+        # Among numbered projects, a name without a number or an amount is a heading unless it continues the row above.
+        is_bare_name = column == layout.name and not (entry.number or entry.money.has_amount or may_continue)
+        stands_apart = is_in_margin or is_parent or (is_bare_name and self._is_numbered)
+        if group is None and not stands_apart:
+            return RowRole.DATA
         group = group or office_or_district(text)
         if group is None and (headings.SET in layout.columns or cells.at.row >= layout.guesses.last_row):
             return self._report_unused(cells)
@@ -356,3 +354,8 @@ def office_or_district(heading: str) -> tuple[str, str] | None:
     if text.startswith(("อำเภอ", "อ.")):
         return OF_DISTRICT, text
     return (headings.OFFICE, office) if (office := office_in(text)) else None
+
+
+def _is_funded_project(entry: ClassifiedRow, text: str) -> bool:
+    """Return whether a row with a single text has an amount, and is not the heading of a year."""
+    return entry.money.has_amount and not _YEAR_HEADING.match(text)

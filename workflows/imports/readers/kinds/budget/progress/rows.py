@@ -257,23 +257,26 @@ class TableRows:
                 self._optional_values_by_row[parts[0].at.row] = self._optional_values_by_row[row.at.row]
                 row = split_rows.with_actual(row, parts.pop(0), result_columns)
             if parts and split_rows.is_ambiguous(row, parts, paid_columns):
-                answer = answer or self._guesses.ask(
-                    "payment_rows",
-                    Aspect.YEARLY_VALUE,
-                    "last" if all(paid_columns.values()) else "sum",
-                    CellRef(row.at.sheet, parts[0].at.row),
-                    subject="payment_rows",
-                    options=("sum", "last", "skip"),
-                    text=str(parts[0].at.row),
-                )
-                row = (
-                    row if answer == "skip" else split_rows.with_payments(row, parts, paid_columns, add=answer == "sum")
-                )
+                answer = answer or self._ask_about_payments(parts[0], are_cumulative=all(paid_columns.values()))
+                if answer != "skip":
+                    row = split_rows.with_payments(row, parts, paid_columns, add=answer == "sum")
             elif parts:
                 row, agrees = split_rows.with_instalments(row, parts, paid_columns)
                 self._findings += [unused_row(part.at, list(part.texts.values())) for part in parts if not agrees]
             self._interpreter.roles.update({part.at: RowRole.NOTE for part in group if part.at != row.at})
             yield row
+
+    def _ask_about_payments(self, first_payment: RowCells, *, are_cumulative: bool) -> str:
+        """Ask whether the payment rows below a project are added up, count only with the last, or are skipped."""
+        return self._guesses.ask(
+            "payment_rows",
+            Aspect.YEARLY_VALUE,
+            "last" if are_cumulative else "sum",
+            CellRef(first_payment.at.sheet, first_payment.at.row),
+            subject="payment_rows",
+            options=("sum", "last", "skip"),
+            text=str(first_payment.at.row),
+        )
 
     def _apply_section_periods(self, lines: list[ProgressLine]) -> list[ProgressLine]:
         """Apply the headings within a table that name another year, or a quarter for which the projects repeat."""

@@ -142,27 +142,12 @@ class TableRows:
         return bool(columns)
 
     def _read_entry(self, cells: RowCells) -> OutlineEntry:
-        parsed_amounts = {
-            column: read_amount(cells.values.get(column), scale) for column, scale in self._scales.items()
-        }
-        amounts = {
-            column: amount
-            for column, amount in parsed_amounts.items()
-            if amount is not None and 0 <= amount < IMPOSSIBLE_BAHT * SATANG_PER_BAHT * 10
-        }
-        if self.table.sheet.delimiter == "," and _THOUSANDS.fullmatch(cells.texts.get(self._width, "")):
-            amounts = {}  # An amount without quotes was split at its commas.
+        """Convert a row to an outline entry, and set its role if the row alone reveals it."""
+        amounts = self._usable_amounts(cells)
         item_text, project, category = (
             self.text(cells, name) for name in (budget_headings.TEXT, budget_headings.PROJECT, budget_headings.CATEGORY)
         )
-        text_columns = [
-            column
-            for column, text in cells.texts.items()
-            if column not in parsed_amounts and any(map(str.isalpha, text))
-        ]
-        first_text = ""
-        if text_columns:
-            first_text = self._rows.text(cells, text_columns[0], budget_headings.TEXT) or ""
+        first_text = self._first_text(cells)
         has_items = bool(self._columns[budget_headings.TEXT])
         text = item_text or project or category or first_text
         number = canonical(self.text(cells, ROW_NUMBER))
@@ -182,19 +167,11 @@ class TableRows:
             role=self.guesses.chosen_role(cells.at.row),
         )
         entry.unit = self.unit_of(cells)
-        columns = [
-            column
-            for column in self._columns[budget_headings.TEXT if has_items else budget_headings.PROJECT]
-            if column in cells.values
-        ]
-        raw = format_cell_value(cells.values[columns[-1]]) if columns else ""
-        is_summary = not columns and not (project and category)
-        entry.indent = (-1 if is_summary else 0, (len(raw) - len(raw.lstrip())) // 2)
-        if (
-            entry.role is None
-            and not cells.is_record
-            and (any(map(is_total, (text, first_text))) or (amounts and not text and not number))
-        ):
+        name_field = budget_headings.TEXT if has_items else budget_headings.PROJECT
+        entry.indent = self._indent(cells, name_field, is_classified=bool(project and category))
+        may_be_total = entry.role is None and not cells.is_record
+        has_only_amounts = bool(amounts) and not text and not number
+        if may_be_total and (is_total(text) or is_total(first_text) or has_only_amounts):
             entry.role = RowRole.TOTAL
         elif item_text and project and category and not entry.number:
             entry.role = entry.role or RowRole.DATA
@@ -205,6 +182,32 @@ class TableRows:
         )
         entry.other_amounts = [amounts.get(column) for column in self._scales] if len(self._scales) > 1 else ()
         return entry
+
+    def _usable_amounts(self, cells: RowCells) -> dict[int, int]:
+        """Return a row's satang by column, without negative and impossibly large amounts."""
+        if self.table.sheet.delimiter == "," and _THOUSANDS.fullmatch(cells.texts.get(self._width, "")):
+            return {}  # An amount without quotes was split at its commas.
+        limit = IMPOSSIBLE_BAHT * SATANG_PER_BAHT * 10
+        amounts = ((column, read_amount(cells.values.get(column), scale)) for column, scale in self._scales.items())
+        return {column: amount for column, amount in amounts if amount is not None and 0 <= amount < limit}
+
+    def _first_text(self, cells: RowCells) -> str:
+        """Return the first cell of a row that has words and is in no money column."""
+        for column, text in cells.texts.items():
+            if column not in self._scales and any(map(str.isalpha, text)):
+                return self._rows.text(cells, column, budget_headings.TEXT) or ""
+        return ""
+
+    def _indent(self, cells: RowCells, name_field: str, *, is_classified: bool) -> tuple[int, int]:
+        """Return how deep a row lies, by the column of its name and then by each two spaces before the name.
+
+        A row without a name lies above the others, unless it `is_classified` by both a project and a category.
+        """
+        filled_columns = [column for column in self._columns[name_field] if column in cells.values]
+        if not filled_columns:
+            return (0 if is_classified else -1, 0)
+        typed = format_cell_value(cells.values[filled_columns[-1]])
+        return (0, (len(typed) - len(typed.lstrip())) // 2)
 
     def _year_of(self, cells: RowCells) -> int | None:
         years = (year for column in self._columns[YEAR] for year in split_years(cells.texts.get(column, ""))[0])

@@ -314,41 +314,37 @@ def _is_option_row(row: SheetRow) -> bool:
 
 
 def _infer_fields_from_cells(table: SheetTable) -> SheetTable:
+    """Return a table with a column for every cell, and with the fields that the cells suggest."""
     columns_by_index = {column.at: column for column in table.columns}
     assigned_fields = {column.field for column in table.columns if not column.is_hidden} - {NAME, CONTACT}
+    width = max((len(row.values) for row in table.rows), default=0)
     columns = []
-    for column_index in sorted({*columns_by_index, *range(max((len(row.values) for row in table.rows), default=0))}):
-        column = columns_by_index.get(
-            column_index, SheetColumn(column_index, "", None, is_hidden=column_index in table.sheet.hidden_columns)
-        )
-        field = column.field
-        texts = _column_texts(table, column_index)
-        is_numeric = _majority_matches(texts, lambda text: text.replace(".", "").isdecimal())
-        if masked := next(
-            (candidate for candidate, mark in PLACEHOLDERS.items() if _majority_matches(texts, mark.__eq__)), None
-        ):
-            field = masked
-        elif field == TEXT and is_numeric:
-            field = RATING if _majority_matches(texts, re.compile(r"\d|10").fullmatch) else COUNT
-        elif (
-            field in {TEXT, ABOUT, OTHER, None}
-            and not (is_numeric and (field == ABOUT or column_index == 0 or not column.heading))
-            and is_closed_question(column.heading, _column_texts(table, column_index, None))
-        ):
-            field = RATING
-        elif field == NAME and SECTOR not in assigned_fields and _majority_matches(texts, SECTORS.exact_match):
-            field = SECTOR
-        elif field is None and personal_number_kind_of_heading(plain_heading(column.heading)) is None:
-            field = next(
-                (
-                    candidate
-                    for candidate, matches in _CELL_TESTS
-                    if candidate not in assigned_fields and _majority_matches(texts, matches)
-                ),
-                None,
-            )
-        columns.append(replace(column, field=field))
+    for index in sorted({*columns_by_index, *range(width)}):
+        without_heading = SheetColumn(index, "", None, is_hidden=index in table.sheet.hidden_columns)
+        column = columns_by_index.get(index, without_heading)
+        columns.append(replace(column, field=_field_by_cells(column, table, assigned_fields)))
     return replace(table, columns=columns)
+
+
+def _field_by_cells(column: SheetColumn, table: SheetTable, assigned_fields: set[str | None]) -> str | None:
+    """Return the field that most cells of a column suggest, or else the field of its heading."""
+    field = column.field
+    texts = _column_texts(table, column.at)
+    if masked := next((name for name, mark in PLACEHOLDERS.items() if _majority_matches(texts, mark.__eq__)), None):
+        return masked
+    is_numeric = _majority_matches(texts, lambda text: text.replace(".", "").isdecimal())
+    if field == TEXT and is_numeric:
+        return RATING if _majority_matches(texts, re.compile(r"\d|10").fullmatch) else COUNT
+    may_be_numbering = is_numeric and (field == ABOUT or column.at == 0 or not column.heading)
+    may_be_rating = field in {TEXT, ABOUT, OTHER, None} and not may_be_numbering
+    if may_be_rating and is_closed_question(column.heading, _column_texts(table, column.at, None)):
+        return RATING
+    if field == NAME and SECTOR not in assigned_fields and _majority_matches(texts, SECTORS.exact_match):
+        return SECTOR
+    if field is None and personal_number_kind_of_heading(plain_heading(column.heading)) is None:
+        free_tests = ((name, matches) for name, matches in _CELL_TESTS if name not in assigned_fields)
+        return next((name for name, matches in free_tests if _majority_matches(texts, matches)), None)
+    return field
 
 
 def _column_texts(table: SheetTable, column_index: int, limit: int | None = _SAMPLE_ROWS) -> list[str]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache
 from itertools import compress, groupby
@@ -15,7 +15,7 @@ from saanphaen.workflows.imports.readers.cells.ditto import is_ditto
 from saanphaen.workflows.imports.readers.kinds.statistics.measures import is_unit, split_unit
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL_WORD
-from saanphaen.workflows.imports.readers.sheets import Sheet, Value, column_to_letters, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, Value, column_to_letters, format_cell_value
 from saanphaen.workflows.imports.readers.tables import plain_heading
 
 TIME_COLUMN: Final = re.compile(
@@ -71,6 +71,7 @@ def columns_of(sheet: Sheet, cancelled_rows: Collection[int]) -> list[ReplyColum
     is_numbered = bool(NUMBER_COLUMN.fullmatch(plain_heading(names[0][0])))
     merged = filled_down(sheet)
     is_ditto_mark = cache(lambda cell: is_ditto(cell, include_phrases=False))
+    header_rows = rows[start:end]
     replies: list[list[str]] = []
     districts = []
     is_intact = []
@@ -78,10 +79,8 @@ def columns_of(sheet: Sheet, cancelled_rows: Collection[int]) -> list[ReplyColum
     for source, row in zip(sheet.rows[end:], rows[end:], strict=True):
         if is_numbered and _DISTRICT_ROW.fullmatch(row[0]) and not any(row[1:]):
             district = row[0]
-        elif row not in rows[start:end] and not SUMMARY.fullmatch(plain_heading(next(filter(None, row), ""))):
-            for index, value in enumerate(source.values):
-                if row[index] and isinstance(value, str) and (lines := value.splitlines())[1:]:
-                    row[index] = "\n".join(filter(None, map(text, lines)))
+        elif row not in header_rows and not _is_summary_row(row):
+            _restore_line_breaks(row, source, text)
             for index, above in enumerate(replies[-1] if replies else ()):
                 if is_ditto_mark(row[index]) or (source.number, index) in merged:
                     row[index] = above
@@ -99,6 +98,18 @@ def columns_of(sheet: Sheet, cancelled_rows: Collection[int]) -> list[ReplyColum
         parts = [ReplyColumn(names[index][1], [row[index] for row in replies]) for index in indexes]
         columns += _columns_under_heading(heading, parts, has_answers)
     return columns
+
+
+def _is_summary_row(row: Sequence[str]) -> bool:
+    first_text = next(filter(None, row), "")
+    return SUMMARY.fullmatch(plain_heading(first_text)) is not None
+
+
+def _restore_line_breaks(row: list[str], source: SheetRow, clean: Callable[[str], str]) -> None:
+    """Put back into a row's texts the line breaks of its cells, because they can separate the options of an answer."""
+    for index, value in enumerate(source.values):
+        if row[index] and isinstance(value, str) and len(lines := value.splitlines()) > 1:
+            row[index] = "\n".join(filter(None, map(clean, lines)))
 
 
 def tick_answers(cells: Sequence[str], has_answers: Sequence[bool]) -> list[str]:

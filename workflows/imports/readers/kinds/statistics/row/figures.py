@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from decimal import Context, Decimal
 from typing import Final
 
@@ -68,23 +68,18 @@ class RowFigures:
         for group, column, period, span, key in self._periods.columns(table, layout, row_period, row.span):
             if key not in value_rows:
                 subject = self._subjects.subject(row, column, layout, span)
-                value_rows[key] = ValueRow(
-                    subject._replace(unit=subject.unit or typed_unit) if typed_unit else subject, []
-                )
+                if typed_unit and not subject.unit:
+                    subject = subject._replace(unit=typed_unit)
+                value_rows[key] = ValueRow(subject, [])
             subject, figures = value_rows[key]
-            filled = (
-                [position for position in group if not _BARE_MARK.fullmatch(cells.texts.get(position, ""))]
-                if group[1:]
-                else group
-            )
-            beside = [cells.texts.get(position) for position in group if position not in filled] if group[1:] else ()
-            for position in filled or group[:1]:
+            positions, marks_beside = _split_marks(group, cells) if len(group) > 1 else (group, ())
+            for position in positions:
                 value, mark = self._read_value(cells, position, period, subject.unit)
                 if position in layout.comparison_columns and self._is_repeated((position, period, subject, value)):
                     continue
                 status = FINAL
-                if mark or column.mark or beside or is_marked:
-                    marks = (mark, column.mark, *row_marks, *beside)
+                if mark or column.mark or marks_beside or is_marked:
+                    marks = (mark, column.mark, *row_marks, *marks_beside)
                     status = self._statuses.status_of(marks, period.year, cells.at, position)
                 text = cells.texts.get(position, "") if value is None else ""
                 figures.append(
@@ -116,3 +111,13 @@ class RowFigures:
                 ReaderFinding(code=Code.UNREADABLE, at=cells.at, field=field, text=cells.texts[position])
             )
         return number and _EXCEL_PRECISION.plus(number), mark
+
+
+def _split_marks(group: Sequence[int], cells: RowCells) -> tuple[Sequence[int], Sequence[str | None]]:
+    """Divide the columns under one heading into those with a value, and the texts of those with at most a mark.
+
+    A table may put a footnote mark such as `1/` in a cell of its own. Without any value, the first column is read.
+    """
+    filled = [position for position in group if not _BARE_MARK.fullmatch(cells.texts.get(position, ""))]
+    marks = [cells.texts.get(position) for position in group if position not in filled]
+    return filled or group[:1], marks

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE, TAMBON, thai_area_name
@@ -52,21 +52,25 @@ class TableAreas:
         Ask if the titles, the name of the sheet and the cells name areas that exclude each other.
         """
         candidates = list(self._areas_in_titles(table))
-        if (
-            not candidates
-            and self._context.previous_area
-            and (continues or self._file.is_in_importing_unit(self._context.previous_area))
-        ):
+        previous_area = self._context.previous_area
+        if not candidates and previous_area and (continues or self._file.is_in_importing_unit(previous_area)):
             self._area_corrections = self._area_corrections if continues else {}
-            return self._context.previous_area
-        sheet_area = area_in_title(self._sheet.name or "", self._file.provinces)
-        if sheet_area and not (
-            self._context.previous_area and any(_areas_differ(sheet_area, area) for area, _source in candidates)
-        ):
-            candidates.append((sheet_area, CellRef(self._sheet.name)))  # Further tables may be there for comparison.
+            return previous_area
+        if sheet_area := area_in_title(self._sheet.name or "", self._file.provinces):
+            # A further table of the sheet may show another area for comparison.
+            is_comparison = previous_area and any(_areas_differ(sheet_area, area) for area, _source in candidates)
+            if not is_comparison:
+                candidates.append((sheet_area, CellRef(self._sheet.name)))
         self._area_corrections = {}
         if not candidates:
             return None
+        self._context.previous_area = location = self._choose_area(candidates, table, layout)
+        return location
+
+    def _choose_area(
+        self, candidates: Sequence[tuple[Location, CellRef]], table: SheetTable, layout: Layout
+    ) -> Location:
+        """Return the smallest of the stated areas, or ask if a title or the table's cells contradict it."""
         publisher_cells = {cell for cell, text in table.titles if is_office(text) and not read_titles([text]).measure}
         title_areas = [(area, source) for area, source in candidates if source not in publisher_cells]
         location, source = max(
@@ -76,21 +80,18 @@ class TableAreas:
             location, source = next(
                 (claim for claim in title_areas if _areas_differ(location, claim[0])), (location, source)
             )
-        if code := location.area:
-            cell_area = None if source in publisher_cells else self._conflicting_area_in_cells(layout, location)
-            conflicting = cell_area or next(
-                (area for area, _source in title_areas if _areas_differ(location, area)), None
-            )
-            if conflicting and conflicting.area:
-                options = (conflicting.area, code) if cell_area else (code, conflicting.area)
-                location = self._file.location(self._ask_which_area(options, table, source))
-                self._area_corrections = (
-                    {cell_area: location} if cell_area and _areas_differ(cell_area, location) else {}
-                )
-            else:
-                location = self._file.location(self._context.resolve_stated_value(Aspect.AREA, code, table, source))
-        self._context.previous_area = location
-        return location
+        code = location.area
+        if not code:
+            return location
+        cell_area = None if source in publisher_cells else self._conflicting_area_in_cells(layout, location)
+        conflicting = cell_area or next((area for area, _source in title_areas if _areas_differ(location, area)), None)
+        if conflicting is None or not conflicting.area:
+            return self._file.location(self._context.resolve_stated_value(Aspect.AREA, code, table, source))
+        options = (conflicting.area, code) if cell_area else (code, conflicting.area)
+        chosen = self._file.location(self._ask_which_area(options, table, source))
+        if cell_area and _areas_differ(cell_area, chosen):
+            self._area_corrections = {cell_area: chosen}
+        return chosen
 
     def corrected_area(self, area: Location) -> Location:
         """Return the area of a value, after the user has decided between the title and the cells."""
