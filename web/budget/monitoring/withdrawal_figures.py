@@ -15,9 +15,10 @@ from saanphaen.web.budget.monitoring.reports.labels import project_status
 from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.years import format_year
 from saanphaen.workflows.budget.ledger.balances import BudgetPosition, load_year_position, load_year_positions
+from saanphaen.workflows.budget.ledger.models import YearProject
 from saanphaen.workflows.budget.ledger.spans import LinkedYear
 from saanphaen.workflows.budget.monitoring.national.figures import latest_report
-from saanphaen.workflows.budget.monitoring.reports.queries import all_progress
+from saanphaen.workflows.budget.monitoring.reports.queries import project_progress
 from saanphaen.workflows.core.places.geography import NATION
 
 _COMPARED_AMOUNTS: Final = (
@@ -52,9 +53,9 @@ def report_figures(scope: str, fiscal_year: int, session: Session) -> dict[str, 
     }
 
 
-def project_figures(year_id: int, project_id: int, today: dt.date, session: Session) -> dict[str, str]:
+def project_figures(project_id: int, today: dt.date, session: Session) -> dict[str, str]:
     """Return a project's progress and money by their labels."""
-    row = next(row for row in all_progress(session, year_id, today) if row.project.id == project_id)
+    row = project_progress(session, session.get_one(YearProject, project_id), today)
     figures = {_("Status"): str(STATUSES[project_status(row)])}
     if row.status and row.status.percent is not None:
         figures[_("Percent done")] = str(row.status.percent)

@@ -94,7 +94,7 @@ def _contract(read: Reading, version_id: int) -> Entry:
             repeat_questions(read.session, [version]),
             lambda uow, reason, wrong: withdraw_contract_version(uow, project_id, version_id, reason, wrong),
         ),
-        figures=lambda session: project_figures(year_id, project_id, today, session) | linked_figures(others, session),
+        figures=lambda session: project_figures(project_id, today, session) | linked_figures(others, session),
     )
 
 
@@ -125,7 +125,7 @@ def _leftover(read: Reading, project_id: int) -> Entry:
         done=_("The entry is withdrawn."),
         withdraw=lambda uow, reason: withdraw_leftover(uow, year_id, project_id, reason),
         dependents=partial(year_dependents, year_id, itself="leftover"),
-        figures=partial(project_figures, year_id, project_id, day_of(read.now)),
+        figures=partial(project_figures, project_id, day_of(read.now)),
     )
 
 

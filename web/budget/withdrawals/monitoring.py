@@ -49,7 +49,7 @@ def _report(read: Reading, report_id: int) -> Entry:
             repeat_questions(read.session, [report]),
             lambda uow, reason, wrong: withdraw_report(uow, report_id, reason, wrong),
         ),
-        figures=partial(project_figures, report.year_id, project.id, day_of(read.now)),
+        figures=partial(project_figures, project.id, day_of(read.now)),
         is_in_effect=is_report_in_force(read.session, report),
     )
 
