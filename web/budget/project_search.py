@@ -9,7 +9,7 @@ from saanphaen.web.core.inputs import Action, Button, Code
 MAX_SEARCH_LENGTH: Final = 100
 
 
-class ProjectSearch(Action):
+class ChoiceSearch(Action):
     """The search is sent with the whole form, so that no answer is lost."""
 
     text = Code(name="find", limit=MAX_SEARCH_LENGTH)

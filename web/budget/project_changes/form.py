@@ -18,7 +18,7 @@ from typing_extensions import override
 
 from saanphaen.engine import fold
 from saanphaen.web.budget.project_changes.labels import FIELDS
-from saanphaen.web.budget.project_search import ProjectSearch
+from saanphaen.web.budget.project_search import ChoiceSearch
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.inputs import Code, Flag, Parameter, Query
 from saanphaen.web.core.record_forms import Checkbox, Choice, Form, FormField, Group, LongText, Money, Text
@@ -70,8 +70,6 @@ class ChangeForm(Form):
 
     project_digest = Parameter(str, name="seen")
     previewed_digest = Code(name="shown")
-    sent_source = Code(name="v:source")
-    sent_target = Code(name="v:target")
 
     def __init__(
         self,
@@ -99,7 +97,7 @@ class ChangeForm(Form):
         self.lapsed = {f"lapse:{key}": contract for key, contract in lapsed_contracts(session, year, access).items()}
         self.sources = dict(self._sources()) if self.project else {}
         self.targets = dict(self._targets())
-        self.search = ProjectSearch()
+        self.search = ChoiceSearch()
         self.max_offered = _MAX_OFFERED
         self.needs_search = max(len(self.sources), len(self.targets)) > _MAX_OFFERED
         self.may_skip = len(waiting) > 1
@@ -162,9 +160,10 @@ class ChangeForm(Form):
         words = fold(self.search.text).split()
         return [key for key, label in choices.items() if all(word in fold(label) for word in words)]
 
-    def _offered(self, choices: Mapping[str, str], *kept: object) -> dict[str, str]:
-        """Return the first choices that match the search, and those in `kept`, such as the chosen one."""
-        keys = {*self._found(choices)[:_MAX_OFFERED], *kept}
+    def _offered(self, field_key: str, choices: Mapping[str, str]) -> dict[str, str]:
+        """Return a field's first choices that match the search, the chosen one, and that of a new project."""
+        sent = self.submission().get(self.name_prefix + field_key, ())
+        keys = {*self._found(choices)[:_MAX_OFFERED], *sent, self.initial.get(field_key), NEW_PROJECT}
         return {key: label for key, label in choices.items() if key in keys}
 
     def _fields(self) -> Iterator[KeyedField]:
@@ -175,7 +174,7 @@ class ChangeForm(Form):
             "It gets what this request frees, and then the year's leftover money of %(amount)s baht.",
             amount=format_baht(self.position.pool.available or 0),
         )
-        targets = self._offered(self.targets, NEW_PROJECT, self.sent_target, self.initial.get("target"))
+        targets = self._offered("target", self.targets)
         yield "target", Choice(_("Receiving project"), targets, required=not self.project, hint=hint, group=group)
         hint = _("Leave this empty to fund a Y2 project or a lapsed contract in full.")
         yield "amount", _amount_field(_("Amount to give"), group, hint)
@@ -194,7 +193,7 @@ class ChangeForm(Form):
                 amount=format_baht(self.position.pool.available or 0),
             )
             label = _("Project that gives the added money")
-            sources = self._offered(self.sources, self.sent_source, self.initial.get("source"))
+            sources = self._offered("source", self.sources)
             yield "source", Choice(label, sources, required=False, hint=hint, group=group)
         hint = _("Money that is neither committed nor paid is freed. The project's other edits are ignored.")
         yield "cancel", Checkbox(_("Cancel this project"), hint=hint, group=group)

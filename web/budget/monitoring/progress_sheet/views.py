@@ -24,7 +24,7 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.budget.layout import load_readable_year, load_writable_year
 from saanphaen.web.budget.monitoring.withdrawal_figures import year_figures
-from saanphaen.web.budget.project_search import MAX_SEARCH_LENGTH, ProjectSearch
+from saanphaen.web.budget.project_search import MAX_SEARCH_LENGTH, ChoiceSearch
 from saanphaen.web.budget.withdrawal_dependents import repeat_questions, year_dependents
 from saanphaen.web.core.composition import Reading, current_access, reading, trying
 from saanphaen.web.core.http.downloads import download_sheet
@@ -276,7 +276,7 @@ class SheetImporter(TableImporter):
             "describe_row_location": describe_row_location,
             "page": offset_page("page", len(lines)),
             "unmatched_page": offset_page("unmatched", len(review.unmatched), size=20),
-            "search": (search := ProjectSearch().text or PreviewPlace().find[:MAX_SEARCH_LENGTH]),
+            "search": (search := ChoiceSearch().text or PreviewPlace().find[:MAX_SEARCH_LENGTH]),
             "choices": TargetChoices(review.targets, search),
             "max_found": MAX_FOUND,
             "totals": [sum_known_amounts(*column) for column in zip(*lines, strict=True)],
@@ -396,7 +396,7 @@ def download(year_id: int) -> Response:
 
 def _url_to_browse(import_id: int) -> str:
     """Return the part of the preview for which a button asks, or an empty text if the user wants to import."""
-    button, search = PreviewButton(), ProjectSearch()
+    button, search = PreviewButton(), ChoiceSearch()
     if not (button.page or button.unmatched or search.is_requested):
         return ""
     place = PreviewPlace()
