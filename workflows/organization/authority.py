@@ -25,6 +25,7 @@ from saanphaen.workflows.organization.assignees import (
     is_standalone,
     may_have_role,
 )
+from saanphaen.workflows.organization.delegation.lent_tasks import has_loan_lapsed
 from saanphaen.workflows.organization.positions.capacities import Directory, capacities_of, is_active
 from saanphaen.workflows.organization.requests.exclusions import excluded_people
 from saanphaen.workflows.organization.requests.readers import is_hidden_from, positions_for_choice
@@ -469,7 +470,8 @@ class Authority:
     def _is_candidate(session: Session, task: Task, person: str, groups: frozenset[str], at: dt.datetime) -> bool:
         if not groups.isdisjoint(task.candidate_groups):
             return True
-        return task.is_offered_to(person, groups) and is_active(session, person, at)  # a candidate by name
+        is_named = task.is_offered_to(person, groups)
+        return is_named and is_active(session, person, at) and not has_loan_lapsed(session, task, person, at)
 
 
 def appointing_positions(position: str) -> tuple[str, ...]:

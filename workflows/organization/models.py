@@ -35,6 +35,10 @@ class Period:
     valid_from: Mapped[Moment]
     valid_to: Mapped[Moment | None]
 
+    def has_ended(self, at: dt.datetime) -> bool:
+        """Return whether the period is over at a moment."""
+        return self.valid_to is not None and self.valid_to <= at
+
 
 MomentExpression = dt.datetime | SQLColumnExpression[dt.datetime] | SQLColumnExpression[dt.datetime | None]
 """A moment, or a SQL expression for one, such as a parameter of a prepared statement."""
@@ -82,7 +86,7 @@ class Term(Period, FromRequest):
     end_reason: Mapped[Txt]
     was_until: Mapped[Moment | None]  # the previous end, before somebody changed it
     acted_until: Mapped[Moment | None]  # for a backdated end: until when the person could actually act
-    settled_at: Mapped[Moment | None]  # when the person's tasks in this position were reassigned
+    settled_at: Mapped[Moment | None]  # when the person's tasks in this position began to be reassigned
     ended_request_id: Mapped[Ref | None]  # the change request that ended it
 
     @validates("ended_at")
@@ -193,8 +197,8 @@ class Absence(Base, Period):
     recorded_by: Mapped[Txt]
     ended_by: Mapped[Txt | None]
     end_reason: Mapped[Txt]
-    handed_at: Mapped[Moment | None]  # when the open tasks went to the substitute
-    returned_at: Mapped[Moment | None]  # when they were moved again, because the absence had ended
+    handed_at: Mapped[Moment | None]  # when the open tasks began to go to the substitute
+    returned_at: Mapped[Moment | None]  # when they began to move again, because the absence had ended
     number: Mapped[Txt] = mapped_column(default="", server_default="")  # of the official order; may be empty
     dated: Mapped[Day | None]  # the date of that order
 
@@ -210,6 +214,21 @@ class MovedTask(Base):
     assignee: Mapped[Txt | None]
     claimed_at: Mapped[Moment | None]
     gap_ends_at: Mapped[Moment | None] = mapped_column(index=True)  # if the substitute has left: the planned return
+
+
+class PendingMove(Base):
+    """A task that an absence or the end of a term may have to move. The row is deleted in the task's turn."""
+
+    __tablename__ = "org_pending_move"
+    # finds the entries of an absence, and when they are due
+    __table_args__ = (Index("ix_org_pending_move_absence_id", "absence_id", "queued_at"),)
+
+    id: Mapped[Key]
+    task_id: Mapped[Ref]
+    absence_id: Mapped[Ref | None]  # the absence that began or ended; None for the end of a term
+    appointment_id: Mapped[Ref | None]  # the appointment that ended
+    order_id: Mapped[Ref | None]  # the acting order that ended, by itself or with the absence
+    queued_at: Mapped[Moment]
 
 
 class ActingOrder(Base, Term):

@@ -3,16 +3,20 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections import Counter
 
 import pytest
 from sqlalchemy import delete, select
 
-from saanphaen.engine import SYSTEM, Actor
+from saanphaen.engine import SYSTEM, Actor, NotAuthorized
+from saanphaen.workflows.organization.delegation import moved_tasks, task_reassignment
 from saanphaen.workflows.organization.delegation.absences import end_absence, record_absence
 from saanphaen.workflows.organization.delegation.coverage_gaps import find_tasks_of_absent_people
-from saanphaen.workflows.organization.models import MovedTask
+from saanphaen.workflows.organization.delegation.pending_moves import are_tasks_moving
+from saanphaen.workflows.organization.models import MovedTask, PendingMove
 from saanphaen.workflows.organization.positions.appointments import end_appointment
 from saanphaen.workflows.organization.positions.capacities import capacities_of
+from saanphaen.workflows.organization.positions.reversals import undo_appointment_end
 from saanphaen.workflows.organization.positions.successions import appoint_successor
 from tests.support.core.conversions import run_conversion
 from tests.support.engine.bpmn import process
@@ -193,6 +197,116 @@ def test_the_task_of_a_suspended_case_returns_when_the_case_resumes(office):
     with office.engine.unit_of_work() as uow:
         uow.instances.resume(case)
     assert office.holder() == office.ann
+
+
+class BusyOffice(Office):
+    """The first planner has five tasks, of which a transaction moves two."""
+
+    def __init__(self, engine, clock):
+        super().__init__(engine, clock)
+        self.tasks = [self.task, *(a_task_of(engine, STRATEGY, self.ann) for _ in range(4))]
+
+    def holders(self):
+        return Counter(map(self.holder, self.tasks))
+
+    def run_one_batch(self):
+        before = self.holders()
+        self.clock.advance(minutes=1)
+        self.engine.run_due(stopping=lambda: self.holders() != before)
+
+    def begin_absence(self):
+        with self.engine.unit_of_work(Actor(self.ann)) as uow:
+            period = {"start": uow.now, "end": uow.now + 3 * DAY, "now": uow.now, "dated": None}
+            return record_absence(uow.session, self.ann, self.bob, reason="ลา", actor=uow.actor, **period).id
+
+    def end_appointment(self):
+        with self.engine.unit_of_work() as uow:
+            held = self.appointments[self.ann]
+            end_appointment(uow.session, held, end=uow.now, reason="ย้าย", actor=SYSTEM, now=uow.now)
+
+    def count_moves(self):
+        with self.engine.reading() as read:
+            assert read.session.scalars(select(PendingMove)).all() == []
+            cases = [read.tasks.get(task).instance_id for task in self.tasks]
+            kinds = ("task_assigned", "task_released")
+            return sorted(len(read.history.of_instance(case, kinds=kinds)) for case in cases)
+
+
+@pytest.fixture
+def busy(staffed_engine, clock, monkeypatch):
+    for module in (moved_tasks, task_reassignment):
+        monkeypatch.setattr(module, "MOVES_PER_TRANSACTION", 2)
+    office = BusyOffice(staffed_engine, clock)
+    office.wait()
+    return office
+
+
+@pytest.mark.both_databases
+def test_many_tasks_leave_and_return_a_few_in_each_transaction(busy):
+    busy.begin_absence()
+    busy.run_one_batch()
+    assert busy.holders() == {busy.bob: 2, busy.ann: 3}
+    with busy.engine.reading() as read:
+        assert (are_tasks_moving(read.session, busy.ann), are_tasks_moving(read.session, busy.bob)) == (True, False)
+    busy.wait()
+    assert busy.holders() == {busy.bob: 5}
+
+    busy.clock.advance(days=3)
+    busy.run_one_batch()
+    assert busy.holders() == {busy.ann: 2, busy.bob: 3}
+    busy.wait()
+    assert (busy.holders(), busy.count_moves()) == ({busy.ann: 5}, [2] * 5)
+
+
+def test_an_absence_that_is_withdrawn_midway_moves_no_further_task(busy):
+    absence = busy.begin_absence()
+    busy.run_one_batch()
+    with busy.engine.unit_of_work(Actor(busy.ann)) as uow:
+        end_absence(uow.session, absence, at=uow.now, reason="บันทึกผิด", actor=uow.actor)
+    busy.wait()
+    assert (busy.holders(), busy.count_moves()) == ({busy.ann: 5}, [0, 0, 0, 2, 2])
+
+
+def test_a_queued_task_stays_where_a_person_put_it(busy):
+    busy.begin_absence()
+    busy.run_one_batch()
+    reassigned, completed, _untouched = (task for task in busy.tasks if busy.holder(task) == busy.ann)
+    with busy.engine.unit_of_work(Actor(busy.ann)) as uow:
+        uow.tasks.assign(reassigned, busy.cat)
+        uow.tasks.complete(completed)
+    busy.wait()
+    assert busy.holders() == {busy.bob: 3, busy.cat: 1, busy.ann: 1}
+
+
+@pytest.mark.both_databases
+def test_the_tasks_of_a_leaver_are_released_a_few_in_each_transaction(busy):
+    busy.end_appointment()
+    busy.run_one_batch()
+    assert busy.holders() == {None: 2, busy.ann: 3}
+    busy.wait()
+    assert (busy.holders(), busy.count_moves()) == ({None: 5}, [1] * 5)
+
+
+def test_an_end_that_is_withdrawn_midway_releases_no_further_task(busy):
+    busy.end_appointment()
+    busy.run_one_batch()
+    with busy.engine.unit_of_work() as uow:
+        undo_appointment_end(uow.session, busy.appointments[busy.ann], actor=SYSTEM, now=uow.now)
+    busy.wait()
+    assert (busy.holders(), busy.count_moves()) == ({None: 2, busy.ann: 3}, [0, 0, 0, 1, 1])
+
+
+def test_a_substitute_loses_a_task_without_candidates_before_it_has_moved_back(office):
+    named = office.start(process("p").start().user_task("t", assignee=office.ann, form="f"))
+    office.leave(office.ann, office.bob, 3)
+    with office.engine.reading() as read:
+        assert read.tasks.refusal("complete", read.tasks.get(named), Actor(office.bob)) is None
+
+    office.clock.advance(days=3)
+
+    assert office.holder(named) == office.bob
+    with pytest.raises(NotAuthorized):
+        office.engine.complete(named, {}, Actor(office.bob))
 
 
 @pytest.mark.both_databases

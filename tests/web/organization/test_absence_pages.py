@@ -4,6 +4,7 @@ from lxml import html
 from sqlalchemy import select
 
 from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.delegation.pending_moves import MOVES_PER_TRANSACTION
 from saanphaen.workflows.organization.positions.capacities import capacities_of
 from saanphaen.workflows.plans.documents.official_letters.context import signature_lines
 from tests.support.core.task_forms import date_fields
@@ -144,3 +145,23 @@ def test_an_administrator_assigns_a_task_that_waits_for_absent_people(product):
 
     assert product.engine.task(task.id).assignee == DEPUTY
     assert "/give" not in admin.get("/operations").text
+
+
+def test_the_page_says_that_tasks_are_still_moving_until_the_worker_has_finished(product):
+    still_moving = "Some of your tasks are still being transferred"
+    for _ in range(MOVES_PER_TRANSACTION + 1):
+        a_task_of(product.engine, "governor@TH-52", GOVERNOR)
+    governor = product.browser(GOVERNOR)
+
+    go_away(product, governor, DEPUTY, 0, 3)
+    governor.post("/preferences/language", {"language": "en"})
+    assert len(product.engine.tasks(assignee=GOVERNOR)) == 1
+    assert still_moving in governor.get("/away").text
+    product.engine.run_due()
+    assert still_moving not in governor.get("/away").text
+
+    send_drawn_form(governor, "/away", "/end")
+    assert len(product.engine.tasks(assignee=GOVERNOR)) == MOVES_PER_TRANSACTION
+    page = governor.get("/away").text
+    assert still_moving in page
+    assert "your work is yours again" not in page

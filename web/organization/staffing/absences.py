@@ -69,6 +69,7 @@ from saanphaen.workflows.organization.delegation.absences import (
     uncovered_positions,
 )
 from saanphaen.workflows.organization.delegation.moved_tasks import move_tasks_of
+from saanphaen.workflows.organization.delegation.pending_moves import are_tasks_moving
 from saanphaen.workflows.organization.errors import AbsenceRefused, OrderRefused, PeriodRefused, UnknownRecord
 from saanphaen.workflows.organization.models import Absence
 from saanphaen.workflows.organization.positions.dates import end_of_day, last_day, start_of_day
@@ -225,8 +226,8 @@ def go() -> str | tuple[str, int] | Response:
 def back(absence_id: int) -> Response:
     """End an absence early, or cancel it."""
 
-    def record_return(uow: UnitOfWork) -> tuple[bool, bool]:
-        """Return whether the absence had begun, and whether other orders let somebody act for the user."""
+    def record_return(uow: UnitOfWork) -> tuple[bool, bool, bool]:
+        """Return whether the absence had begun, other orders let somebody act for the user, and tasks are to come."""
         session = uow.session
         now = uow.now
         person_id = current_user.person_id
@@ -236,10 +237,11 @@ def back(absence_id: int) -> Response:
             end_and_notify(uow, absence, now, str(_("came back") if had_begun else _("cancelled")))
         for absence in absences:
             move_tasks_of(uow, absence)
-        return had_begun, bool(orders_without_absence(session, positions_held_by(session, person_id, now), now))
+        other_orders = orders_without_absence(session, positions_held_by(session, person_id, now), now)
+        return had_begun, bool(other_orders), are_tasks_moving(session, person_id)
 
     try:
-        had_begun, has_other_orders = transact(record_return)
+        had_begun, has_other_orders, has_tasks_to_come = transact(record_return)
     except UnknownRecord:
         abort(404)
     except PeriodRefused:
@@ -248,6 +250,8 @@ def back(absence_id: int) -> Response:
         flash(_("The planned absence is cancelled."), "done")
     elif has_other_orders:
         flash(_("Your absence is over, but orders still let others act for you: see below, and end them there."), "due")
+    elif has_tasks_to_come:
+        flash(_("Welcome back: your absence is over."), "done")
     else:
         flash(_("Welcome back: your work is yours again."), "done")
     return redirect(url_for("staffing.away"), code=303)
@@ -305,6 +309,7 @@ def _page(read: Reading, form: AbsenceForm) -> str:
         names=names,
         now=read.now,
         form=form,
+        are_tasks_moving=are_tasks_moving(read.session, person_id),
         activities=activities,
         has_news=bool(recent_absences(absences, read.now)) and any(activity.steps for activity in activities),
         order_numbers={absence.id: canonical(absence.number) for absence in absences if absence.number},

@@ -8,10 +8,10 @@ until somebody else takes over. `moved_tasks.py` moves the tasks.
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from typing import Final
 
-from sqlalchemy import ColumnElement, bindparam, select
+from sqlalchemy import Select, bindparam, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM, Actor, PreparedOfSome, UtcDateTime
@@ -36,6 +36,16 @@ from saanphaen.workflows.organization.positions.term_history import find_term_cu
 from saanphaen.workflows.organization.roles import role_of, split_group
 
 _MAX_ROWS: Final = 200
+# These are built once, because every assignment of a task asks whether its assignee is away.
+_AT: Final = bindparam("at", type_=UtcDateTime())
+_IN_FORCE_AND_CUT_SHORT: Final = (
+    select(Absence).where(covers(Absence, _AT)),
+    select(Absence)
+    .where(Absence.ended_by == SYSTEM.id, Absence.valid_to <= _AT)
+    .order_by(Absence.valid_to.desc())
+    .limit(_MAX_ROWS),
+)
+_OF_PERSON: Final = tuple(query.where(Absence.person_id == bindparam("person")) for query in _IN_FORCE_AND_CUT_SHORT)
 
 
 def record_absence(
@@ -264,19 +274,21 @@ def period_cut_from_absence(session: Session, absence: Absence) -> tuple[dt.date
 
 def absence_at(session: Session, person_id: str, at: dt.datetime) -> Absence | None:
     """Return the absence for which a person is away, also if it was cut short because its substitute has left."""
-    return next(_absences_at(session, at, Absence.person_id == person_id), None)
+    return next(_absences_at(session, at, _OF_PERSON, person=person_id), None)
 
 
 def absent_people(session: Session, at: dt.datetime) -> set[str]:
     """Return everybody who is away, with or without a substitute."""
-    return {absence.person_id for absence in _absences_at(session, at)}
+    return {absence.person_id for absence in _absences_at(session, at, _IN_FORCE_AND_CUT_SHORT)}
 
 
-def _absences_at(session: Session, at: dt.datetime, *conditions: ColumnElement[bool]) -> Iterator[Absence]:
+def _absences_at(
+    session: Session, at: dt.datetime, queries: Sequence[Select[Absence]], **parameters: str
+) -> Iterator[Absence]:
     """Yield the absences that are in force, and then those whose planned days continue without the substitute."""
-    yield from session.scalars(select(Absence).where(covers(Absence, at), *conditions)).all()
-    cut_short = select(Absence).where(Absence.ended_by == SYSTEM.id, Absence.valid_to <= at, *conditions)
-    for absence in session.scalars(cut_short.order_by(Absence.valid_to.desc()).limit(_MAX_ROWS)).all():
+    in_force, cut_short = queries
+    yield from session.scalars(in_force, {"at": at, **parameters}).all()
+    for absence in session.scalars(cut_short, {"at": at, **parameters}).all():
         if (cut_period := period_cut_from_absence(session, absence)) is not None and at < cut_period[1]:
             yield absence
 
@@ -323,7 +335,7 @@ def absences_in_positions(session: Session, positions: Collection[str], at: dt.d
 
 _ABSENT_QUERY: Final = PreparedOfSome(
     lambda people: select(Absence.person_id, Absence.substitute_id).where(
-        Absence.person_id.in_(people), covers(Absence, bindparam("at", type_=UtcDateTime()))
+        Absence.person_id.in_(people), covers(Absence, _AT)
     )
 )
 

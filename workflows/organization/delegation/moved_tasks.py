@@ -3,7 +3,8 @@
 A `MovedTask` row names the absence that moved a task. The absent person is the task's owner. The row counts only while
 the task is as the absence left it, so a task that somebody has since claimed, released or reassigned does not return.
 
-`place_task` holds the whole rule. The job and the listener only say when to apply it.
+`place_task` holds the whole rule. The job and the listener only say when to apply it. If a person has
+many tasks, most of them wait for the job in the queue of `pending_moves.py`.
 """
 
 from __future__ import annotations
@@ -27,12 +28,19 @@ from saanphaen.workflows.organization.delegation.absences import (
     period_cut_from_absence,
     positions_held_by,
 )
+from saanphaen.workflows.organization.delegation.pending_moves import (
+    MOVES_PER_TRANSACTION,
+    drop_moves,
+    queue_moves,
+    take_moves,
+)
 from saanphaen.workflows.organization.models import (
     HANDOVER_PENDING,
     RETURN_PENDING,
     Absence,
     ActingOrder,
     MovedTask,
+    PendingMove,
     covers,
 )
 from saanphaen.workflows.organization.requests.exclusions import excluded_people
@@ -50,6 +58,7 @@ _MOMENTS: Final = union_all(
     select(func.min(Absence.valid_from).label("moment")).where(HANDOVER_PENDING),
     select(func.min(Absence.valid_to)).where(RETURN_PENDING),
     select(func.min(MovedTask.gap_ends_at)),
+    select(func.min(PendingMove.queued_at)).where(PendingMove.absence_id.is_not(None)),
 ).subquery()
 
 
@@ -61,17 +70,22 @@ class AbsenceJob(ScheduledJob):
     def run(self, uow: UnitOfWork) -> int:
         """Process a batch of absences and of tasks whose gap has ended, and return their number."""
         is_due = or_(HANDOVER_PENDING & (Absence.valid_from <= uow.now), RETURN_PENDING & (Absence.valid_to <= uow.now))
-        due = select(Absence).where(is_due).order_by(Absence.valid_from, Absence.id)
-        absences = uow.session.scalars(due.limit(BATCH_SIZE).with_for_update(skip_locked=True)).all()
-        for absence in absences:
-            move_tasks_of(uow, absence)
+        is_unfinished = Absence.id.in_(select(PendingMove.absence_id).where(PendingMove.queued_at <= uow.now))
+        allowance = MOVES_PER_TRANSACTION
+        absence_count = 0
+        for condition, move in ((is_due, move_tasks_of), (is_unfinished, _move_queued_tasks)):
+            query = select(Absence).where(condition).order_by(Absence.valid_from, Absence.id).limit(BATCH_SIZE)
+            for absence in uow.session.scalars(query.with_for_update(skip_locked=True)).all():
+                if allowance:
+                    allowance -= move(uow, absence, allowance)
+                    absence_count += 1
         after_gap = select(MovedTask).where(MovedTask.gap_ends_at <= uow.now).order_by(MovedTask.gap_ends_at)
-        moves = uow.session.scalars(after_gap.limit(_PAGE)).all()
-        for move in moves:
-            move.gap_ends_at = None
-            place_task(uow, str(move.task_id))
+        moves = uow.session.scalars(after_gap.limit(allowance)).all()
+        for moved in moves:
+            moved.gap_ends_at = None
+            place_task(uow, str(moved.task_id))
         uow.session.flush()
-        return len(absences) + len(moves)
+        return absence_count + len(moves)
 
 
 def follow_assignments(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001
@@ -102,35 +116,59 @@ def _place_all(instance_id: str, uow: UnitOfWork) -> None:
         place_task(uow, task.id)
 
 
-def move_tasks_of(uow: UnitOfWork, absence: Absence) -> None:
-    """Move the tasks for an absence that has begun or ended, including those that the person covers for others."""
+def move_tasks_of(uow: UnitOfWork, absence: Absence, limit: int = MOVES_PER_TRANSACTION) -> int:
+    """Move the tasks for an absence that has begun or ended, including those that the person covers for others.
+
+    This handles at most `limit` tasks, and returns their number. `AbsenceJob` handles the rest.
+    """
     if absence.valid_from > uow.now:
-        return
-    is_over = absence.valid_to is not None and absence.valid_to <= uow.now
-    if is_over:
-        for order in orders_for_absences(uow.session, [absence.id]):
-            if order.settled_at is None:
-                return_tasks_claimed_by_order(uow, order)
-    task_ids = [task.id for task in tasks_assigned_to(uow, absence.person_id)]
-    task_ids += moved_task_ids(uow.session, _people_covered_through(uow.session, absence.person_id, uow.now))
-    for task_id in dict.fromkeys(task_ids):
-        place_task(uow, task_id)
+        return 0
+    is_over = absence.has_ended(uow.now)
     absence.handed_at = absence.handed_at or uow.now
     absence.returned_at = uow.now if is_over else None
+    uow.session.flush()  # The lock on the absence waits for a worker that is moving its tasks.
+    drop_moves(uow.session, PendingMove.absence_id == absence.id)
+    assigned = [task.id for task in tasks_assigned_to(uow, absence.person_id)]
+    moved = moved_task_ids(uow.session, _people_covered_through(uow.session, absence.person_id, uow.now))
+    queue_moves(uow, moved if is_over else assigned, absence_id=absence.id)
+    for order in orders_for_absences(uow.session, [absence.id]) if is_over else ():
+        if order.settled_at is None:
+            claimed = {task.id for task in tasks_assigned_to(uow, order.person_id, position=order.position)}
+            queue_moves(uow, sorted(claimed.difference(moved), key=int), absence_id=absence.id, order_id=order.id)
+    queue_moves(uow, assigned if is_over else moved, absence_id=absence.id)
+    return _move_queued_tasks(uow, absence, limit)
 
 
-def return_tasks_claimed_by_order(uow: UnitOfWork, order: ActingOrder) -> None:
-    """Treat what a substitute took on under an absence's order, which has ended, as the absent person's work."""
-    own_positions = set(positions_held_by(uow.session, order.person_id, uow.now))
-    for task in tasks_assigned_to(uow, order.person_id, position=order.position):
-        if order.absence_id is None or not own_positions.isdisjoint(task.candidate_groups) or find_move(uow, task):
+def _move_queued_tasks(uow: UnitOfWork, absence: Absence, limit: int) -> int:
+    entries = take_moves(uow, PendingMove.absence_id == absence.id, limit)
+    for entry in entries:
+        task = hold_if_open(uow, str(entry.task_id))
+        if task is None:
             continue
-        is_from_order = task.claimed_at is not None and order.valid_from <= task.claimed_at < (
-            order.valid_to or uow.now
-        )
-        if is_from_order or not _may_take(uow, task, order.person_id):
-            record_move(uow.session, task, order.absence_id)
-            place_task(uow, task.id)
+        if entry.order_id is not None:
+            adopt_if_claimed_by_order(uow, task, uow.session.get_one(ActingOrder, entry.order_id))
+        _place(uow, task)
+    return len(entries)
+
+
+def adopt_if_claimed_by_order(uow: UnitOfWork, task: Task, order: ActingOrder) -> None:
+    """Treat a task that a substitute took on under an absence's order, which has ended, as the absent person's work."""
+    if order.absence_id is None or not order.has_ended(uow.now) or task.assignee != order.person_id:
+        return
+    if find_move(uow, task) or set(positions_held_by(uow.session, order.person_id, uow.now)) & {*task.candidate_groups}:
+        return
+    is_from_order = task.claimed_at is not None and order.valid_from <= task.claimed_at < (order.valid_to or uow.now)
+    if is_from_order or not _may_take(uow, task, order.person_id):
+        record_move(uow.session, task, order.absence_id)
+
+
+def hold_if_open(uow: UnitOfWork, task_id: str) -> Task | None:
+    """Lock and return a task. If it has ended, forget its move and return None."""
+    try:
+        return uow.tasks.hold(task_id)
+    except TaskNotActive:
+        _forget_move(uow.session, task_id)
+        return None
 
 
 def place_task(uow: UnitOfWork, task_id: str, *, reason: str = "") -> None:
@@ -139,25 +177,25 @@ def place_task(uow: UnitOfWork, task_id: str, *, reason: str = "") -> None:
     If there is none, the task is released, or stays with its owner if nobody else could claim it. A requester keeps the
     task in which they write a personal request. The tasks of a suspended instance wait until it resumes.
     """
+    if (task := hold_if_open(uow, task_id)) is not None:
+        _place(uow, task, reason)
+
+
+def _place(uow: UnitOfWork, task: Task, reason: str = "") -> None:
     with uow.as_system(), suppress(InstanceNotActive):
-        try:
-            task = uow.tasks.hold(task_id)
-        except TaskNotActive:
-            _forget_move(uow.session, task_id)
-            return
         move = find_move(uow, task)
         owner = uow.session.get_one(Absence, move.absence_id).person_id if move else task.assignee
         absence = absence_at(uow.session, owner, uow.now) if owner else None
         if absence is not None and not is_personal_task(uow.session, task):
             task = _give(uow, task, _find_substitute(uow, task, absence), reason or absence.reason)
-            gap = None if _is_in_force(absence, uow.now) else period_cut_from_absence(uow.session, absence)
+            gap = period_cut_from_absence(uow.session, absence) if absence.has_ended(uow.now) else None
             record_move(uow.session, task, absence.id).gap_ends_at = gap[1] if gap else None
             return
         if move and owner and _may_take(uow, task, owner):
             _give(uow, task, owner, BACK_FROM_ABSENCE)
         elif move and task.assignee and task.candidate_groups and not _may_take(uow, task, task.assignee):
             uow.tasks.release(task.id)
-        _forget_move(uow.session, task_id)
+        _forget_move(uow.session, task.id)
 
 
 def is_personal_task(session: Session, task: Task) -> bool:
@@ -175,7 +213,7 @@ def _find_substitute(uow: UnitOfWork, task: Task, absence: Absence) -> str | Non
     has_candidates = bool(task.candidate_groups or task.candidate_users)
     passed = {absence.person_id}
     link: Absence | None = absence
-    while link is not None and _is_in_force(link, uow.now) and link.substitute_id not in passed:
+    while link is not None and not link.has_ended(uow.now) and link.substitute_id not in passed:
         substitute = link.substitute_id
         passed.add(substitute)
         link = absence_at(uow.session, substitute, uow.now)
@@ -184,10 +222,6 @@ def _find_substitute(uow: UnitOfWork, task: Task, absence: Absence) -> str | Non
         if not has_candidates:
             break
     return None if has_candidates else absence.person_id
-
-
-def _is_in_force(absence: Absence, now: dt.datetime) -> bool:
-    return absence.valid_to is None or absence.valid_to > now
 
 
 def _may_take(uow: UnitOfWork, task: Task, person: str) -> bool:

@@ -1,7 +1,7 @@
 """Reassigns the tasks of a person who has left a position, to the successor or back to the candidate group.
 
 The person's authority ends on time without this scheduled job. The job only makes the tasks appear in other people's
-lists.
+lists. It takes a few tasks at a time from the queue of `pending_moves.py`.
 """
 
 from __future__ import annotations
@@ -15,29 +15,45 @@ from sqlalchemy import func, select, union_all
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from saanphaen.engine import InstanceNotActive, Prepared, TaskNotActive
+from saanphaen.engine import InstanceNotActive, Prepared
 from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.organization.delegation.moved_tasks import (
+    adopt_if_claimed_by_order,
     find_move,
+    hold_if_open,
     moved_task_ids,
     place_task,
-    return_tasks_claimed_by_order,
     tasks_assigned_to,
 )
-from saanphaen.workflows.organization.models import END_NOT_PROCESSED, ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.delegation.pending_moves import (
+    MOVES_PER_TRANSACTION,
+    has_moves,
+    queue_moves,
+    take_moves,
+)
+from saanphaen.workflows.organization.models import (
+    END_NOT_PROCESSED,
+    Absence,
+    ActingOrder,
+    PendingMove,
+    PositionAppointment,
+)
 from saanphaen.workflows.organization.positions.departures import settle_dependent_terms, successor_of
 from saanphaen.workflows.organization.units import RENAME_COUNT, sync_name_cache
 
 if TYPE_CHECKING:
-    from saanphaen.engine import UnitOfWork
+    from saanphaen.engine import Task, UnitOfWork
 
 BATCH_SIZE: Final = 50
+_QUEUE_COLUMNS: Final = {PositionAppointment: PendingMove.appointment_id, ActingOrder: PendingMove.order_id}
+_IS_FOR_TERM: Final = PendingMove.absence_id.is_(None)
 _ENDS: Final = union_all(
     *(
         select(func.min(table.valid_to).label("ends")).where(END_NOT_PROCESSED)
         for table in (PositionAppointment, ActingOrder)
-    )
+    ),
+    select(func.min(PendingMove.queued_at)).where(_IS_FOR_TERM),
 ).subquery()
 _NEXT_END_QUERY: Final = Prepared(select(func.min(_ENDS.c.ends).label("ends"), RENAME_COUNT))
 
@@ -66,52 +82,84 @@ class TaskReassignmentJob(ScheduledJob):
         return next_end
 
     def run(self, uow: UnitOfWork) -> int:
-        """Process a batch of ended terms, earliest first, and return their number."""
-        ended_terms: list[PositionAppointment | ActingOrder] = []
-        for table in (PositionAppointment, ActingOrder):
-            due = select(table).where(END_NOT_PROCESSED, table.valid_to <= uow.now).order_by(table.valid_to, table.id)
-            # Appointments go first, because they name the successor for the orders that end with them.
-            if len(ended_terms) < BATCH_SIZE:
-                ended_terms += uow.session.scalars(due.limit(BATCH_SIZE).with_for_update(skip_locked=True))
-        for term in ended_terms:
+        """Process a batch of ended terms, the unfinished ones and then the earliest first, and return their number."""
+        allowance = MOVES_PER_TRANSACTION
+        term_count = 0
+        vacated: set[str] = set()
+        for term in _due_terms(uow):
+            if not allowance:
+                break
             successor = successor_of(uow.session, term, uow.now)
-            if isinstance(term, PositionAppointment):
-                settle_dependent_terms(uow.session, term, successor, uow.now)
-                if successor is not None:
-                    self._pass_on_moved_tasks(uow, term, successor)
-            elif term.absence_id is not None:
-                return_tasks_claimed_by_order(uow, term)
-            self._reassign_tasks(uow, term, successor)
-            term.settled_at = uow.now
+            if term.settled_at is None and term.has_ended(uow.now):
+                _settle(uow, term, successor)
+            is_queued = _IS_FOR_TERM & (_QUEUE_COLUMNS[type(term)] == term.id)
+            entries = take_moves(uow, is_queued, allowance)
+            for entry in entries if term.has_ended(uow.now) else ():  # Somebody may have withdrawn the end.
+                if (task := hold_if_open(uow, str(entry.task_id))) is not None:
+                    with suppress(InstanceNotActive):  # Nobody waits for it, and others may still claim it later.
+                        self._reassign(uow, task, term, successor)
+            allowance -= len(entries)
+            term_count += 1
+            if allowance or not has_moves(uow.session, is_queued):
+                vacated.add(term.position)
         uow.session.flush()
-        if ended_terms and self._on_vacated is not None:
-            self._on_vacated(uow, {term.position for term in ended_terms})
-        return len(ended_terms)
+        if vacated and self._on_vacated is not None:
+            self._on_vacated(uow, vacated)
+        return term_count
 
-    def _pass_on_moved_tasks(self, uow: UnitOfWork, term: PositionAppointment, successor: str) -> None:
-        """Give the successor the tasks that an absence took from a person who has now left the position."""
-        for task in uow.tasks.named(moved_task_ids(uow.session, [term.person_id])).values():
-            if (
-                term.position in task.candidate_groups
-                and find_move(uow, task)
-                and not self._authority.may_do(uow.session, task, term.person_id, uow.now)
-                and self._authority.may_do(uow.session, task, successor, uow.now)
-            ):
-                with suppress(InstanceNotActive, TaskNotActive):
-                    uow.tasks.assign(task.id, successor, reason=term.end_reason)
+    def _reassign(
+        self, uow: UnitOfWork, task: Task, term: PositionAppointment | ActingOrder, successor: str | None
+    ) -> None:
+        """Give a task that a person may no longer do to the successor, or else release it.
 
-    def _reassign_tasks(self, uow: UnitOfWork, term: PositionAppointment | ActingOrder, successor: str | None) -> None:
-        """Give the tasks that a person may no longer do to the successor, or else release them."""
-        for task in tasks_assigned_to(uow, term.person_id, position=term.position):
-            if find_move(uow, task):
-                place_task(uow, task.id)  # It belongs to an absent person, and not to the one who has left.
-                continue
-            if self._authority.may_do(uow.session, task, term.person_id, uow.now):
-                continue  # Another of their positions still allows the task.
-            try:
-                if successor is not None and self._authority.may_do(uow.session, task, successor, uow.now):
-                    uow.tasks.assign(task.id, successor, reason=term.end_reason)
-                else:
-                    uow.tasks.release(task.id)
-            except (InstanceNotActive, TaskNotActive):
-                continue  # Nobody waits for an inactive or finished task, and others may still claim it later.
+        The successor also gets the tasks that an absence took from the person.
+        """
+
+        def may_do(person: str) -> bool:
+            return self._authority.may_do(uow.session, task, person, uow.now)
+
+        if term.position not in task.candidate_groups:
+            return
+        if isinstance(term, ActingOrder):
+            adopt_if_claimed_by_order(uow, task, term)
+        move = find_move(uow, task)
+        owner = uow.session.get_one(Absence, move.absence_id).person_id if move else task.assignee
+        has_lost_task = owner == term.person_id and not may_do(term.person_id)
+        if has_lost_task and successor is not None and may_do(successor):
+            uow.tasks.assign(task.id, successor, reason=term.end_reason)
+        elif move and task.assignee == term.person_id:
+            place_task(uow, task.id)  # It belongs to an absent person, and not to the one who has left.
+        elif has_lost_task and not move:
+            uow.tasks.release(task.id)
+
+
+def _due_terms(uow: UnitOfWork) -> list[PositionAppointment | ActingOrder]:
+    """Lock and return the terms that still have queued tasks, and then those that have newly ended."""
+    queries = [
+        select(table)
+        .where(table.id.in_(select(column).where(_IS_FOR_TERM, PendingMove.queued_at <= uow.now)))
+        .order_by(table.id)
+        for table, column in _QUEUE_COLUMNS.items()
+    ]
+    # Appointments go first, because they name the successor for the orders that end with them.
+    queries += [
+        select(table).where(END_NOT_PROCESSED, table.valid_to <= uow.now).order_by(table.valid_to, table.id)
+        for table in (PositionAppointment, ActingOrder)
+    ]
+    terms: list[PositionAppointment | ActingOrder] = []
+    for query in queries:
+        if len(terms) < BATCH_SIZE:
+            terms += uow.session.scalars(query.limit(BATCH_SIZE).with_for_update(skip_locked=True))
+    return list(dict.fromkeys(terms))
+
+
+def _settle(uow: UnitOfWork, term: PositionAppointment | ActingOrder, successor: str | None) -> None:
+    """End what depends on a term, and queue the tasks that its holder has, or had before an absence."""
+    task_ids: list[str] = []
+    if isinstance(term, PositionAppointment):
+        settle_dependent_terms(uow.session, term, successor, uow.now)
+        if successor is not None:
+            task_ids += moved_task_ids(uow.session, [term.person_id])
+    task_ids += (task.id for task in tasks_assigned_to(uow, term.person_id, position=term.position))
+    queue_moves(uow, task_ids, **{_QUEUE_COLUMNS[type(term)].key: term.id})
+    term.settled_at = uow.now
