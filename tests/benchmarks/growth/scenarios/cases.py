@@ -27,6 +27,7 @@ _PLANNER = "demo-th52-planner"
 _GOVERNOR = "demo-th52-governor"
 _DEPUTY = "demo-th52-deputy"
 _ADMIN = "demo-th-system-admin"
+_CASES_PER_TRANSACTION = 100
 _TASKS = TaskFilter(process_id=_PROCESS)
 
 
@@ -45,22 +46,21 @@ def grow_open_cases(trial):
 def _deploy(trial, name):
     diagram = process(_PROCESS, "ขออนุมัติเดินทาง").start()
     diagram.user_task("ask", name="เขียนคำขอ", groups='="province_strategy@" + unit', form="ask")
-    diagram.user_task("approve", name=name, groups='="governor@" + unit', form="ask", due='="working-days:3"').end()
+    diagram.user_task(
+        "approve", name=name, groups='="governor@" + unit', assignee=_GOVERNOR, form="ask", due='="working-days:3"'
+    ).end()
     return trial.engine.deploy(diagram.file() | FORM_FILES).definitions[0].id
 
 
 def _start_cases(trial):
-    """Start requests that the governor has claimed, and return their number."""
+    """Start requests that wait for the governor, and return their number."""
     places = trial.places(trial.size(200))
-    with trial.engine.unit_of_work(Actor(_PLANNER)) as uow:
-        for place in places:
-            case = start_case(uow, NewCase(_PROCESS, f"ตรวจฝายบ้าน{place}", _UNIT))
-            (asking,) = uow.tasks.open_in(case.id, limit=1)
-            uow.tasks.claim(asking.id)
-            uow.tasks.complete(asking.id, {"comment": place})
-            (approval,) = uow.tasks.open_in(case.id, limit=1)
-            with uow.acting_as(Actor(_GOVERNOR)):
-                uow.tasks.claim(approval.id)
+    for first in range(0, len(places), _CASES_PER_TRANSACTION):
+        with trial.engine.unit_of_work(Actor(_PLANNER)) as uow:
+            for place in places[first : first + _CASES_PER_TRANSACTION]:
+                case = start_case(uow, NewCase(_PROCESS, f"ตรวจฝายบ้าน{place}", _UNIT))
+                (asking,) = uow.tasks.open_in(case.id, limit=1)
+                uow.tasks.complete(asking.id, {"comment": place})
     trial.run_worker()
     return len(places)
 
@@ -155,14 +155,16 @@ def _hand_over(trial, count):
     trial.advance_clock(dt.timedelta(days=1))
     with trial.measure("Return all tasks after an absence", through="worker"):
         trial.run_worker()
+    with trial.engine.reading() as read:
+        assert read.tasks.count(TaskFilter(process_id=_PROCESS, assignee=_GOVERNOR)) == count
 
 
 def _become_late(trial, count):
     morning = _working_day(trial, after=_due_date(trial)) + dt.timedelta(hours=1)
     trial.advance_clock(morning - trial.engine.clock.now() - dt.timedelta(hours=12))
     trial.run_worker()
-    with trial.engine.unit_of_work() as uow:
-        uow.session.execute(update(Person).values(email=Person.id + "@demo.example"))
+    with trial.engine.unit_of_work() as uow:  # One email for each case is enough, and each takes long.
+        uow.session.execute(update(Person).filter_by(id=_GOVERNOR).values(email="governor@demo.example"))
     courier = Courier(trial.engine, {Channel.EMAIL: Mail(trial.settings.with_demo_mailbox())}, lambda: trial.app)
     trial.advance_clock(dt.timedelta(hours=12))
     with trial.measure("Escalate all cases", through="worker"):
