@@ -25,8 +25,8 @@ from saanphaen.workflows.organization.assignees import (
     is_standalone,
     may_have_role,
 )
-from saanphaen.workflows.organization.delegation.lent_tasks import has_loan_lapsed
 from saanphaen.workflows.organization.positions.capacities import Directory, capacities_of, is_active
+from saanphaen.workflows.organization.positions.lent_tasks import has_loan_lapsed
 from saanphaen.workflows.organization.requests.exclusions import excluded_people
 from saanphaen.workflows.organization.requests.readers import is_hidden_from, positions_for_choice
 from saanphaen.workflows.organization.roles import ADMIN, CYCLE_MANAGER, READ_ONLY_ROLES, split_group, superiors_of
