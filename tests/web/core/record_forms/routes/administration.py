@@ -18,7 +18,6 @@ ROUTES = {
         "It applies a request only while the values that it replaces are those that it shows."
     ),
     "operations.give": NoOverwrite("It assigns a task only while that task reaches nobody."),
-    "first_steps.colleague": ADDS,
     "service_accounts.add": ADDS,
     "service_accounts.token": CHANGES_STATE,
     "service_accounts.revoke": NoOverwrite("It ends an account, and replaces no value that anybody typed."),

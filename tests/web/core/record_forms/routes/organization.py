@@ -9,6 +9,7 @@ CREDENTIALS = NoOverwrite("It issues or ends sessions, links, credentials or blo
 OFFICE_TEST = "test_an_office_keeps_what_both_have_corrected_and_is_not_opened_by_closing_it_twice"
 
 ROUTES = {
+    "first_steps.colleague": ADDS,
     "accounts.sign_in_submit": OWN_DATA,
     "accounts.second_step_submit": OWN_DATA,
     "accounts.sign_out": OWN_DATA,
