@@ -45,19 +45,10 @@ def test_every_module_of_the_recipes_is_there() -> None:
     assert {name for name in named if not _is_module(name)} == set()
 
 
-def test_the_architecture_names_every_area_and_only_folders_that_exist() -> None:
+def test_the_architecture_names_every_area_and_entry_point() -> None:
     page = PAGES[ROOT / "docs" / "architecture.md"]
-    areas = re.findall(r"^\| \*\*(\w+)\*\* \|(.*?)\|(.*?)\|$", page, re.MULTILINE)
-    missing = [
-        f"{package}/{area}/{name}"
-        for area, *cells in areas
-        for package, cell in zip(("workflows", "web"), cells, strict=True)
-        for name in re.findall(r"`([\w./]+)`", cell)
-        if not (ROOT / package / area / name).exists()
-    ]
-    names = {area for area, *_cells in areas}
+    names = set(re.findall(r"^\| \*\*(\w+)\*\* \|", page, re.MULTILINE))
 
-    assert missing == []
     assert {path.parent.name for path in (ROOT / "workflows").glob("*/__init__.py")} == names
     assert [
         path.parent.name

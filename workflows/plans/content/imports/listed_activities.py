@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.imports.pairing import Record, pair_records
-from saanphaen.workflows.imports.readers.kinds.projects.records import ProjectLine
+from saanphaen.workflows.imports.readers.kinds.projects import ProjectLine
 from saanphaen.workflows.plans.content.imports.lines import (
     ACTIVITIES,
     MONEY,

@@ -22,8 +22,7 @@ from saanphaen.workflows.imports.readers.errors import FileUnreadable, Unreadabl
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
-from saanphaen.workflows.imports.readers.kinds.projects import read_projects
-from saanphaen.workflows.imports.readers.kinds.projects.records import ProjectLine
+from saanphaen.workflows.imports.readers.kinds.projects import ProjectLine, read_projects
 from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from saanphaen.workflows.imports.readers.pipeline.driver import with_fewer_doubts
