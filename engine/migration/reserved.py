@@ -39,7 +39,7 @@ def find_bypassed_decisions(
     """
     reserved = tx.ports.reserved
     old, new = versions
-    remapped_steps = [(before, after) for before, after in steps if before != after] if reserved is not None else []
+    remapped_steps = [(before, after) for before, after in steps if before != after]
     if reserved is None or not remapped_steps:
         return
     deciding_call_ids = calls(plan.target)
@@ -53,29 +53,27 @@ def find_bypassed_decisions(
         proposed_target = proposed.get(old_id)
         if proposed_target == new_id:
             continue
-        if old_id in redirects and new_id in next_elements(
+        is_redirected_to_next_step = old_id in redirects and new_id in next_elements(
             old, new, old_id, mandatory_steps(reserved, old, calls(plan.source))
-        ):
+        )
+        if is_redirected_to_next_step:
             continue
         is_decision = old_id in {*reserved.steps(old), *calls(plan.source)}
-        if proposed_target is not None:
+        if proposed_target is not None:  # The step still exists, so the mapping is a move within the new version.
             bypassed_step = find_bypassed_step(reserved, new, deciding_call_ids, (proposed_target, new_id), visited)
-        elif is_decision and new_id not in mandatory_ids:
+        elif is_decision and new_id not in mandatory_ids:  # A removed decision would become an ordinary step.
             bypassed_step = old_id
         elif new_id in source_by_target:  # The step was removed, so only the old version has a path from it.
             bypassed_step = find_bypassed_step(
                 reserved, old, calls(plan.source), (old_id, source_by_target[new_id]), entered_ids
             )
-        else:
-            bypassed_step = Bypasses(new).find_required_stop_before(
-                new_id,
-                [
-                    element_id
-                    for element_id in mandatory_ids
-                    if element_id not in visited and (is_decision or element_id in source_by_target)
-                ],
-            )
-        if bypassed_step is None and (proposed_target is not None or new_id in source_by_target):
+        else:  # The step was removed and its target is new, so the path to that target is checked.
+            # An ordinary step may pass the decisions that only the new version has.
+            guarded_ids = (element_id for element_id in mandatory_ids if is_decision or element_id in source_by_target)
+            undecided_ids = [element_id for element_id in guarded_ids if element_id not in visited]
+            bypassed_step = Bypasses(new).find_required_stop_before(new_id, undecided_ids)
+        is_move = proposed_target is not None or new_id in source_by_target
+        if bypassed_step is None and is_move:
             bypassed_step = next(find_decisions_recorded_without_step(reserved, new, new_id), None)
         if bypassed_step is not None:
             yield Obstacle(ObstacleCode.DECIDED_THERE, bypassed_step, new_id)

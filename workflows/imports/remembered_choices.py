@@ -362,9 +362,11 @@ def _recall_column_meanings(
         inherited = _inherited_meanings(known, layout.undated or layout, earlier, sheet, proposed)
         for column, heading in layout.headings.items():
             key = choice_key(Aspect.COLUMN, column, sheet)
-            exact = known.get((layout.exact_key, heading)) or known.get((_ANY_LAYOUT, heading))
-            value = known.get((layout.exact_key, heading)) or known.get((layout.key, heading)) or exact
-            if value is None and layout.undated and not is_name_or_year(key, proposed.get(key, "")):
+            states_name_or_year = is_name_or_year(key, proposed.get(key, ""))
+            of_same_layout = known.get((layout.exact_key, heading))
+            exact = of_same_layout or known.get((_ANY_LAYOUT, heading))
+            value = of_same_layout or known.get((layout.key, heading)) or exact
+            if value is None and layout.undated and not states_name_or_year:
                 value = known.get((layout.undated.key, layout.undated.headings[column])) or inherited.get(column)
             if value is None and not proposal.outcome.count and heading in latest:
                 # An unreadable file may be a variant of a known form.
@@ -373,8 +375,8 @@ def _recall_column_meanings(
             if value is None:
                 continue
             choices[key] = value
-            stated = proposed.get(key, "")
-            if value != exact and is_name_or_year(key, stated) and not is_name_or_year(key, value):
+            overrides_name_or_year = states_name_or_year and not is_name_or_year(key, value)
+            if overrides_name_or_year and value != exact:
                 is_safe = False
     return choices, is_safe
 

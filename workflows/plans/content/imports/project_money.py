@@ -122,19 +122,22 @@ def with_money(
         activity = replace(activity, money=tuple(sorted(amounts, key=lambda request: request.year)))
         outcome.changed.add(cell_name)
     if comparable_text(source) != comparable_text(outcome.before.get(SOURCE)):
-        if not row.overwrites and (is_divided or len({request.source for request in requests}) > 1):
+        has_several_sources = len({request.source for request in requests}) > 1
+        if not row.overwrites and (is_divided or has_several_sources):
             outcome.doubts[SOURCE] = (Doubt.DIVIDED, "")
         else:
-            money = (
-                replace(request, source=source) if request.stage is Stage.ASKED else request
-                for request in activity.money
-            )
-            activity = replace(activity, money=tuple(money))
+            activity = _with_requested_source(activity, source)
             outcome.changed.add(SOURCE)
     requests = requests if is_divided else _requested_amounts(activity)
     # The source is stored with each amount, so it is kept as text while there is no amount.
     project = replace(project, typed=outcome.keep_typed(project.typed, SOURCE, None if requests else source))
     return _with_total(row, project, requests, outcome), activity
+
+
+def _with_requested_source(activity: Activity, source: str) -> Activity:
+    """Return an activity whose requested amounts have another source of funding."""
+    money = (replace(amount, source=source) if amount.stage is Stage.ASKED else amount for amount in activity.money)
+    return replace(activity, money=tuple(money))
 
 
 def _with_total(row: ListRow, project: Project, requests: Sequence[Money], outcome: RowOutcome) -> Project:

@@ -298,28 +298,35 @@ def without_page_marks(passages: Iterable[RawPassage]) -> list[RawPassage]:
     ]
     # Go backwards, because a catchword is recognised by the text that follows it.
     following = ""
-    for before, index, after in reversed(
-        list(zip([0, *non_empty], non_empty, [*non_empty[1:], len(paragraphs)], strict=False))
-    ):
+    neighbours = list(zip([0, *non_empty], non_empty, [*non_empty[1:], len(paragraphs)], strict=False))
+    for before, index, after in reversed(neighbours):
         paragraph = paragraphs[index] = _without_marked_lines(paragraphs[index], following)
         passage = paragraph.passage
         text = _start_of(paragraph)
-        if len(text) <= _MAX_PAGE_MARK_LENGTH and not (passage.cells or passage.label):
-            at_break = any(neighbour.has_page_break for neighbour in paragraphs[before : after + 1])
-            at_top = _is_catchword(
-                _start_of(paragraphs[before]), following, is_placed=_is_right_aligned(paragraphs[before])
-            )
-            is_centred_or_right = (paragraph.is_centred or _is_right_aligned(paragraph)) and not passage.level
-            is_number = _DASHED_PAGE_NUMBER.fullmatch(text) or (
-                (at_break or at_top) and is_centred_or_right and _BARE_PAGE_NUMBER.fullmatch(text)
-            )
-            if is_number or _is_catchword(text, following, is_placed=at_break or _is_right_aligned(paragraph)):
-                paragraphs[index] = replace(
-                    paragraph, passage=EMPTY_PASSAGE, notes=[*paragraph.notes, (NoteCode.PAGE_MARK, passage.text)]
-                )
-                continue
+        may_be_mark = len(text) <= _MAX_PAGE_MARK_LENGTH and not (passage.cells or passage.label)
+        if may_be_mark and _is_page_mark(paragraph, text, following, around=paragraphs[before : after + 1]):
+            notes = [*paragraph.notes, (NoteCode.PAGE_MARK, passage.text)]
+            paragraphs[index] = replace(paragraph, passage=EMPTY_PASSAGE, notes=notes)
+            continue
         following = text
     return paragraphs
+
+
+def _is_page_mark(paragraph: RawPassage, text: str, following: str, *, around: Sequence[RawPassage]) -> bool:
+    """Return whether a short line is a page number or a catchword. `around` runs from the line above to the next.
+
+    A number such as `- 2 -` counts anywhere. A bare `2` must be centred or on the right, where a page ends or begins.
+    """
+    if _DASHED_PAGE_NUMBER.fullmatch(text):
+        return True
+    is_at_break = any(neighbour.has_page_break for neighbour in around)
+    is_on_right = _is_right_aligned(paragraph)
+    is_placed_like_number = (paragraph.is_centred or is_on_right) and not paragraph.passage.level
+    if is_placed_like_number and _BARE_PAGE_NUMBER.fullmatch(text):
+        above = around[0]
+        if is_at_break or _is_catchword(_start_of(above), following, is_placed=_is_right_aligned(above)):
+            return True
+    return _is_catchword(text, following, is_placed=is_at_break or is_on_right)
 
 
 def _without_marked_lines(paragraph: RawPassage, following: str) -> RawPassage:

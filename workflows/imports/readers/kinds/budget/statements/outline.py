@@ -110,6 +110,15 @@ def assign_roles(entries: Sequence[OutlineEntry], guesses: TableGuesses, scale: 
     rows = _nest_unless_flat(entries, guesses)
     if _mark_subtotals(entries, guesses, scale):
         rows = _nest_entries(entries)
+    _mark_headings_with_amounts(rows, guesses)
+    for entry in rows:
+        only_groups_rows = bool(entry.children) and not entry.amounts
+        entry.role = entry.role or (RowRole.HEADING if only_groups_rows else RowRole.DATA)
+        _inherit_from_headings(entry)
+
+
+def _mark_headings_with_amounts(rows: Sequence[OutlineEntry], guesses: TableGuesses) -> None:
+    """Decide whether a row with an amount is the subtotal of the rows nested in it, and ask about a few doubts."""
     parents = [entry for entry in rows if entry.amounts and entry.children_total]
     # Rows of one style count as headings if at least half of them equal the sum of their children.
     votes = Counter((entry.style, entry.amount == entry.children_total) for entry in parents)
@@ -121,18 +130,20 @@ def assign_roles(entries: Sequence[OutlineEntry], guesses: TableGuesses, scale: 
             options = (RowRole.DATA.value, RowRole.HEADING.value)
             cell = CellRef(place.sheet, place.row)
             guesses.ask("line_or_subtotal", Aspect.ROW, options[0], cell, subject=str(place.row), options=options)
-    for entry in rows:
-        entry.role = entry.role or (RowRole.HEADING if not entry.amounts and entry.children else RowRole.DATA)
-        if parent := entry.parent:
-            entry.unit = entry.unit or parent.unit
-            entry.project = entry.project or parent.project
-            entry.category = entry.category or parent.category
-        if entry.level is BudgetRowLevel.UNIT:
-            entry.unit = entry.text
-        elif entry.level is BudgetRowLevel.CATEGORY:
-            entry.category = entry.text
-        elif entry.level is BudgetRowLevel.PROJECT and entry.role is RowRole.HEADING:
-            entry.project = entry.text
+
+
+def _inherit_from_headings(entry: OutlineEntry) -> None:
+    """Give a row the unit, project and category of its parent, or its own text if it names one of them."""
+    if parent := entry.parent:
+        entry.unit = entry.unit or parent.unit
+        entry.project = entry.project or parent.project
+        entry.category = entry.category or parent.category
+    if entry.level is BudgetRowLevel.UNIT:
+        entry.unit = entry.text
+    elif entry.level is BudgetRowLevel.CATEGORY:
+        entry.category = entry.text
+    elif entry.level is BudgetRowLevel.PROJECT and entry.role is RowRole.HEADING:
+        entry.project = entry.text
 
 
 def _nest_unless_flat(entries: Sequence[OutlineEntry], guesses: TableGuesses) -> list[OutlineEntry]:

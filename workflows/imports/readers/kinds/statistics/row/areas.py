@@ -135,7 +135,8 @@ class RowAreas:
                     continue  # a translation, or the region that follows from the province
                 named = _place_inside(location, text, field)
             location = self._complete_location(named, field, location)
-            previous_text, previous_field = text, field
+            previous_text = text
+            previous_field = field
         if part and not location:
             location = self._area_around_part(part)
         return RowArea(location, part=part) if location else None
