@@ -141,7 +141,7 @@ def find_transaction_token(workflow: Any) -> Token | None:
 
 def compensate(instance: Instance, driver: Token, records: list[list[Any]]) -> None:
     """Undo the recorded activities one at a time, starting with the last."""
-    driver.mark(STARTED)
+    driver.set_state(STARTED)
     driver.pending = records
     _compensate_next(instance, driver)
 
@@ -209,7 +209,7 @@ def _reopen_sub_process(
     token.driver = driver.id
     # Mark the results as already written, so that the output mappings do not run again.
     token.brought = True
-    token.mark(STARTED)
+    token.set_state(STARTED)
     _restore_variables(token, values)
     subprocess = instance.create_subprocess(token, spec.element.id)
     handler = subprocess.spec.compensation

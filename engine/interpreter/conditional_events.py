@@ -24,8 +24,7 @@ def check_conditional_events(instance: Instance) -> None:
     """
     changed_names = instance.changed
     instance.changed = set()
-    # `to_look` is the instance's flag that requests this check.
-    instance.to_look = False
+    instance.needs_condition_check = False
     if changed_names:
         load_listening_bodies(instance, lambda spec: bool(spec.heard_names & changed_names))
     tokens = list(instance.index.values())
@@ -49,7 +48,7 @@ def check_conditional_events(instance: Instance) -> None:
 def schedule_recheck(instance: Instance, token: Token) -> None:
     """Schedule another check for a token that was set aside (parked) because its check failed."""
     token.held = None
-    instance.to_look = True
+    instance.needs_condition_check = True
     if token.wait is WaitKind.MESSAGE and token.name is not None:
         instance.changed.add(token.name)
 

@@ -71,7 +71,7 @@ class Instance(InstanceTree):
         self.endings = PendingEnds(self.moving, self.parked)
         self.avoid: frozenset[str] = frozenset()  # IDs of the tokens that this step parks instead of moving
         self.changed: set[str] = set()  # changed variables that conditional events have not yet seen
-        self.to_look = False  # whether conditional events need to be checked
+        self.needs_condition_check = False  # whether conditional events need to be checked
 
     # -- effects --------------------------------------------------------------------------------------------------
 
@@ -91,7 +91,7 @@ class Instance(InstanceTree):
         watched_names = self.model.watched.intersection(names)
         if watched_names:
             self.changed |= watched_names
-            self.to_look = True
+            self.needs_condition_check = True
 
     def open_wait(self, wait: Wait, token: Token) -> None:
         """Record that a token starts waiting."""
@@ -169,7 +169,7 @@ class Instance(InstanceTree):
         token.results = results
         with suppress(StepFailed):  # the failure recurs, and is reported, when the token leaves
             token.task_spec.write_results(token)
-        token.mark(DONE)
+        token.set_state(DONE)
         self.moving.append(token)
 
     def close_listeners(self, token: Token) -> None:

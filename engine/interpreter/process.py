@@ -198,7 +198,7 @@ class LoadedProcess:
         self._instance.close_wait(token, CloseReason.CANCELLED)
         # The new wait gets a new ID.
         token.firing += 1
-        token.mark(READY)
+        token.set_state(READY)
         self._instance.work.append(token)
 
     def repeat_body(self, part: str, element_ids: Sequence[str]) -> None:

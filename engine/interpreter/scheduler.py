@@ -1,7 +1,7 @@
 """Decides what runs next in an instance: conditional events, moving tokens, queued work, then joins.
 
 A parked token waits for a job of its own, because it has failed or its work was postponed. `endings` holds back tokens
-whose process or sub-process is about to end. `to_look` is set when conditional events need to be checked.
+whose process or sub-process is about to end.
 """
 
 from __future__ import annotations
@@ -45,14 +45,14 @@ class RunningInstance(Instance):
         self.unfinished = False
         self.avoid = avoid
         while not self.ended:
-            if self.to_look and remaining > 0:
+            if self.needs_condition_check and remaining > 0:
                 check_conditional_events(self)
                 continue
             queue = self._skip_removed_tokens(self.moving) or self._skip_removed_tokens(self.work)
             if queue is None and self.endings.release():
                 continue
             join = next_join(self.workflows()) if queue is None else None
-            if queue is None and join is None and not self.to_look:
+            if queue is None and join is None and not self.needs_condition_check:
                 for workflow in self.workflows():
                     refuse_dead_joins(workflow)
                 return True
@@ -108,7 +108,7 @@ class RunningInstance(Instance):
                 if self.endings.holds(token):
                     return 0
                 if node.arrive(token):
-                    token.mark(READY)
+                    token.set_state(READY)
                     node.start(token)
                 return 1
             if token.state == DONE:

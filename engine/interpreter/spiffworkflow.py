@@ -105,7 +105,7 @@ class Token(Task):
         """The ID of the current wait. Each firing of a repeating timer has its own."""
         return f"{self.id}:{self.firing}" if self.firing else self.id
 
-    def mark(self, state: int) -> None:
+    def set_state(self, state: int) -> None:
         """Set the state directly, because the library's setter would build a log record."""
         self._state = state
 

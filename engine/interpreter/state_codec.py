@@ -128,7 +128,7 @@ def load_head(instance: Instance) -> None:
         instance.find(part)  # loads the part
     instance.parked.update(dict.fromkeys(head.get("p", ())))
     instance.changed = set(head.get("c", ()))
-    instance.to_look = "c" in head
+    instance.needs_condition_check = "c" in head
 
 
 def read_process_variables(state: ProcessState) -> dict[str, Any]:
@@ -173,7 +173,7 @@ def _encode_pending_work(instance: Instance) -> dict[str, list[str]]:
         "p": list(instance.parked),
     }
     pending = {name: ids for name, ids in fields.items() if ids}
-    return pending | {"c": sorted(instance.changed)} if instance.to_look else pending
+    return pending | {"c": sorted(instance.changed)} if instance.needs_condition_check else pending
 
 
 def _parts_to_recheck(instance: Instance) -> list[str]:
@@ -181,7 +181,7 @@ def _parts_to_recheck(instance: Instance) -> list[str]:
     if not instance.unfinished:
         return []
     part_names = {workflow.part for workflow in instance.workflows() if workflow.joining}
-    if instance.to_look:
+    if instance.needs_condition_check:
         tokens = instance.index.values()
         part_names |= {token.part for token in tokens if token.wait is WaitKind.CONDITION and token.held is None}
     return sorted(part_names - {HEAD})

@@ -110,7 +110,7 @@ def migrate(
         retained_waits=wait_update.retained_waits,
         new_timers=wait_update.new_timers,
         old_task_waits=placement.old_task_waits,
-        needs_continuation=new.to_look
+        needs_continuation=new.needs_condition_check
         or any(token.alive for token in (*new.moving, *new.work))
         or (bool(placement.stuck) and not new.parked),
         old_positions=before,

@@ -67,8 +67,8 @@ class TokenPlacement:
     def find_targets(self) -> bool:
         """Find a target for every token. Record any obstacles, and return whether there were none."""
         instance = self._instance
-        # Queued tokens or unchecked conditional events (`to_look`) mean that the instance is in the middle of a step.
-        if instance.moving or instance.work or instance.to_look:
+        # Queued tokens or unchecked conditional events mean that the instance is in the middle of a step.
+        if instance.moving or instance.work or instance.needs_condition_check:
             self._add_obstacle(ObstacleCode.NOT_AT_REST)
         for token in (descendant for root in instance.root_tokens() for descendant in instance.subtree(root)):
             self._place_token(token)
@@ -103,7 +103,7 @@ class TokenPlacement:
             token.flow = self._flows.get(token_id, token.flow)
             if token_id in self._arriving:
                 token.flow = self._flows.get(token_id)
-                token.mark(IN_TRANSIT)
+                token.set_state(IN_TRANSIT)
                 if token_id not in instance.parked:
                     instance.moving.append(token)
             token.records = token.records and rename_activities(token.records, self._route.places)

@@ -118,7 +118,7 @@ class WaitUpdate:
         elif kind is WaitKind.CONDITION and old_spec.definition.condition != spec.definition.condition:
             # Forget the old condition's last value, and request a new check.
             token.held = None
-            self._instance.to_look = True
+            self._instance.needs_condition_check = True
         elif kind in (WaitKind.MESSAGE, WaitKind.SIGNAL) and _subscription_settings(
             old_spec.definition
         ) != _subscription_settings(spec.definition):

@@ -49,7 +49,7 @@ class ChosenActivityScope(RoutingNode):
         """Start the chosen activity in a new scope."""
         instance: Instance = workflow.top_workflow
         token = instance.new_token(self, workflow)
-        token.mark(STARTED)
+        token.set_state(STARTED)
         scope = ensure_own_scope(token)
         output_variable = output_variable_name(self.settings.output_element)
         if output_variable is not None:
@@ -119,7 +119,7 @@ class AdHocSubProcess(SubProcess):
             token.scope.values[name] = []
         chosen = self._chosen_by_expression(instance, token)
         subprocess = instance.create_subprocess(token, self.element.id)
-        token.mark(STARTED)
+        token.set_state(STARTED)
         if not subprocess.spec.begins:  # nothing can be chosen, so there is nothing to wait for
             instance.close_scope(subprocess)
             return False

@@ -40,7 +40,7 @@ class BoundaryEvent(ListeningNode):
         host = token.parent
         assert isinstance(host, Token)
         if not self.element.interrupting:
-            self.stay(token, cause, host.id)
+            self.keep_waiting(token, cause, host.id)
         elif cause is not None:
             instance.close_wait(cause, CloseReason.COMPLETED)
         self.catch(host, results)

@@ -76,12 +76,12 @@ def _cancel_other_instances(instance: Instance, body: Token) -> list[Any]:
     outer_host = wrapper.workflow.host
     records: list[Any] = [["" if outer_host is None else outer_host.id, record] for record in wrapper.records or ()]
     wrapper.records = None
-    wrapper.mark(STARTED)
+    wrapper.set_state(STARTED)
     others = [other for other in wrapper.task_spec.load_bodies(wrapper) if other is not body]
     for queue in (instance.moving, instance.work):
         for token in (token for token in (wrapper, *others) if token in queue):
             queue.remove(token)
-            token.mark(STARTED)
+            token.set_state(STARTED)
     for subprocess in (instance.subprocesses[other.id] for other in others if other.id in instance.subprocesses):
         partial_records = cancel_running_tokens(subprocess)
         records += [*take_records(subprocess, None, include_cancelled=True), *partial_records]

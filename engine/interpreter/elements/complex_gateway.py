@@ -105,7 +105,7 @@ class ComplexJoin(Join):
         if len(consumed_flows) < len(self.incoming):
             marker = instance.new_token(self, workflow)
             marker.taken_in = consumed_flows
-            marker.mark(AT_A_JOIN)
+            marker.set_state(AT_A_JOIN)
             self.line_up(marker)
         if not workflow.joining[self]:
             del workflow.joining[self]

@@ -18,7 +18,7 @@ class EventGateway(RoutingNode):
 
     @override
     def start(self, token: Token) -> None:
-        token.mark(STARTED)
+        token.set_state(STARTED)
         for flow in self.flows:
             self.let_race(token, flow)
 

@@ -75,7 +75,7 @@ class ScopeListener(ListeningNode):
         """Start the event sub-process. An interrupting one replaces all other tokens of the scope."""
         instance: Instance = token.workflow.top_workflow
         if not self.element.interrupting:
-            self.stay(token, cause, token.id)
+            self.keep_waiting(token, cause, token.id)
         elif cause is not None:
             instance.close_wait(cause, CloseReason.COMPLETED)
         self.catch(token.workflow, results)

@@ -28,7 +28,7 @@ class Join(RoutingNode):
 
     @override
     def arrive(self, token: Token) -> bool:
-        token.mark(AT_A_JOIN)
+        token.set_state(AT_A_JOIN)
         self.line_up(token)
         return False
 

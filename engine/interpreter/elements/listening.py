@@ -70,7 +70,7 @@ class ListeningNode(RoutingNode):
     def triggered(self, token: Token, results: dict[str, Any]) -> None:
         self.happened(token, None if self.parts else token, results)
 
-    def stay(self, token: Token, cause: Token | None, group: str) -> None:
+    def keep_waiting(self, token: Token, cause: Token | None, group: str) -> None:
         """Keep waiting after a non-interrupting event has fired, if it can fire again.
 
         An event that needs all its triggers starts waiting again, unless one of them is a date or duration timer.
@@ -101,7 +101,7 @@ class ListeningNode(RoutingNode):
         """
         instance: Instance = token.workflow.top_workflow
         kind = self.definition.kind
-        token.mark(STARTED)
+        token.set_state(STARTED)
         for part in self.parts:
             part.open(instance.new_token(part, token.workflow, parent=token), scope, group)
         if self.parts:
@@ -113,7 +113,7 @@ class ListeningNode(RoutingNode):
         elif kind is EventKind.CONDITIONAL:
             instance.open_wait(self._build_wait(token, WaitKind.CONDITION, group), token)
             # Request a check of conditional events, because the condition may already be true.
-            instance.to_look = True
+            instance.needs_condition_check = True
         else:
             name = required_text(
                 self.definition.name, scope, instance.context, self.element.id, expected="a signal's name"

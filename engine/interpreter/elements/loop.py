@@ -52,7 +52,7 @@ class LoopActivity(RepeatedActivity):
             or self._condition_holds(token, _counter_scope(token, 0))
         )
         instance.work.popleft()
-        token.mark(STARTED)
+        token.set_state(STARTED)
         if should_start:
             self.make_body(token, {_COUNTER: progress.spawned + 1})
         else:
@@ -72,7 +72,7 @@ class LoopActivity(RepeatedActivity):
         instance.emit(ElementLeft(self.element.id, body.id))
         instance.remove(body)
         if should_repeat:
-            wrapper.mark(READY)
+            wrapper.set_state(READY)
             instance.work.append(wrapper)
         else:
             instance.complete(wrapper)

@@ -140,7 +140,7 @@ class MultiInstanceActivity(RepeatedActivity):
         if progress.spawned == progress.total:
             self._drop_items(token, progress)
         instance.work.popleft()
-        token.mark(STARTED)
+        token.set_state(STARTED)
         if progress.total == 0:
             instance.complete(token)
 
@@ -176,7 +176,7 @@ class MultiInstanceActivity(RepeatedActivity):
         if is_complete or progress.done == progress.total:
             self.end_early(wrapper)
         elif self.sequential:
-            wrapper.mark(READY)
+            wrapper.set_state(READY)
             instance.work.append(wrapper)
 
     @override

@@ -41,10 +41,10 @@ class RoutingNode(FlowNode):
         if not token.alive:
             return
         if is_done:
-            token.mark(DONE)
+            token.set_state(DONE)
             self.leave(token)
         elif token.state == READY:
-            token.mark(STARTED)
+            token.set_state(STARTED)
 
     def execute(self, token: Token) -> bool:  # noqa: ARG002 - used by subclasses
         """Do the node's work and return whether it is done. If it is not, the token waits."""

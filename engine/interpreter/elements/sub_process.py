@@ -27,7 +27,7 @@ class SubProcess(WorkNode):
         """Create the variable scope and the workflow that holds the sub-process's tokens."""
         self.make_scope(token)
         subprocess: ScopeWorkflow = token.workflow.top_workflow.create_subprocess(token, self.element.id)
-        token.mark(STARTED)
+        token.set_state(STARTED)
         return subprocess
 
     def make_scope(self, token: Token) -> None:

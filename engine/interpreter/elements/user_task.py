@@ -21,7 +21,7 @@ class UserTask(RoutingNode):
 
     @override
     def start(self, token: Token) -> None:
-        token.mark(STARTED)
+        token.set_state(STARTED)
         token.workflow.top_workflow.open_wait(self.wait_of(token), token)
 
     def wait_of(self, token: Token, *, assigns: bool = True) -> Wait:

@@ -35,7 +35,7 @@ class StatedFigures:
     count: int | None
     amounts: dict[int, int]
     """Each amount, with the difference that its rounding can explain. Both are in satang."""
-    is_binding: bool
+    describes_list: bool
     """Whether the sentence clearly describes the list. Others, such as a budget ceiling, can only confirm a result."""
 
 
@@ -56,7 +56,7 @@ def parse_stated_figures(text: str, *, is_note: bool = False) -> StatedFigures |
     if not count_match and not amounts:
         return None
     sums_up = bool(_SUMS_UP.search(text) or (spelled and spelled[0] == text.strip("()- ")))
-    is_binding = (sums_up or not is_note) and not _ANOTHER_FIGURE.search(text)
+    describes_list = (sums_up or not is_note) and not _ANOTHER_FIGURE.search(text)
     return StatedFigures(
-        int(count_match[count_match.lastindex or 1].replace(",", "")) if count_match else None, amounts, is_binding
+        int(count_match[count_match.lastindex or 1].replace(",", "")) if count_match else None, amounts, describes_list
     )

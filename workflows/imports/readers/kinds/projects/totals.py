@@ -123,7 +123,7 @@ class RunningSums:
                 if stated[0] != total.money.amount
             ]
             for kind, comparison in comparisons:
-                if statement.is_binding or not comparison.error:
+                if statement.describes_list or not comparison.error:
                     yield kind, comparison
 
     def _sum(self, key: int | str, span: Span) -> int:
