@@ -24,7 +24,9 @@ from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
 from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.clues import Clue
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
-from saanphaen.workflows.imports.readers.kinds.statistics.column_meanings import ColumnMeanings
+from saanphaen.workflows.imports.readers.kinds.statistics.column.cells import ColumnCells
+from saanphaen.workflows.imports.readers.kinds.statistics.column.keys import has_one_label_per_group
+from saanphaen.workflows.imports.readers.kinds.statistics.column.meanings import ColumnMeanings
 from saanphaen.workflows.imports.readers.kinds.statistics.equal_headings import column_qualifiers
 from saanphaen.workflows.imports.readers.kinds.statistics.headings import (
     AREA_CODE,
@@ -81,21 +83,23 @@ class Layout:
         self._for_plan = for_plan
         self._sheet = table.sheet.name
         self._interpreter = interpreter
-        self.column_meanings = ColumnMeanings(table, provinces)
+        self.column_cells = ColumnCells(table)
+        self.column_meanings = ColumnMeanings(self.column_cells, provinces)
         self.findings: list[ReaderFinding] = []
-        columns = self.column_meanings.columns
-        self.column_names = _unique_column_names({position: column.heading for position, column in columns.items()})
+        self.column_names = _unique_column_names(
+            {position: column.heading for position, column in self.column_cells.columns.items()}
+        )
         self.is_fiscal = any(map(FISCAL.search, (*table.title_texts, self._sheet or "", *self.column_names.values())))
-        above_labels = self.column_meanings.label_headings
+        above_labels = self.column_cells.label_headings
         headings = {
             position: read_heading(column, provinces, above_labels, is_fiscal=self.is_fiscal)
-            for position, column in columns.items()
+            for position, column in self.column_cells.columns.items()
         }
         # 70 beside 60-69 is not a year.
         if any(heading.measure[:1].isdigit() and not any(heading.period) for heading in headings.values()):
             headings |= {
                 position: ValueHeading(column.heading)
-                for position, column in columns.items()
+                for position, column in self.column_cells.columns.items()
                 if re.fullmatch(r"\d\d", column.heading)
             }
         self.label_fields: dict[int, str] = {}
@@ -103,7 +107,7 @@ class Layout:
         # The parsed heading of each column of values.
         self.value_headings: dict[int, ValueHeading] = {}
         self._assign_fields(table, headings)
-        self.value_headings = with_weighed_units(table, columns, self.value_headings, interpreter)
+        self.value_headings = with_weighed_units(table, self.column_cells.columns, self.value_headings, interpreter)
         self.value_headings = with_weighed_marks(table, self.value_headings, interpreter)
         self.category_column_names = {self.column_names[position] for position in self.column_meanings.category_columns}
         self.non_personal_columns = {
@@ -126,12 +130,14 @@ class Layout:
         self.indented_area_columns = {
             indented
             for position in self.area_columns
-            if self.column_meanings.is_indented(position)
+            if self.column_cells.is_indented(position)
             for indented in (position - 1, position)
         }
         pairs = (*pairwise(self.columns_of(MEASURE, DIMENSION)), *pairwise(self.columns_of(YEAR)))
         self.sublabel_columns = {
-            position for before, position in pairs if columns[position].heading in ("", columns[before].heading)
+            position
+            for before, position in pairs
+            if self.column_cells.columns[position].heading in ("", self.column_cells.columns[before].heading)
         }
         """The columns whose labels are indented below those of the column before them."""
         keys = [
@@ -139,7 +145,7 @@ class Layout:
             for position in (*self.area_columns, *self.columns_of(MEASURE, DIMENSION, *PERIOD_FIELDS))
             if position not in self.translation_columns
         ]
-        self.nested_labels = self.column_meanings.nested_labels(keys[0]) if len(keys) == 1 else set()
+        self.nested_labels = self.column_cells.nested_labels(keys[0]) if len(keys) == 1 else set()
         """The labels that break down the row above them."""
         self.has_tambons = any(
             self.label_fields[position] == OF_TAMBON or "ตำบล" in self.column_names[position]
@@ -155,7 +161,7 @@ class Layout:
         self.has_years = self.has_dated_rows or any(heading.period.year for heading in self.value_headings.values())
         years = {
             position: column.field
-            for position, column in columns.items()
+            for position, column in self.column_cells.columns.items()
             if (column.field or "").startswith(YEAR_FIELD_PREFIX)
         }
         self.year_columns = set(years) if len(set(years.values())) > 1 else set()
@@ -188,9 +194,7 @@ class Layout:
             if self.sublabel_columns.isdisjoint((position, position + 1))
         )
         return {
-            position
-            for position in columns
-            if self.column_meanings.has_one_label_per_group(position, self.label_fields)
+            position for position in columns if has_one_label_per_group(self.column_cells, position, self.label_fields)
         }
 
     @cached_property
@@ -199,7 +203,7 @@ class Layout:
         names = {
             text: split_unit(text)[0]
             for position in self.columns_of(MEASURE)
-            for text in self.column_meanings.distinct_texts(position)
+            for text in self.column_cells.distinct_texts(position)
         }
         compared = compared_areas({*names.values()})
         areas = {text: compared[name][1] for text, name in names.items() if name in compared}
@@ -222,7 +226,7 @@ class Layout:
             proposed |= self._fields_in_chosen_era(columns)
         proposed |= {
             position: column.field or IGNORE
-            for position, column in self.column_meanings.columns.items()
+            for position, column in self.column_cells.columns.items()
             if column.is_chosen
         }
         self.issue_columns = [position for position, field in proposed.items() if field == ISSUE]
@@ -252,7 +256,7 @@ class Layout:
         by_error: dict[int, list[SheetColumn]] = {}
         for position, field in fields.items():
             if field.startswith(YEAR_FIELD_PREFIX):
-                column = self.column_meanings.columns[position]
+                column = self.column_cells.columns[position]
                 if years := mistranslated_years(column):
                     by_error.setdefault(years[0][0] - years[1][0], []).append(column)
         return list(by_error.values())
@@ -309,7 +313,7 @@ class Layout:
                 source=table.heading_cell(position),
                 options=(IGNORE, DIMENSION, VALUE),
             )
-            numbers = ", ".join(self.column_meanings.samples[position][:3])
+            numbers = ", ".join(self.column_cells.samples[position][:3])
             self._interpreter.ask(proposal, "code_or_value", text=numbers, measure=self.column_names[position])
 
     def _ask_about_notes(self, table: SheetTable) -> None:
@@ -324,7 +328,7 @@ class Layout:
                 source=table.heading_cell(position),
                 options=(DIMENSION, IGNORE),
             )
-            self._interpreter.ask(proposal, "label_or_note", text=self.column_meanings.samples[position][0])
+            self._interpreter.ask(proposal, "label_or_note", text=self.column_cells.samples[position][0])
 
     def _ask_about_levels(self, table: SheetTable) -> None:
         """Ask before leaving out a column that seems to give the level of the areas."""
@@ -338,7 +342,7 @@ class Layout:
                 source=table.heading_cell(position),
                 options=(IGNORE, MEASURE, DIMENSION),
             )
-            self._interpreter.ask(proposal, "measure_or_area_group", text=self.column_meanings.samples[position][0])
+            self._interpreter.ask(proposal, "measure_or_area_group", text=self.column_cells.samples[position][0])
 
     def _ask_about_area_groups(self, table: SheetTable) -> None:
         """Ask whether a column names measures if its labels could instead describe the areas."""
@@ -352,7 +356,7 @@ class Layout:
                 source=table.heading_cell(position),
                 options=(MEASURE, IGNORE),
             )
-            self._interpreter.ask(proposal, "measure_or_area_group", text=self.column_meanings.samples[position][0])
+            self._interpreter.ask(proposal, "measure_or_area_group", text=self.column_cells.samples[position][0])
 
     def _group_columns(self, table: SheetTable) -> None:
         """Group the neighbours that share a heading. Only a year may be written above each of them."""
@@ -360,7 +364,7 @@ class Layout:
             pair = (column for column in table.columns if column.at in (position - 1, position))
             if (
                 self.value_headings.get(position - 1) == heading
-                and not self.column_meanings.overlaps_previous(position)
+                and not self.column_cells.overlaps_previous(position)
                 and (position in self.year_columns or not have_equal_headings(table, pair))
             ):
                 self.groups[-1].append(position)
@@ -369,7 +373,7 @@ class Layout:
 
     def _separate_equal_headings(self) -> None:
         """Give each column of values that repeats a heading its own measure, and report it."""
-        filled = [group for group in self.groups if any(self.column_meanings.samples[position] for position in group)]
+        filled = [group for group in self.groups if any(self.column_cells.samples[position] for position in group)]
         for position, qualifier in column_qualifiers(self.value_headings, filled).items():
             self.value_headings[position] = replace(self.value_headings[position], qualifier=qualifier)
             column = column_to_letters(position)
@@ -381,16 +385,16 @@ class Layout:
         """Return whether a column's numbers are too small or too punctuated to be telephone or ID numbers."""
         return all(
             abs(read_number(text) or Decimal(0)) < _MIN_PHONE_NUMBER or "," in text or "." in text
-            for text in self.column_meanings.samples[position]
+            for text in self.column_cells.samples[position]
         )
 
     def _find_translation_columns(self) -> set[int]:
         """Return the columns to the right of the values that repeat the Thai areas in English, as in yearbooks."""
         last = max(self.value_headings, default=0)
         areas = self.columns_of(*AREA_FIELDS)
-        has_thai = any(position < last and not self.column_meanings.is_english(position) for position in areas)
+        has_thai = any(position < last and not self.column_cells.is_english(position) for position in areas)
         return {
-            position for position in areas if has_thai and position > last and self.column_meanings.is_english(position)
+            position for position in areas if has_thai and position > last and self.column_cells.is_english(position)
         }
 
     def _find_area_columns(self) -> list[int]:
@@ -413,7 +417,7 @@ class Layout:
 
     def _periods_of(self, table: SheetTable, position: int) -> dict[str, tuple[ParsedPeriod, str, str | None]]:
         """Parse each text of a period column into its period, its other words and its footnote mark."""
-        texts = {text: split_mark(REVISED_MARK.sub("", text)) for text in self.column_meanings.distinct_texts(position)}
+        texts = {text: split_mark(REVISED_MARK.sub("", text)) for text in self.column_cells.distinct_texts(position)}
         month_first = bool(month_first_columns(table, [position], self._interpreter, DatePattern.MONTHLY))
         parsed = {
             text: period_in_column(split_span(bare)[0], self.column_names[position], month_first=month_first)
@@ -444,8 +448,8 @@ class Layout:
             measure, area = compared[column.measure]
             if self.area_columns and (
                 area is None
-                or self.column_meanings.count_distinct_rows([*keys, position])
-                > self.column_meanings.count_distinct_rows(keys)
+                or self.column_cells.count_distinct_rows([*keys, position])
+                > self.column_cells.count_distinct_rows(keys)
             ):
                 continue  # The values differ between the rows' areas, so they belong to those areas.
             self.value_headings[position] = replace(
@@ -473,7 +477,7 @@ class Layout:
             )
             before = self.value_headings.get(position - 1, column)
             if not unit and before.measure != column.measure and is_percentage(before.unit or before.measure):
-                unit = PERCENT if self.column_meanings.is_offset_from_previous(position) else None
+                unit = PERCENT if self.column_cells.is_offset_from_previous(position) else None
             completed = replace(column, unit=unit, period=periods_by_date.get(column.period, column.period))
             total = column.part or column.measure
             is_part = column.location and not (has_provinces and column.location.level in ABOVE_PROVINCE)
@@ -491,7 +495,7 @@ class Layout:
         begins_with_total = next(iter(self.value_headings.values())).is_total
         for position, column in self.value_headings.items():
             key = (column.measure, column.period)
-            heading = self.column_meanings.columns[position].heading
+            heading = self.column_cells.columns[position].heading
             if column.location and not column.is_total:
                 parts[key].append(column.location)
             elif column.is_total:

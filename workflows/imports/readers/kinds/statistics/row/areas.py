@@ -235,7 +235,7 @@ class RowAreas:
     @cached_property
     def _outer_labels(self) -> set[str]:
         """The first and the last label of each area column, apart from plain totals."""
-        columns = map(self.layout.column_meanings.distinct_texts, self.layout.area_columns)
+        columns = map(self.layout.column_cells.distinct_texts, self.layout.area_columns)
         labels = ([text for text in texts if not TOTAL_LABEL.match(text)] for texts in columns)
         return {text for texts in labels for text in (*texts[:1], *texts[-1:])}
 
@@ -254,14 +254,14 @@ class RowAreas:
         named = (
             locate(text, (PROVINCE,), ())
             for position in self.layout.area_columns
-            for text in self.layout.column_meanings.distinct_texts(position)
+            for text in self.layout.column_cells.distinct_texts(position)
         )
         return len({location.area for location in named if location.level is LocationLevel.PROVINCE})
 
     @cached_property
     def _has_subtotals(self) -> bool:
         layout = self.layout
-        return layout.column_meanings.count_totals(layout.area_columns, list(layout.periods_by_column)) > 1
+        return layout.column_cells.count_totals(layout.area_columns, list(layout.periods_by_column)) > 1
 
     def _complete_location(self, named: Location, field: str, adjacent_area: Location | None) -> Location:
         """Give an area without a code its level and the area around it, and apply it to the rows below."""

@@ -65,7 +65,7 @@ class LabelTracker:
                 has_typed_label |= is_typed
             has_sublabels = position + 1 in layout.sublabel_columns
             has_typed_label |= has_sublabels and is_typed
-            has_only_totals = has_sublabels and all(map(BARE_TOTAL.fullmatch, layout.column_meanings.samples[position]))
+            has_only_totals = has_sublabels and all(map(BARE_TOTAL.fullmatch, layout.column_cells.samples[position]))
             self._last[position] = text if text and not has_only_totals else ""
             if text:
                 labels[position] = text

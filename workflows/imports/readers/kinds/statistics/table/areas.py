@@ -177,7 +177,7 @@ class TableAreas:
             if any(location.level is LocationLevel.PROVINCE for location in cell_areas):
                 break
             field = layout.label_fields[position]
-            texts = [text for text in layout.column_meanings.distinct_texts(position) if not TOTAL.fullmatch(text)]
+            texts = [text for text in layout.column_cells.distinct_texts(position) if not TOTAL.fullmatch(text)]
             levels = {OF_PROVINCE: (PROVINCE,), AREA_CODE: (PROVINCE,), OF_TAMBON: (TAMBON,)}.get(
                 field, (DISTRICT, PROVINCE)
             )
