@@ -1,8 +1,13 @@
-"""Reports the records whose money was added although their names begin like a total.
+"""Warns about rows that were imported as records, but may be totals whose money now counts twice.
 
-Words cannot tell the subtotal รวมงานน้ำ from the project รวมพลังชุมชน, and an outdated subtotal equals no sum. A flat
-table is read literally, so each such record is reported, unless it is numbered and only shares the first letters.
-In a printed layout the reader has judged the words, so the record must be unnumbered and near a sum of its neighbours.
+Thai has no spaces between words, so the subtotal "รวมงานน้ำ" (total of water works) and the project "รวมพลังชุมชน"
+(uniting the community) both begin with "รวม" (total). Arithmetic cannot always tell them apart either, because a typed
+subtotal may be out of date. This module therefore runs after a reader, and examines the records with such names:
+
+- In a flat table (see `flat_tables`), the reader takes every complete row as a record, whatever its name. The row is
+  reported if it has no row number, or if its name can only be a total's.
+- In a printed layout, the reader has already removed the totals that it recognised. The row is reported if it has no
+  row number, and one of its figures is close to the sum of several rows above or below it.
 """
 
 from __future__ import annotations
@@ -18,55 +23,70 @@ from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, TableLayout
 from saanphaen.workflows.imports.readers.non_data_rows import POSSIBLE_TOTAL, TOTAL_LABEL
-from saanphaen.workflows.imports.readers.pipeline.flat_tables import (
-    FLAT,
-    is_near_sum,
-    running_sums,
-)
+from saanphaen.workflows.imports.readers.pipeline.flat_tables import FLAT, is_near_sum, running_sums
 from saanphaen.workflows.imports.readers.sheets import CellRef, OpenedFile, SheetRow, format_cell_value
 from saanphaen.workflows.imports.readers.values.amounts import read_number
 
-_NAME_FIELDS: Final = ("number", "name", "activity", "project", "text")
+# The fields of the columns in which a total's label may stand. "number" is the row number.
+_LABEL_FIELDS: Final = ("number", "name", "activity", "project", "text")
 
 
 def possible_totals(
     opened: OpenedFile, interpreter: Interpreter, result: Interpretation, record_starts: Iterable[RowLocation]
 ) -> Iterator[ReaderFinding]:
-    """Yield a finding with the cell of each such name, unless the user has given its row a role."""
-    if result.outcome.baht is None:
+    """Yield a finding for each record that may be a total, unless the user has already said what its row is.
+
+    `result` describes the tables that the reader found, and `record_starts` has the first row of each record.
+    """
+    has_money = result.outcome.baht is not None
+    if not has_money:
         return
-    flat = {choice.sheet for choice in result.choices if choice.aspect is Aspect.LAYOUT and choice.value == FLAT}
+    flat_sheets = {choice.sheet for choice in result.choices if choice.aspect is Aspect.LAYOUT and choice.value == FLAT}
     starts = {(place.sheet, place.row) for place in record_starts}
-    records = {sheet.name: [row for row in sheet.rows if (sheet.name, row.number) in starts] for sheet in opened.sheets}
+    records_by_sheet = {
+        sheet.name: [row for row in sheet.rows if (sheet.name, row.number) in starts] for sheet in opened.sheets
+    }
     for table in result.tables:
-        rows = records.get(table.sheet, [])
-        first = bisect_left(rows, table.range.first_row, key=lambda row: row.number)
-        end = bisect_left(rows, table.range.last_row + 1, key=lambda row: row.number)
-        for row, column in _labels(table, rows[first:end], is_flat=table.sheet in flat):
+        records = _rows_within(table, records_by_sheet.get(table.sheet, []))
+        for row, label_column in _suspect_rows(table, records, is_flat=table.sheet in flat_sheets):
             place = RowLocation(table.sheet, row.number)
             if not interpreter.chosen_role(place):
-                address = CellRef(table.sheet, row.number, column).address
-                yield ReaderFinding(code=Code.POSSIBLE_TOTAL, at=place, text=address, quote=_quote(table, row, column))
+                address = CellRef(table.sheet, row.number, label_column).address
+                quote = _quote(table, row, label_column)
+                yield ReaderFinding(code=Code.POSSIBLE_TOTAL, at=place, text=address, quote=quote)
+
+
+def _rows_within(table: TableLayout, sheet_rows: Sequence[SheetRow]) -> Sequence[SheetRow]:
+    first = bisect_left(sheet_rows, table.range.first_row, key=lambda row: row.number)
+    end = bisect_left(sheet_rows, table.range.last_row + 1, key=lambda row: row.number)
+    return sheet_rows[first:end]
+
+
+def _suspect_rows(table: TableLayout, rows: Sequence[SheetRow], *, is_flat: bool) -> Iterator[tuple[SheetRow, int]]:
+    """Yield each row that may be a total, with the first column whose text begins like a total's label."""
+    label_columns = {table.range.first_column}
+    label_columns.update(column for column, choice in table.columns.items() if choice.value in _LABEL_FIELDS)
+    numbering_columns = [column for column, choice in table.columns.items() if choice.value == "number"]
+    other_columns = [column for column in table.columns if column not in numbering_columns]
+    sums_of = cache(lambda column: running_sums(rows, column))
+    for index, row in enumerate(rows):
+        matching_columns = [column for column in label_columns if POSSIBLE_TOTAL.match(str(row.cell(column)).strip())]
+        if not matching_columns:
+            continue
+        is_numbered = any(format_cell_value(row.cell(column))[:1].isdigit() for column in numbering_columns)
+        if is_flat:
+            has_clear_label = any(TOTAL_LABEL.match(str(row.cell(column)).strip()) for column in matching_columns)
+            is_suspect = has_clear_label or not is_numbered
+        else:
+            is_suspect = not is_numbered and any(is_near_sum(sums_of(column), index) for column in other_columns)
+        if is_suspect:
+            yield row, min(matching_columns)
 
 
 def _quote(table: TableLayout, row: SheetRow, label_column: int) -> str:
-    """Return the label of a row, and the numbers that were read after it."""
-    read = (column for column, choice in table.columns.items() if column > label_column and choice.value != IGNORE)
-    numbers = (number for column in read if (number := read_number(row.cell(column))))
+    """Return the label of a row and the numbers to its right, by which the user can recognise it."""
+    imported_columns = (
+        column for column, choice in table.columns.items() if column > label_column and choice.value != IGNORE
+    )
+    numbers = (number for column in imported_columns if (number := read_number(row.cell(column))))
     return quote_figures(format_cell_value(row.cell(label_column)), numbers)
-
-
-def _labels(table: TableLayout, rows: Sequence[SheetRow], *, is_flat: bool) -> Iterator[tuple[SheetRow, int]]:
-    names = {table.range.first_column}
-    names.update(column for column, choice in table.columns.items() if choice.value in _NAME_FIELDS)
-    numbers = [column for column, choice in table.columns.items() if choice.value == "number"]
-    sums_of = cache(lambda column: running_sums(rows, column))
-    for index, row in enumerate(rows):
-        labels = [column for column in names if POSSIBLE_TOTAL.match(str(row.cell(column)).strip())]
-        if not labels:
-            continue
-        is_numbered = any(format_cell_value(row.cell(column))[:1].isdigit() for column in numbers)
-        is_near = any(is_near_sum(sums_of(column), index) for column in table.columns if column not in numbers)
-        has_label = any(TOTAL_LABEL.match(str(row.cell(column)).strip()) for column in labels)
-        if (is_flat and has_label) or (not is_numbered and (is_flat or is_near)):
-            yield row, min(labels)
