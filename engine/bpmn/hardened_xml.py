@@ -17,6 +17,7 @@ from saanphaen.engine.problems import Problem, Rule
 
 _DECLARED_ENCODING = re.compile(r"""<\?xml\b[^>]*?\bencoding\s*=\s*["']([^"']*)["']""")
 _ANY_DECLARATION = re.compile(r"\A\s*(<\?xml(?=[\s?]).*?\?>)", re.DOTALL)
+# Matches a well-formed declaration, such as `<?xml version="1.0" encoding="UTF-8"?>`.
 _DECLARATION = re.compile(
     r"""<\?xml\s+version\s*=\s*("1\.\d+"|'1\.\d+')"""
     r"""(\s+encoding\s*=\s*("[\w.\-]+"|'[\w.\-]+'))?(\s+standalone\s*=\s*("yes"|"no"|'yes'|'no'))?\s*\?>"""

@@ -18,6 +18,7 @@ from typing import Final
 from saanphaen.engine.bpmn.vocabulary import FEEL_KEYWORDS
 
 _OPENING: Final = re.compile(r"\\?[$#]\{")
+# Matches one token, such as `1.5e3`, `'text'`, `amount` or `&&`.
 _TOKEN: Final = re.compile(
     r"\s*(?:(?P<number>\d+(?:\.\d*)?(?:[eE][+-]?\d+)?|\.\d+(?:[eE][+-]?\d+)?)"
     r"|(?P<string>'(?:[^'\\]|\\.)*'|\"(?:[^\"\\]|\\.)*\")"

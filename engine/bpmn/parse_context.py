@@ -21,7 +21,7 @@ from saanphaen.engine.bpmn.vocabulary import EXTENSION_ELEMENTS, NODE_KINDS, SEQ
 from saanphaen.engine.problems import Problem, Rule
 
 # The name characters of XML 1.0, without the colon. The first character has no extra restriction, because some modelers
-# start IDs with a digit.
+# start IDs with a digit. Examples are `Task_1`, `1st-step` and `อนุมัติ` (approve).
 _ID = re.compile(
     r"[-.0-9A-Z_a-z\u00B7\u00C0-\u00D6\u00D8-\u00F6\u00F8-\u037D\u037F-\u1FFF\u200C\u200D\u203F\u2040"
     r"\u2070-\u218F\u2C00-\u2FEF\u3001-\uD7FF\uF900-\uFDCF\uFDF0-\uFFFD\U00010000-\U000EFFFF]*"

@@ -11,6 +11,8 @@ from typing import Final
 
 from saanphaen.engine.bpmn.juel import feel_string
 
+# Matches one token, such as `bpmn:getDataObject('amount')`, `'text'`, `true()`, `and` or `>=`. The name of a data
+# object is in the group "data" if it has single quotes, and in "datum" if it has double ones.
 _TOKEN: Final = re.compile(
     r"\s*(?:(?:[A-Za-z][\w.-]*:)?(?:getDataObject|getDataInput|getDataOutput|getProcessProperty)"
     r"\s*\(\s*(?:'(?P<data>[^'\W\d]\w*)'|\"(?P<datum>[^\"\W\d]\w*)\")\s*\)"

@@ -44,6 +44,8 @@ _NAME_START: Final = (
 )
 _NAME_PART: Final = _NAME_START + "0-9\u00b7\u0300-\u036f\u203f-\u2040"
 _SPACE: Final = "\\s\u0085\u00a0\u1680\u180e\u2000-\u200b\u2028\u2029\u202f\u205f\u3000\ufeff"
+# Matches one token, such as `// a comment`, `"text"`, `1.5e3`, `total` or `>=`. The group "open" is the start of a
+# comment that never ends, and "quoted" is a name in backticks.
 _TOKEN: Final = re.compile(
     rf"""
     (?P<space>[{_SPACE}]+|//[^\n]*|/\*.*?\*/)

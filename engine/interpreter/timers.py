@@ -17,6 +17,7 @@ from saanphaen.engine.bpmn.model import Timer, TimerKind
 from saanphaen.engine.interpreter.cron import UnreadableCron, looks_like_cron, read_cron
 from saanphaen.engine.interpreter.intervals import UnknownZone, read_moment, split_interval, zone_of
 
+# Matches an ISO 8601 duration, such as `P3D`, `PT1.5S` or `-P1Y2M3W4DT5H6M7S`.
 _DURATION: Final = re.compile(
     r"(?P<sign>[-+]?)P(?=.)(?:(?P<years>\d+)Y)?(?:(?P<months>\d+)M)?(?:(?P<weeks>\d+)W)?(?:(?P<days>\d+)D)?"
     r"(?:T(?=.)(?:(?P<hours>\d+)H)?(?:(?P<minutes>\d+)M)?(?:(?P<seconds>\d+(?:[.,]\d+)?)S)?)?",

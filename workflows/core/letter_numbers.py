@@ -25,7 +25,7 @@ _PUNCTUATION: Final = re.compile(r"(?:[^\w\u0e01-\u0e4e]|_)+")
 # Words that may precede the number: grades of urgency, "with reference to", "letter" and "number".
 _LABELS: Final = re.compile(r"^(?:ด่วนที่สุด|ด่วนมาก|ด่วน|อ้างถึง|ตาม|หนังสือ|เลข|ที่)+")
 _PREFIX: Final = re.compile(r"^[^0-9]*")
-# A date that follows the number, introduced by "ลงวันที่" (dated) or its abbreviation.
+# Matches a date that follows the number, without spaces: `ลงวันที่5ม.ค.2570` (dated 5 Jan 2570) or `ลว.5/1/2570`.
 _DATE: Final = re.compile(
     r"""
     (?: (?:ลง)?วันที่ | (?<!/)ล\.?ว ) [.:]*

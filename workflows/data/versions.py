@@ -27,13 +27,18 @@ from saanphaen.workflows.imports.readers.values.as_of import AS_OF
 T = TypeVar("T")
 _CHUNK_SIZE: Final = 5_000
 _ADVISORY_LOCK_KEY: Final = 5170045
-# Matches what a citation adds to a publisher's name, such as "as of ...", a year or "revised".
-_EDITION: Final = re.compile(
-    rf"(?<![^ (,])(?:(?:(?:ข้อมูล|สืบค้น|ปรับปรุง|ประมวลผล)(?:ล่าสุด)? ?)?(?:{AS_OF}|เมื่อ|updated) ?"
+# Matches `ข้อมูล ณ วันที่ 30 ก.ย. 67` (data as of 30 Sep 67) or `updated May 2025`, up to a closing bracket.
+_AS_OF_REMARK: Final = (
+    rf"(?:(?:ข้อมูล|สืบค้น|ปรับปรุง|ประมวลผล)(?:ล่าสุด)? ?)?(?:{AS_OF}|เมื่อ|updated) ?"
     rf"(?:วันที่|สิ้น|เดือน|ปี|\d|{MONTH_NAME}|[a-z]+ \d)[^)]*"
-    r"|(?:(?:ประจำ)?ปี(?:งบประมาณ)? ?)?(?:[พค]\.ศ\. ?)?(?:25|20)\d\d(?:-\d+)?"
-    r"|(?:ฉบับ)?(?:ปรับปรุง|แก้ไข|เบื้องต้น)(?: ?ครั้งที่ ?\d+)?|revised|updated|preliminary)(?![^ ),])|[(),]",
-    re.IGNORECASE,
+)
+# Matches `2025` or `ประจำปี พ.ศ. 2567` (for the year B.E. 2567).
+_EDITION_YEAR: Final = r"(?:(?:ประจำ)?ปี(?:งบประมาณ)? ?)?(?:[พค]\.ศ\. ?)?(?:25|20)\d\d(?:-\d+)?"
+# Matches `ฉบับปรับปรุง ครั้งที่ 2` (second revised edition) or `preliminary`.
+_REVISION_REMARK: Final = r"(?:ฉบับ)?(?:ปรับปรุง|แก้ไข|เบื้องต้น)(?: ?ครั้งที่ ?\d+)?|revised|updated|preliminary"
+# Finds what a citation adds to a publisher's name, as whole words, and its punctuation: `NSO (revised)`.
+_EDITION: Final = re.compile(
+    rf"(?<![^ (,])(?:{_AS_OF_REMARK}|{_EDITION_YEAR}|{_REVISION_REMARK})(?![^ ),])|[(),]", re.IGNORECASE
 )
 # The PostgreSQL type of each field of `Version`.
 _ARRAY_TYPES: Final = ("bigint", "text", "int", "text", "text", "text", "date", "text", "boolean", "bigint", "bigint")

@@ -15,6 +15,7 @@ from saanphaen.web.core.config.settings import Settings
 FOLDER: Final = Path("/etc/nginx")
 _SITE: Final = "conf.d/saanphaen.conf"
 _DEFAULT_SITES: Final = ("sites-enabled/default", "conf.d/default.conf")
+# Matches a log variable that says nothing about the visitor, such as `request_time`, but not `remote_addr`.
 _HARMLESS: Final = re.compile(
     r"time_(iso8601|local)|msec|request_(id|method|time|length)|saanphaen_section|status|(body_)?bytes_sent|scheme"
     r"|server_(name|port|protocol)|ssl_(protocol|cipher)|upstream_(addr|status|(connect|header|response)_time)"

@@ -23,7 +23,7 @@ from saanphaen.web.core.config.system_user import account_named, acting_as, can_
 _DEFAULT_ACCOUNT: Final = "saanphaen"
 _PRIVATE_FOLDER_MODE: Final = 0o700
 _PRIVATE_FILE_MODE: Final = 0o600
-# The entries of an installation's own folders.
+# Matches an entry of an installation's own folders, such as `files`, `saanphaen.db-wal` or `office-key.pem`.
 _INSTALLATION_ENTRY: Final = re.compile(
     r"files|files\.lock|saanphaen.*\.(?:db|backup)(?:-.*|\..*)?|office-key\.pem|lost\+found"
     r"|file-store|copied-elsewhere|address-log|signed-anchors\.txt|installation-id|moved-backup"

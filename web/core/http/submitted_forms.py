@@ -43,6 +43,7 @@ CREDENTIAL_BLUEPRINTS = frozenset(
 # Matches a digest, a UUID or a random token.
 _TOKEN = re.compile(r"(?=.*\d)(?=.*[A-Za-z])[\w=-]{24,}")
 # Matches the names of fields in which a single word or number identifies a record, an option or a button.
+# Examples are `project_id`, `revision` and `promise:3`.
 _CODE_FIELD = re.compile(
     r"(.+[:_-])?(id|uid|kind|outcome|token|revision|version|kept|shown|attached)|promise:.+"
     r"|about|act|auth|batch|capacity|district|edition|fingerprint|mark|newest|run|secret|step|task|which"
@@ -55,7 +56,7 @@ _INTERNAL_FIELD = re.compile(
 """Matches the names of hidden fields and buttons, which are resubmitted but were not typed by the user.
 
 The names are listed because a request does not say which fields were hidden, and because some hidden fields carry input
-from the previous page.
+from the previous page. Examples are `draft_version`, `was:title` and `items:row`.
 """
 _DATE_PARTS = ("day", "month", "year", "time")
 _PASSWORDS = frozenset({"password", "new_password"})

@@ -64,7 +64,10 @@ FORMS_OF_ADDRESS: Final = (
     r"นางสาว|นาง|นาย|น\.ส\.|คุณ|ลุง|ป้า|พี่|น้า|ปู่|ย่า|ยาย|พ่อหลวง|แม่หลวง|พ่อใหญ่|แม่ใหญ่|พ่อ|แม่|"
     r"ผู้ช่วยผู้ใหญ่บ้าน|ผู้ใหญ่บ้าน|ผู้ใหญ่|ผญบ?\.|กำนัน|ครู|อาจารย์|หมอ|หลวงพ่อ|หลวงพี่|หลวงตา|พระครู|พระมหา|พระ"
 )
-"""A pattern for the words that precede a first name. A word comes before any shorter prefix of it."""
+"""A pattern for the words that precede a first name, such as `นาย` (Mr), `ลุง` (uncle) or `ครู` (teacher).
+
+A word comes before any shorter prefix of it.
+"""
 _NAME_START: Final = r"(?![\u0e30-\u0e3a\u0e45-\u0e4e])"
 """Rejects a title before a character that cannot start a name, as in นายิกา and นางสาวิตรี."""
 

@@ -55,6 +55,7 @@ _PHONES: Final = tuple(
         rf"(?<![\d/])(66(?:[ -][2-7]|{_SHORT_GAP}[689]{_SHORT_GAP}\d)(?:{_SHORT_GAP}\d){{7}})(?![\d/])",
     )
 )
+# Matches digits that only look like a phone number: `05/12/2569 9`, `08.30-16.30`, `2566 2567 2568` or `0.25 0.30`.
 _DATE_OR_FIGURES: Final = re.compile(
     r"\d\d([/.-])\d\d?\1(?:(?:25|20)\d\d(?!\d)|\d\d\s).*"  # 05/12/2569 9
     r"|\d\d\.[0-5][05][ -]+\d\d?\.[0-5][05].*"  # 08.30-16.30

@@ -20,26 +20,28 @@ NO_PERSON: Final = re.compile(
     "มหาวิทยาลัย|วิทยาลัย|หอการค้า|สภา|สมาคม|สหกรณ์|มูลนิธิ|บริษัท|ธนาคาร|กลุ่ม|เครือข่าย|ชมรม|ชุมชน|หน่วยงาน|ราชการ|"
     "ภาคประชา|ภาคธุรกิจ|ภาคเอกชน|ผู้แทน|ตัวแทน|ผู้เข้าร่วม|ประชาชน|ชาวบ้าน|เกษตรกร|ไม่ระบุ|ไม่ประสงค์"
 )
-"""Matches the first words of the names of offices and groups, and phrases that mean "anonymous"."""
+"""Matches the first word of a name that is no person's, such as `เทศบาล` (municipality) or `ไม่ระบุ` (not stated)."""
 WORD_ENDS: Final = r"(?![\u0e30-\u0e3a\u0e45-\u0e4e])"  # a following vowel or tone mark makes a different word
 
 # Thai has no spaces between words, so นาย (Mr) also occurs inside ทนายความ (lawyer) and ตำบลนายาง (a place).
 _BEFORE_A_NAME: Final = (
     r"(?:(?<![ก-๎a-z.])|ชื่อ|ผม|ฉัน|ข้าพเจ้า|ติดต่อ|โดย|จาก|ของ|ให้|กับ|และ|คือ|ว่า|แจ้ง|เรียน|สอบ|ถาม|เพราะ|หน้าบ้าน|ข้างบ้าน)"
 )
-# Titles such as Miss, Dr, police ranks, Mrs (นาง) and Mr (นาย).
+# Matches a title, such as `นางสาว` (Miss), `ดร.` (Dr), `ร.ต.อ.` (police captain), `นาง` (Mrs) or `นาย` (Mr),
+# but not the same letters in `นายจ้าง` (employer) or `นางพยาบาล` (nurse).
 _TITLE: Final = (
     r"(?:นางสาว|น\.ส\.|ด\.[ชญต]\.|ดร\.|นพ\.|พญ\.|[พรส]\.ต\.[อทต]\.|นาง(?!รอง|พยาบาล|สาว|งาม|ฟ้า|รำ)"
     r"|นาย(?!ก(?:\s|$|อบ|เทศ|รัฐ|สมาคม|องค์|ฯ|[เแโใไ]|ควร|ช่วย|มา|จะ|และ)|อำเภอ|ทุน|จ้าง|หน้า|ช่าง|ทะเบียน|ท้าย|พราน|แพทย์สา))"
 )
 # Informal forms of address: khun, uncle and aunt.
 _FAMILIAR: Final = r"(?:คุณ(?!ภาพ|ค่า|ธรรม|สมบัติ|ลักษณะ|ประโยชน์|วุฒิ|ครู|หมอ|พ่อ|แม่|ตา|ยาย|ลุง|ป้า|ผู้|งาม)|ลุง|ป้า(?![ยน]))"
-# Rejects common words and the names of offices where a personal name is expected.
+# Rejects a common word or an office where a personal name is expected. It allows `สมชาย` (Somchai, a name), but stops
+# at words such as ขอ (ask), เป็น (is) and เทศบาล (municipality).
 _NO_NAME: Final = (
     "(?!ขอ|อยาก|อยู่|เป็น|ควร|ไม่|และ|ที่|โทร|เบอร์|บ้าน|หมู่|ตำบล|อายุ|ครับ|ค่ะ|จะ|ได้|ช่วย|ต้อง|เสนอ|เห็น|ซึ่ง|เพราะ|เลข|ๆ|"
     f"ตำแหน่ง|โครงการ|{NO_PERSON.pattern})"
 )
-# A given name with an optional surname.
+# Matches a given name with an optional surname, such as `สมชาย ใจดี` (Somchai Jaidee).
 _A_NAME: Final = (
     rf"{WORD_ENDS} ?{_NO_NAME}[ก-๎a-z]{{2}}(?:(?!ครับ|ค่ะ|อยาก|อยู่|เป็น|ที่|ไม่|และ|โทร)[ก-๎a-z]){{0,24}}"
     rf"(?: {{1,3}}(?:ณ |นามสกุล ?)?{_NO_NAME}[ก-๎a-z]{{2,30}})?"
@@ -102,39 +104,54 @@ _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {  # if a pattern has a group,
 }
 
 # The strict patterns change official text that nobody reviews afterwards, so they leave a doubtful case alone.
+# A title must begin a word, or follow one such as `ติดต่อ` (contact) or `โดย` (by). After "shell", "beach" or "district",
+# the same letters begin the name of a thing or place.
 _BEFORE_A_TITLE: Final = (
     r"(?:(?<![ก-๎a-z.])(?<!พระ |หอย |หาด )(?<!ตำบล )(?<!อำเภอ )(?<![^ก-๎.][ตอ]\. )|ชื่อ|ข้าพเจ้า|ติดต่อ|โดย|จาก|ของ|ให้|แก่|กับ|"
     r"และ|คือ|แจ้ง|สอบถาม|หน้าบ้าน|ข้างบ้าน|ผู้รับผิดชอบ|ผู้ประสานงาน|เกษตรกร|แปลง|สวน|ที่ดิน|ว่าที่)"
 )
-# Endings that turn นาย (nai, Mr) and นาง (nang, Mrs) into other words, such as "employer" or "nurse".
+# Endings that turn นาย (nai, Mr) into another word, such as `จ้าง` in นายจ้าง (employer) or `ทหาร` in นายทหาร (officer).
 _WORDS_WITH_NAI: Final = (
     r"ก(?:\s|อบ|เทศ|รัฐ|สมาคม|สภา|สโมสร|องค์|อง(?:ตรี|โท|เอก)|พบ|ฯ|[เแโใไ])|อำเภอ|ด่าน|ทุน|จ้าง|หน้า|ช่าง|ทะเบียน|ท้าย|พราน|"
     r"ทหาร|ตำรวจ|ร้อย|สิบ|เรือ(?!ง)|ตรวจ|เวร|ประกัน|ฮ้อย|แบบ|แพทย์|สัตวแพทย์"
 )
+# Endings that turn นาง (nang, Mrs) into another word, such as `พยาบาล` in นางพยาบาล (nurse) or `รอง` in นางรอง (a
+# district).
 _WORDS_WITH_NANG: Final = (
     rf"สาว{WORD_ENDS}|รอง|พยาบาล|งาม|ฟ้า|พญา|แล|ลือ|บวช|ตะเคียน|แดด|นอน|กวัก|เลิ้ง|แบบ|สงกรานต์|จามเทวี|เจ้า|"
     rf"รม(?![ณย]){WORD_ENDS}|(?:รำ|หลง|นวล|เอก) |แก้ว (?:โพธาราม|ราชบุรี)"
 )
+# Matches the title of a person, such as `นางสาว` (Miss), `ผศ.ดร.` (Asst. Prof. Dr) or `พ.ต.อ.` (police colonel),
+# but not the same letters in `นายอำเภอ` (district chief).
 _PERSONAL_TITLE: Final = (
     r"(?:นางสาว(?!ไทย)|น\.ส\.|ด\.[ชญต]\.|(?:[ผร]?ศ\. ?)?(?:ดร|นพ|พญ)\.|[ผร]ศ\.|ทพญ?\.|ภ[กญ]\.|"
     r"(?:พล|[พรส])\.(?:ต\.)?[อทต]\.(?:หญิง)?|จ\.ส\.[อทต]\.|(?:นายแพทย์|แพทย์หญิง)(?!สาธารณสุข|ใหญ่)|"
     rf"นาง(?!{_WORDS_WITH_NANG})|นาย(?!{_WORDS_WITH_NAI}))"
 )
+# Allows a name such as `สมชาย` (Somchai) to begin here. It also rejects words that follow a title in official texts,
+# such as ชำนาญการ (a civil service grade) or เพื่อ (in order to).
 _NAME_STARTS: Final = (
     rf"{WORD_ENDS}{_NO_NAME}(?!ระยะ|ประจำ|จำนวน|เพื่อ|เข้า|ลงพื้นที่|หรือ|พระบรม|ชำนาญการ|ปฏิบัติ|เชี่ยวชาญ|ทรงคุณ|"
     r"(?:นาย|นาง|นางสาว)(?![ก-๎]))"
 )
 _AFTER_A_NAME: Final = "(?:(?![ก-๎])|(?=โทร|เบอร์|ซึ่ง|และ|ได้รับ|เป็น|อยู่|ที่|หมู่|ตำบล))"
-# Public offices, such as governor, district chief or mayor.
-_POSITION: Final = (
-    r"(?:(?:ดำรง)?ตำแหน่ง[ :]{0,3})?(?:อดีต|รักษาการ|รอง|ผู้ช่วย){0,2}"
-    r"(?:ผู้ว่า(?:ราชการ|ฯ)|ผวจ\.|ปลัด|นายอำเภอ|นายก(?:เทศมนตรี|รัฐมนตรี|องค์การ|เหล่ากาชาด|เมือง| ?อบ[จต])|รัฐมนตรี|อธิบดี|"
+# "Position", and "former", "acting", "deputy" or "assistant".
+_BEFORE_A_POSITION: Final = r"(?:(?:ดำรง)?ตำแหน่ง[ :]{0,3})?(?:อดีต|รักษาการ|รอง|ผู้ช่วย){0,2}"
+# Matches `ผู้ว่าราชการ` (governor), `นายอำเภอ` (district chief), `นายกเทศมนตรี` (mayor) or `ผอ.` (director).
+_LEADING_POSITION: Final = (
+    r"ผู้ว่า(?:ราชการ|ฯ)|ผวจ\.|ปลัด|นายอำเภอ|นายก(?:เทศมนตรี|รัฐมนตรี|องค์การ|เหล่ากาชาด|เมือง| ?อบ[จต])|รัฐมนตรี|อธิบดี|"
     r"อธิการบดี|เลขาธิการ|ผู้อำนวยการ|ผอ\.|ผู้ตรวจราชการ|ผู้บังคับการ|ผู้บัญชาการ|ผู้กำกับการ|กำนัน|ผู้ใหญ่บ้าน|"
-    r"หัวหน้า(?:สำนัก|กลุ่มงาน|ฝ่าย|ส่วน)|ประธาน(?:หอการค้า|สภา)|สมาชิก(?:สภา|วุฒิสภา)|"
-    r"(?:(?:นายแพทย์)?สาธารณสุข|เกษตร(?:และสหกรณ์)?|ประมง|ปศุสัตว์|พาณิชย์|อุตสาหกรรม|พัฒนาการ|วัฒนธรรม|แรงงาน|พลังงาน|"
-    r"คลัง|สถิติ|ขนส่ง|ท้องถิ่น|ศึกษาธิการ|ประชาสัมพันธ์|โยธาธิการและผังเมือง|ท่องเที่ยวและกีฬา)(?:จังหวัด|อำเภอ))"
+    r"หัวหน้า(?:สำนัก|กลุ่มงาน|ฝ่าย|ส่วน)|ประธาน(?:หอการค้า|สภา)|สมาชิก(?:สภา|วุฒิสภา)"
 )
-# A given name and surname. The name of an official, which is followed by a public office, does not match.
+# A ministry's local head is named after the field and the area, as in `ประมงจังหวัด` (provincial fisheries officer).
+_LOCAL_HEAD: Final = (
+    r"(?:(?:นายแพทย์)?สาธารณสุข|เกษตร(?:และสหกรณ์)?|ประมง|ปศุสัตว์|พาณิชย์|อุตสาหกรรม|พัฒนาการ|วัฒนธรรม|แรงงาน|พลังงาน|"
+    r"คลัง|สถิติ|ขนส่ง|ท้องถิ่น|ศึกษาธิการ|ประชาสัมพันธ์|โยธาธิการและผังเมือง|ท่องเที่ยวและกีฬา)(?:จังหวัด|อำเภอ)"
+)
+# Matches a public office, such as `รองผู้ว่าราชการ` (deputy governor).
+_POSITION: Final = rf"{_BEFORE_A_POSITION}(?:{_LEADING_POSITION}|{_LOCAL_HEAD})"
+# Matches a given name and surname, such as `สมชาย ใจดี` (Somchai Jaidee). It leaves out the name of an official, which
+# is followed by a public office.
 _FULL_NAME: Final = (
     rf"{_NAME_STARTS}[ก-๎]{{2,20}} {{1,3}}(?!(?:ณ )?[ก-๎]{{2,30}}[\s,()]{{0,4}}{_POSITION})"
     rf"(?:ณ |นามสกุล ?)?{_NAME_STARTS}[ก-๎]{{2,30}}?{_AFTER_A_NAME}"

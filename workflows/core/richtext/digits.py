@@ -15,6 +15,7 @@ _ARABIC: Final = "0123456789"
 _THAI: Final = "๐๑๒๓๔๕๖๗๘๙"
 _TO_THAI: Final = str.maketrans(_ARABIC, _THAI)
 _TO_ARABIC: Final = str.maketrans(_THAI, _ARABIC)
+# Finds text whose digits must stay as typed, such as `www.example.org/2570`, `PM 2.5`, `A4` or `700151234567`.
 _VERBATIM: Final = re.compile(
     r"""(
         (?<![!-~])[!-~]*?(?:://|www\.|[A-Za-z]\.[A-Za-z]{2,6}/)\S*  # a web address, whose path may be Thai

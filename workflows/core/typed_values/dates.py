@@ -22,14 +22,21 @@ _SPOKEN_NAME: Final = re.sub("คม|ยน|พันธ์", "", _FULL_NAME)  #
 _DOTTED_NAME: Final = "|".join(re.escape(name.removesuffix(".")) for name in SHORT_MONTHS)
 _LOOSELY_DOTTED_NAME: Final = _DOTTED_NAME.replace(r"\.", r"\.? ?")  # มค, ม. ค
 # Thai has no spaces between words, so a short name must stand alone, have its point or precede a number.
-MONTH_NAME: Final = (
-    rf"(?:{_FULL_NAME}|(?:{_SPOKEN_NAME})(?=[ _-]*(?:\d|พ\.ศ)|[-–]|ถึง)"
-    rf"|(?:(?<![ก-๙])|(?<=เดือน)|(?<=ถึง)|(?<=สิ้น))(?<![ก-๙]\.)(?:{_SPOKEN_NAME}|{_LOOSELY_DOTTED_NAME})(?![ก-๙])\.?"
-    rf"|(?<![ก-๙]\.)(?:{_DOTTED_NAME})(?![ก-๙])\.?"
-    r"|(?i:(?<![a-z])(?:jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?"
-    r"|sep(?:t|tember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?)(?![a-z])\.?))"
+# Matches the month in `มีนา 2569` (March 2569), or before "B.E.", a dash or "to".
+_SHORT_NAME_IN_DATE: Final = rf"(?:{_SPOKEN_NAME})(?=[ _-]*(?:\d|พ\.ศ)|[-–]|ถึง)"
+# Matches `มีนา` or `มีค` (Mar) as a word of its own, or after "month", "to" or "end of".
+_SHORT_NAME_ALONE: Final = (
+    rf"(?:(?<![ก-๙])|(?<=เดือน)|(?<=ถึง)|(?<=สิ้น))(?<![ก-๙]\.)(?:{_SPOKEN_NAME}|{_LOOSELY_DOTTED_NAME})(?![ก-๙])\.?"
 )
-"""Part of a pattern: a month within a text, such as `มีนาคม`, `มีนา`, `มี.ค.`, `มีค` or `Mar`. See `month_number`."""
+# Matches `มี.ค.` (Mar), unless it continues another abbreviation.
+_ABBREVIATED_NAME: Final = rf"(?<![ก-๙]\.)(?:{_DOTTED_NAME})(?![ก-๙])\.?"
+# Matches `Mar`, `Sept.` or `march`.
+_ENGLISH_NAME: Final = (
+    r"(?i:(?<![a-z])(?:jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?"
+    r"|sep(?:t|tember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?)(?![a-z])\.?)"
+)
+MONTH_NAME: Final = rf"(?:{_FULL_NAME}|{_SHORT_NAME_IN_DATE}|{_SHORT_NAME_ALONE}|{_ABBREVIATED_NAME}|{_ENGLISH_NAME})"
+"""Part of a pattern: a month within a text, such as `มีนาคม` (March), `มี.ค.` or `Mar`. See `month_number`."""
 PLAIN_MONTH_NAME: Final = f"(?:{_FULL_NAME}|{'|'.join(_THAI_ABBREVIATIONS)})"
 """Part of a pattern: a Thai month in a heading whose points and spaces were removed."""
 _TIME: Final = r"(?P<time>(?:T|,? (?:at |@ |เวลา ?)?)\d{1,2}[:.]\d{2}.*)?"

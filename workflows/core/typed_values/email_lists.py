@@ -17,7 +17,7 @@ _MISTYPED: Final = re.compile(
     r"|(?:^|\s)[a-z0-9._-]+[,;][a-z0-9._-]+@"
     r"|[a-z0-9][ก-๙]{1,2}[a-z0-9._-]*@|@[a-z0-9.-]+[ก-๙]{1,2}[a-z.]"
 )
-"""Matches a comma or space typed for a full stop, or a stray Thai character.
+"""Matches a comma or space typed for a full stop, or a stray Thai character: `a@example,org` or `aั@example.org`.
 
 The valid part of such a text could be somebody else's address.
 """
@@ -28,7 +28,11 @@ _BROKEN: Final = re.compile(
     r"|[a-z0-9]@(?:[.-][a-z0-9]|[a-z0-9-]+(?:[,;]|$))"  # a domain without a name or without an ending
     r"|[a-z0-9]@[ก-๙]+\.[ก-๙]"  # a Thai domain, whose end cannot be told from the words after it
 )
-"""Matches an invalid address of which `_ADDRESS` would take a part, or which it would overlook in a list."""
+"""Matches an invalid address of which `_ADDRESS` would take a part, or which it would overlook in a list.
+
+In the order of the alternatives, examples are `.a@example.org`, `a)b@example.org`, `a@example..org`, `a@example` and
+`a@ตัวอย่าง.ไทย` (example.thai).
+"""
 _PLAIN_ADDRESS: Final = re.compile(r"[a-z0-9]+(?:[._-][a-z0-9]+)*@(?:[a-z0-9]+\.)+[a-z]{2,}")
 _MAX_PLAIN_LENGTH: Final = 64
 _LINE_ID: Final = re.compile(r"(?<![a-z0-9._-])line ?(?:id|oa)?@[\w-]+(?![\w@-]|\.\w)")

@@ -32,6 +32,8 @@ _UTC_OFFSET_HOURS: Final = {
     "PST": -8,
     "PDT": -7,
 }
+# Finds the time and zone at the end of `2026-03-31T18:30:00Z`, `31/3/2026 6:30 PM GMT+7` or `31/3/2569 18.30 น.`
+# (น. is "o'clock"). The two Thai words in the group "half" mean a.m. and p.m.
 _TIME: Final = re.compile(
     r"(?P<separator>[T ])(?P<hour>\d{1,2})[:.](?P<minute>\d\d)(?P<second>[:.]\d\d(?:\.\d+)?)? ?"
     rf"(?P<half>[AP]\.?M\.?|ก่อนเที่ยง|หลังเที่ยง)?(?:น\.)? ?\(?(?P<zone>{'|'.join(_UTC_OFFSET_HOURS)})? ?"

@@ -13,19 +13,20 @@ from saanphaen.workflows.data.models import Measure
 from saanphaen.workflows.data.states import Aggregation
 
 PERCENT: Final = re.compile(r"ร้อยละ|เปอร์เซ็นต์|%|per ?cent", re.IGNORECASE)
-# Rates, averages, indices and prices are averaged over the year.
+# Rates, averages, indices and prices are averaged over the year. Examples are `อัตราการว่างงาน` (unemployment rate),
+# `รายได้ต่อหัว` (income per head) and `price index`.
 _RATE: Final = re.compile(
     rf"{PERCENT.pattern}|อัตรา|สัดส่วน|เฉลี่ย|ดัชนี|ราคา(?!ประจำปี|คงที่)|สัมประสิทธิ์|คะแนน|อุณหภูมิ|ความหนาแน่น|ระยะเวลา"
     r"|(?:ต่อ|/) ?(?:คน|หัว|ประชากร|แสน|พัน|ครัวเรือน|ไร่|เดือน|วัน|คืน|กิโล|กก|ตัน|ลิตร|ลบ|ห้อง|day|person|night)"
     r"|\b(?:rate|ratio|share|average|avg|mean|median|index|price|per|pct|occupancy|growth)\b"
 )
-# A stock, such as the population or a balance, takes the year's last value.
+# A stock, such as `ประชากร` (population), `ยอดคงเหลือ` (balance) or `cumulative sales`, takes the year's last value.
 _STOCK: Final = re.compile(
     r"สะสม|คงเหลือ|คงค้าง|ณ ?(?:สิ้น|วันที่)|\b(?:cumulative|ytd|balance|stock)\b"
     r"|^(?:จำนวน)?(?:ประชากร|ครัวเรือน|ผู้สูงอายุ|ผู้ประกันตน|ผู้มีงานทำ|ผู้ว่างงาน|กำลังแรงงาน|นักเรียน|เตียง|ห้องพัก|โรงแรม)"
     r"|^(?:pop|population|hh|households|rooms|beds)\b"
 )
-# A flow, such as revenue or visitors, is summed over the year.
+# A flow, such as `รายได้` (revenue), `จำนวนนักท่องเที่ยว` (number of tourists) or `rainfall`, is summed over the year.
 _FLOW: Final = re.compile(
     r"^(?:จำนวน|ปริมาณ)?(?:รายได้|รายจ่าย|ค่าใช้จ่าย|มูลค่าการ|ยอดขาย|ยอดจำหน่าย|ผลผลิต|นักท่องเที่ยว|ผู้เยี่ยมเยือน|ผู้มาเยือน"
     r"|ผู้เข้าพัก|ผู้โดยสาร|เที่ยวบิน|อุบัติเหตุ|ผู้บาดเจ็บ|ผู้เสียชีวิต|การเกิด|การตาย|จุดความร้อน|(?:น้ำ)?ฝน|ขยะ|ครั้ง)"

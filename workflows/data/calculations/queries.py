@@ -24,7 +24,8 @@ from saanphaen.workflows.data.releases.models import ReleasedValue
 from saanphaen.workflows.data.releases.queries import public_releases
 from saanphaen.workflows.data.states import Aggregation, Status
 
-# Matches the Thai and English names of a measure that counts the whole population.
+# Matches the name of a measure that counts the whole population, such as `จำนวนประชากรกลางปี` (mid-year population) or
+# `total population`, but not `ประชากรชาย` (male population).
 _POPULATION: Final = re.compile(
     r"(?:(?:จำนวน)?ประชากร ?(?:รวม|ทั้งหมด|ทั้งสิ้น|กลางปี|(?:ตาม|จาก)(?:การ)?ทะเบียน(?:ราษฎร์?)?)?"
     r"|(?:total[ _])?pop(?:ulation)?)"

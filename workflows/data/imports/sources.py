@@ -11,6 +11,7 @@ from saanphaen.workflows.imports.readers.findings import RowLocation
 from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, format_cell_value
 
+# Finds the publisher in `ที่มา: กรมการปกครอง` (source: Department of Provincial Administration) or `Data source: NSO`.
 _NOTE: Final = re.compile(
     r"(?:^[*( ]*|(?<= )(?=\S+ ?:))(?:(?:แหล่ง)?ที่มา(?:ของ)?(?:ข้อมูล)?|แหล่งข้อมูล|(?P<english>(?:data )?sources?))"
     r"(?:จาก[ :]*|[ :]+)(?P<name>[^ :].*?)(?: หมายเหตุ.*| source ?:.*)?$",

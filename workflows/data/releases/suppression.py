@@ -27,12 +27,14 @@ _SAMPLE_ROWS: Final = 24  # the number of rows in which to look for columns that
 _FEW_COLUMNS: Final = 10  # up to this number, every combination of columns is tried
 _STRIDES: Final = (1, 2, 3, 4)  # as in male, female, total, male, female, total
 _RATE_BASES: Final = (100, 1_000, 10_000, 100_000)
+# Finds a heading that identifies people: `ชื่อ-สกุล` (full name), `เลขบัตรประชาชน` (ID number) or `HN` (patient number),
+# but not `ชื่อผู้รับจ้าง` (contractor's name).
 _IDENTIFYING_HEADING: Final = re.compile(
     r"ชื่อ\W*(?:และ)?สกุล|นามสกุล|เลข(?:ที่)?(?:บัตร|ประจำตัว(?!ผู้เสียภาษี))|^รายชื่อผู้(?!ประกอบ)|^HN$"
     r"|ชื่อผู้(?:ป่วย|รับ(?!จ้าง|เหมา|สัมปทาน))|(?:full|first|last|sur)[ _]?name|(?:citizen|national)[ _]?id",
     re.IGNORECASE,
 )
-# Words such as "age" or "disabled", which show that "boys ..." labels a group rather than a child.
+# Matches a word such as `อายุ` (age) or `พิการ` (disabled), which shows that "boys ..." labels a group and not a child.
 _GROUP_WORDS: Final = re.compile(
     rf"{NO_PERSON.pattern}|ผู้|อายุ|วัย|ระดับ|ประเภท|ทั้งหมด|รวม|อื่น|ทั่วไป|พิการ|โรค|ตำบล|แรกเกิด|น้ำหนัก|ส่วนสูง|ปฐมวัย|"
     r"ชั้น|อนุบาล|ประถม|มัธยม|ที่|ใน|นอก|ไทย|ต่าง|ไร้|ยากจน|กำพร้า|ภาวะ|เตี้ย|อ้วน|ผอม|และ|เด็ก|ราย"

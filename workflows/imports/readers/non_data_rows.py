@@ -12,6 +12,8 @@ from typing import Final
 
 from saanphaen.workflows.core.thai import canonical
 
+# Matches the start of a note, such as `หมายเหตุ` (note), `ที่มา:` (source), `หน้า 2` (page 2) or `1/ estimate`,
+# but not of `หน้า 4 เมตร` (4 metres wide).
 _NOTE: Final = re.compile(
     r"(?:หมายเหตุ|ที่มา(?:ของ|ข้อมูล|จาก|(?![ก-๙]))|แหล่งข้อมูล|ข้อมูล\s*(?:ณ|จาก)|\*|note\b|source\b|remark|จัดทำโดย"
     r"|หน้า(?:ที่)?\s*\d(?![\d. ]*(?:เมตร|ม\.|นิ้ว))|\.{3}|\d/ ?[ก-๙a-z]{3})",
@@ -22,7 +24,7 @@ _MAX_NOTE_CELLS: Final = 2  # The number of filled cells that a note or a signat
 
 _ALL: Final = "ทั้ง(?:สิ้น|หมด)"
 _ENGLISH_TOTAL: Final = r"(?:(?:grand|sub)[\s-]?)?total"
-# What a total can cover, as in รวมทุกอำเภอ, รวมงบลงทุน and รวมประเด็นที่ 1.
+# Matches what a total can cover, after รวม (total): `ทุก` (all), `งบ` (budget) or `ประเด็น` (issue).
 _SCOPE: Final = (
     "ทั้ง|ทุก|ย่อย|สุทธิ|ยอด|จำนวน|งบ|เงิน|เป็นเงิน|วงเงิน|บาท|รายจ่าย|หมวด|ค่า(?!ย(?!า))|หน้า|รายการ"
     "|โครงการ|กิจกรรม|ชุด|แผน|ผลผลิต|ประเด็น|ยุทธ|แนวทาง|(?:กลุ่ม)?จังหวัด|สำนัก"
@@ -41,7 +43,10 @@ TOTAL_LABEL: Final = re.compile(
     rf"|(?:งบประมาณ|วงเงิน|(?:จำนวน|เป็น|ยอด)เงิน) ?(?:รวม|{_ALL})|.* (?:total|ผลรวม)$",
     re.IGNORECASE,
 )
-"""Matches the start of a label that can only be a total's: `รวมงบลงทุน`, `วงเงินรวม` or a pivot table's `งาว Total`."""
+"""Matches the start of a label that can only be a total's.
+
+Examples are `รวมงบลงทุน` (total investment budget), `วงเงินรวม` (total amount) and a pivot table's `Lampang Total`.
+"""
 TOTAL: Final = re.compile(f"(?:ยอด|ผล)?รวม(?P<of>.*)|{_ENGLISH_TOTAL}.*|(?:จำนวน)?{_ALL}.*", re.IGNORECASE)
 """Matches whatever begins with a word for "total", even a name. The group `of` holds the words after `รวม`."""
 POSSIBLE_TOTAL: Final = re.compile(f"{TOTAL.pattern}|{TOTAL_LABEL.pattern}", re.IGNORECASE)

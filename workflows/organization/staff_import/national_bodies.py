@@ -37,7 +37,9 @@ _BODIES: Final = {
     "cabinet": _pattern("เลขาธิการ(?:คณะรัฐมนตรี|ครม)|cabinet", "สลค"),
     "budget_bureau": _pattern("สำนัก(?:งาน)?งบ(?:ประมาณ|ฯ)|กองจัดทำงบประมาณ|budgetbureau|bureauofthebudget", "สงป"),
 }
-# This pattern applies to text without spaces and full stops, from the start of a word.
+# Matches the start of a name without spaces and full stops, such as `กรมชลประทาน` (irrigation department),
+# `กระทรวงมหาดไทย` (interior ministry) or `สำนักงานสถิติแห่งชาติ` (national statistical office),
+# but not `กรมทหาร` (regiment).
 _CENTRAL: Final = re.compile(
     "(?:สังกัด)?(?:กรม(?!ทหาร|รบ)|กระทรวง)"
     "|สำนัก(?:งานปลัด(?:กระทรวง|สำนัก)|นายก|เลขาธิการ|งานคณะกรรมการ|งานกพ|.*แห่งชาติ|.*การบริหารราชการจังหวัด)"

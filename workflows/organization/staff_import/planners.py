@@ -51,7 +51,8 @@ class StaffJobKind(Enum):
 _DESK: Final = "รอง|หัวหน้า|ผู้|นัก|เจ้าหน้าที่|เจ้าพนักงาน|พนักงานวิเคราะห์|กลุ่มงาน"
 # แผน alone also begins แผนก (section), แผนที่ (map) and แผนไทย (traditional medicine).
 _PLANNING: Final = r"นโยบาย|ยุทธศาสตร์|งบประมาณ|แผน(?:งาน|พัฒนา|และ|ฯ|\s|$)"
-# The titles of people who lead or represent an office, and of their deputies and assistants.
+# Matches the title of somebody who leads or represents an office, or of a deputy or assistant, such as `นายอำเภอ`
+# (district chief) or `รองผู้อำนวยการ` (deputy director), but not `หัวหน้าฝ่าย` (head of a section).
 _HEAD: Final = (
     r"(?:รอง|ผู้ช่วย)?(?:ปลัด|นายอำเภอ|นายก|ประธาน|เลขาธิการ|กรรมการ|อธิการบดี|ผู้แทน|ผู้ประสานงาน"
     r"|(?:ผู้อำนวยการ|หัวหน้า|ผู้จัดการ)(?:สำนักงาน|สำนักปลัด|ส่วนราชการ|หน่วย|หน่วยงาน)?$)"

@@ -51,7 +51,10 @@ _PROVINCIAL_HEAD_TITLES: Final = (
     "|โยธาธิการและผังเมือง|ศึกษาธิการ|ประกันสังคม|ท่องเที่ยวและกีฬา|ยุติธรรม|คุมประพฤติ|บังคับคดี|ปฏิรูปที่ดิน|อัยการ"
     "|สวัสดิการและคุ้มครองแรงงาน|พัฒนาสังคมและความมั่นคงของมนุษย์"
 )
-"""The titles of the heads of state offices. For example, เกษตรจังหวัด heads สำนักงานเกษตรจังหวัด."""
+"""The fields after which the heads of state offices are named, such as `เกษตร` (agriculture) or `คลัง` (finance).
+
+For example, เกษตรจังหวัด (provincial agriculture officer) heads สำนักงานเกษตรจังหวัด (provincial agriculture office).
+"""
 _OFFICE_PREFIXES: Final = (
     "สำนักงาน|โรงพยาบาล|ศูนย์|แขวง|เรือนจำ|โครงการ|ตำรวจ|สถานี|การ|ธนาคาร|ด่าน|กองอำนวยการ|มณฑลทหาร|มหาวิทยาลัย"
     "|วิทยาลัย|ศาล|กลุ่มงาน"

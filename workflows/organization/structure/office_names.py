@@ -86,7 +86,7 @@ _OWN_GROUP: Final = re.compile(
     "กลุ่ม(?:งาน)?(?:ยุทธศาสตร์(?:$|ฯ|และข้อมูล|การพัฒนา)|อำนวยการ|บริหารทรัพยากรบุคคล|ข้อมูลสารสนเทศ|ศูนย์ดำรงธรรม)"
     "|ศูนย์ดำรงธรรม|หน่วยตรวจสอบภายใน"
 )
-"""The groups of a provincial office, which lists often name without the office."""
+"""The groups of a provincial office, such as `กลุ่มงานอำนวยการ` (administration). Lists often name them without it."""
 
 
 @lru_cache(maxsize=20_000)

@@ -6,6 +6,7 @@ import re
 from typing import Final
 
 _PORT_AND_PATH: Final = r"(?::[0-9]+)?/"
+# Finds the link or code in `meet.example.org/abc`, `192.0.2.1/room`, `Passcode 1234` or `รหัสผ่าน 1234` (password).
 _ONLINE_ACCESS_DETAILS: Final = re.compile(
     "|".join(
         (

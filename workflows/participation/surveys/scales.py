@@ -38,8 +38,8 @@ _NUMBERED_LEVELS: Final = (
     re.compile(r"(?P<name>.*?[^\d ]) ?\((?P<number>10|\d)\)"),  # "good (4)"
     re.compile(r"(?P<name>\D+?)(?: ?[=:] ?| )(?P<number>10|\d)"),  # "good = 4" or "good 4"
 )
-# An answer that gives no rating, such as "ไม่ทราบ/ไม่ตอบ" or "don't know", but not "ไม่รู้สึกปลอดภัย" (I feel unsafe).
-# It is matched without spaces.
+# Matches an answer that gives no rating, without its spaces: `ไม่ทราบ/ไม่ตอบ` (don't know/no answer) or `noopinion`,
+# but not `ไม่รู้สึกปลอดภัย` (I do not feel safe).
 _NOT_RATED: Final = re.compile(
     r"(?:ไม่แน่ใจ(?:\W|หรือ))?(?:ไม่(?:ทราบ|(?:รู้|ตอบ)(?=$|[/,(]|หรือ)|ประสงค์|ขอตอบ|ระบุ|เกี่ยวข้อง|มีข้อมูล"
     r"|(?:มี|แสดง|ออก)ความ(?:คิด)?เห็น|(?:เคย|ได้)(?:ใช้|รับ)บริการ|สามารถประเมิน)"

@@ -21,6 +21,7 @@ MAX_SUGGESTIONS: Final = 3
 _MAX_DESCRIPTIONS: Final = 30
 _MAX_LEAD: Final = 3  # A node needs a third of the best node's votes.
 _SHORTEST_WORD: Final = 5  # Shorter runs of letters match by chance.
+# Finds words that suit any goal, such as `พัฒนา` (develop), `ส่งเสริม` (promote) or `จังหวัดน่าน` (Nan province).
 _GENERAL_WORDS: Final = re.compile(
     r"ประเด็น(?:การพัฒนา)?ที่|โครงการ|พัฒนา|ส่งเสริม|เสริม|สร้าง|ระดับ|ศักยภาพ|ประสิทธิภาพ|บริหาร|จัดการ|ระบบ|พื้นที่|ประชาชน"
     r"|(?:ตำบล|อำเภอ|จังหวัด)\S*|การ|ความ|และ|อย่าง|เพื่อ|เป็น|ขนาด|เศรษฐกิจ|คุณภาพ|ชีวิต|ยั่งยืน|สามารถ|ประกอบ|สังคม|ให้|[\d().,]"

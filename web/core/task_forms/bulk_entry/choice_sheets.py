@@ -31,7 +31,7 @@ POSSIBLE_ABSENCE: Final = re.compile(
     r"|ยกเลิก|ไปราชการ|รอยืนยัน|การลา|^มอบ|absent",
     re.IGNORECASE,
 )
-"""Matches words which suggest that a person did not attend."""
+"""Finds words which suggest that a person did not attend, such as `ลาป่วย` (sick leave) or `ติดราชการ` (away on duty)."""
 UNKNOWN: Final = "?"
 """The answer code of a section whose heading was not understood."""
 # Matches "those who" or a similar phrase, and captures the verb after it, such as "attended" or "did not".

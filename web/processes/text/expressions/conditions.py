@@ -36,6 +36,7 @@ _NAME: Final = rf"(?!(?:true|false|null)\b){ONE_WORD}(?:\.{ONE_WORD})*"
 _TEXT: Final = r'"(?:[^"\\\x00-\x1f]|\\["\\/bfnrt]|\\u[0-9a-fA-F]{4})*"'
 _DATE: Final = r'(?:date\(\s*"[0-9]{4}-[0-9]{2}-[0-9]{2}"\s*\)|@"[0-9]{4}-[0-9]{2}-[0-9]{2}")'
 _DIGITS: Final = r"-?[0-9]+(?:\.[0-9]+)?"
+# Matches one clause, such as `approved`, `not(approved)` or `amount >= 500`.
 _CLAUSE: Final = re.compile(
     # The group `denied` is the variable in `not(...)`, and `sign` is the comparison operator.
     rf"not\(\s*(?P<denied>{_NAME})\s*\)"

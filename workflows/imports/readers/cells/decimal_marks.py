@@ -35,6 +35,8 @@ class _Notation(Enum):
     UNCLEAR_POINT = auto()  # 2.525
 
 
+# Each group names what a number reveals about the decimal mark. In the order of the groups, examples are `0,5`,
+# `2,000`, `2,525`, `2.525`, `12,5` and `12.5`.
 _NOTATION_PATTERN: Final = re.compile(
     r"(?P<PROVES_COMMA>[0๐],\d+|\d{1,3}(?:[.\s]\d{3})+,\d\d?)"
     r"|(?P<SUGGESTS_POINT>\d{1,3},[0๐]{3})"

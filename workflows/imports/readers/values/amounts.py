@@ -46,13 +46,15 @@ _MINUS_LAST: Final = re.compile(r"[\d,]+\.\d\d-")  # The government's accounting
 _BY_POINTS: Final = re.compile(r"[1-9]\d{0,2}(?:\.\d{3}){2,}")
 _SEVERAL_TERMS: Final = re.compile(rf"{MULTIPLIER_WORD} *\d")  # On one line, as in "2 ล้าน 5 แสน".
 _SCALE: Final = re.compile(rf"(?P<times>{MULTIPLIER_WORD}+)?\s*(?:{BAHT_WORD}|บ\.|฿)?(?: ?ถ้วน|\.-?)?", re.IGNORECASE)
-# The group `amount` catches what makes "baht" part of an amount or of another word, rather than a unit.
+# Finds the unit in `งบประมาณ (ล้านบาท)` (budget, million baht) or `หน่วย: พัน` (unit: thousand). The group "amount"
+# catches what makes "baht" part of an amount or another word, as in `500 บาท` (500 baht) or `บทบาท` (role).
 _UNIT_IN_HEADING: Final = re.compile(
     rf"(?P<amount>\d[\d,.]*(?:{CLOSING_MARK})?\s*|ละ ?|กว่า ?|เกิน ?|ครึ่ง|หลาย|พระ|พุทธ|บท)?"
     rf"(?:(?P<times>{MULTIPLIER_WORD}*)\s*{BAHT_WORD}"
     rf"|(?:\(|หน่วย\s*:?)\s*(?P<alone>{MULTIPLIER_WORD}+)\s*(?:\)|$))",
     re.IGNORECASE,
 )
+# Finds the unit in `หน่วย: ล้านบาท` (unit: million baht) or `(พัน)` (thousand).
 _UNIT_DECLARATION: Final = re.compile(
     r"(?:^|[(\[:=]|หน่วย(?:นับ|เงิน)?|เป็น|งบประมาณ|จำนวนเงิน|\bunit|\bin) ?"
     rf"(?:(?P<times>{MULTIPLIER_WORD}*) ?{BAHT_WORD}(?![ก-๙])"

@@ -23,7 +23,7 @@ AREA_PREFIX: Final = re.compile(
     r"(ตำบล(?! ?(?:อำเภอ|อ\.))|(?<![ก-ฮ]\.)(?<![ก-๙])ต\.)"
     r"|((?:กิ่ง)?อำเภอ(?! ?(?:ใน|ของ)จังหวัด)|(?<![ก-ฮ]\.)(?<![ก-๙])อ\.)|(จังหวัด|(?<![ก-๙.])จ\.)"
 )
-"""Matches the word before the name of a tambon (group 1), a district (2) or a province (3)."""
+"""Matches the word before a name: `ตำบล` (tambon, group 1), `อำเภอ` (district, 2) or `จ.` (province, 3)."""
 _AREA_LEVELS: Final = (TAMBON, DISTRICT, PROVINCE)
 # Phrases such as "the whole province" or "all districts".
 _EVERYWHERE: Final = re.compile(

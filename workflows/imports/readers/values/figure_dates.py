@@ -17,13 +17,16 @@ from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.values.as_of import AS_OF, ISSUED_ON
 from saanphaen.workflows.imports.readers.values.dates import read_date_cell
 
-# A day or a month: 2026-03-31, 31/3/2569, March 31, 2026, 31 มี.ค. 69 or มีนาคม พ.ศ. 2569.
-_DATE: Final = re.compile(
-    r"(?<![\d/.])(?:\d{4}-\d\d-\d\d|\d\d?(?P<mark>[/. -])\d\d?(?P=mark)(?:\d{4}|\d\d))(?![\d/])"
-    rf"|(?=[A-Za-z]){MONTH_NAME} \d\d?(?:st|nd|rd|th)?,? \d{{4}}"
-    rf"|(?:(?<!\d)(?<!ไตรมาส )(?<!ไตรมาสที่ )(?P<day>\d\d?)(?:st|nd|rd|th)?[ /-]?(?:เดือน ?)?)?(?P<month>{MONTH_NAME})"
+# Matches `2026-03-31` or `31/3/2569`.
+_NUMERIC_DATE: Final = r"(?<![\d/.])(?:\d{4}-\d\d-\d\d|\d\d?(?P<mark>[/. -])\d\d?(?P=mark)(?:\d{4}|\d\d))(?![\d/])"
+# Matches `March 31, 2026`.
+_AMERICAN_DATE: Final = rf"(?=[A-Za-z]){MONTH_NAME} \d\d?(?:st|nd|rd|th)?,? \d{{4}}"
+# Matches `31 มี.ค. 69` (31 Mar 69) or `มีนาคม พ.ศ. 2569` (March B.E. 2569). The number of a quarter (ไตรมาส) is no day.
+_NAMED_MONTH_AND_YEAR: Final = (
+    rf"(?:(?<!\d)(?<!ไตรมาส )(?<!ไตรมาสที่ )(?P<day>\d\d?)(?:st|nd|rd|th)?[ /-]?(?:เดือน ?)?)?(?P<month>{MONTH_NAME})"
     rf"(?:[-/]|[ ,]*)(?:ปี ?)?(?:พุทธศักราช|[พค]\.? ?ศ\.?)? ?(?P<year>\d{{4}}|\d\d)(?!\d| ?{MONTH_NAME})"
 )
+_DATE: Final = re.compile(f"{_NUMERIC_DATE}|{_AMERICAN_DATE}|{_NAMED_MONTH_AND_YEAR}")
 _FILLER: Final = rf"(?:[ :]|วันที่|{WEEKDAY},?|สิ้น(?:สุด)?|เดือน|the end of)*"
 _THROUGH: Final = r"ถึง|สิ้นสุด|[-–—]|\b(?:to|until|through)\b"
 # These match the words just before a date.

@@ -9,6 +9,7 @@ from saanphaen.workflows.core.thai import canonical, tidy
 from saanphaen.workflows.imports.readers.values.areas import is_province
 from saanphaen.workflows.imports.readers.values.as_of import AS_OF
 
+# Matches the first word of an office's name, such as `สำนัก` (office), `เทศบาล` (municipality) or `โรงเรียน` (school).
 _OFFICE: Final = re.compile(
     r"(?:สำนัก|สนง|ที่ทำการ|ที่ว่าการ|กลุ่ม|ฝ่าย|กอง|ศูนย์|อำเภอ|อ\.|จังหวัด|เทศบาล|องค์การ|องค์กร|อบจ|อบต|โรงพยาบาล|รพ|วิทยาลัย"
     r"|มหาวิทยาลัย|โรงเรียน|กรม|กระทรวง|หน่วย|ส่วน|แขวง|เรือนจำ|ตำรวจ|สถานี|ด่าน|ศาล|ธนาคาร|การไฟฟ้า|การประปา|งาน|คณะ|สภา|มูลนิธิ|สมาคม|หอการค้า)"

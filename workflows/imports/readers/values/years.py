@@ -19,12 +19,17 @@ _YEAR: Final = re.compile(
 )
 YEAR_PREFIX: Final = r"(?:(?:ประจำ)?ปี(?:งบประมาณ|งบฯ?\.?|การศึกษา|เพาะปลูก|การผลิต)?|พ\.? ?ศ\.?|ค\.? ?ศ\.?|fy|year)"
 """A pattern for the words that precede a year."""
-# The group `called` is a year after a prefix, `bare` is one without, and `last` is the end of a range.
-# The day in `2567 - 20 ก.พ. 2568` is no such end.
+# Matches `ปี 2571` (year 2571) or `FY71`. In ข้าวนาปี (main-season rice), ปี is part of the crop's name.
+_YEAR_WITH_PREFIX: Final = rf"(?<!ข้าวนา)(?:{YEAR_PREFIX}\s*){{1,3}}(?P<called>\d{{4}}|[4-9]\d)"
+# Matches `2571` or `2028`, unless it continues a number.
+_BARE_YEAR: Final = r"(?<![\d,.])(?P<bare>(?:25|20|19)\d\d)"
+# Matches the end of a range, such as `-2575` or ` ถึงปี 75` (to year 75), but not the day in ` - 20 ก.พ. 2568` (20 Feb).
+_RANGE_END: Final = (
+    rf"\s*(?:[-–—]|ถึง)\s*(?:{YEAR_PREFIX}\s*){{0,3}}(?P<last>\d{{4}}|\d\d(?! ?{MONTH_NAME}|/\d\d?/))(?![\d,])"
+)
+# Matches a year with what belongs to it: `2571.0`, the date `2028-03-31`, the season `2571/72` or `2571-2575`.
 _YEARS_IN_TEXT: Final = re.compile(
-    rf"(?:(?<!ข้าวนา)(?:{YEAR_PREFIX}\s*){{1,3}}(?P<called>\d{{4}}|[4-9]\d)|(?<![\d,.])(?P<bare>(?:25|20|19)\d\d))(?:\.0+)?(?!\d|,\d)"
-    rf"(?:-\d\d-\d\d|/\d\d(?:\d\d)?|\s*(?:[-–—]|ถึง)\s*(?:{YEAR_PREFIX}\s*){{0,3}}"
-    rf"(?P<last>\d{{4}}|\d\d(?! ?{MONTH_NAME}|/\d\d?/))(?![\d,]))?",
+    rf"(?:{_YEAR_WITH_PREFIX}|{_BARE_YEAR})(?:\.0+)?(?!\d|,\d)(?:-\d\d-\d\d|/\d\d(?:\d\d)?|{_RANGE_END})?",
     re.IGNORECASE,
 )
 _GROUPED: Final = re.compile(r"(?<=^2)[, ](?=[05]\d\d(?:\.0+)?\*?$)")  # A thousands separator, as in 2,571.

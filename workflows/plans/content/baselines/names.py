@@ -17,7 +17,8 @@ _RATES: Final = {
     Result.PER_100_000: re.compile(r"ต่อ(?:ประชากร)? ?(?:แสน|100,?000) ?(?:คน|ประชากร)?|per 100,?000"),
     Result.PER_HEAD: re.compile(r"ต่อ(?:หัว|คน)|per (?:head|capita)"),
 }
-# Words that say nothing about the subject, such as "at least", "rate" and "of the province".
+# Finds words that say nothing about the subject, such as `ไม่น้อยกว่า` (at least), `อัตรา` (rate) or `ของจังหวัด` (of the
+# province).
 _FILLER: Final = re.compile(
     "|".join(pattern.pattern for pattern in (_GROWTH, _CHANGE, PERCENT, *_RATES.values()))
     + r"|ไม่น้อยกว่า|อัตรา|จำนวน|เฉลี่ย|ต่อปี|ปี ?\d+|และ|อย่างน้อย|"

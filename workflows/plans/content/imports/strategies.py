@@ -27,6 +27,8 @@ _MAX_TEXT: Final = 2_000
 _MIN_PART: Final = 6
 """A part of a name must have this many characters."""
 _MIN_SIMILARITY: Final = 0.85
+# Finds the words around the number or name of a strategy: `ยุทธศาสตร์ชาติ` (national strategy), `ระยะ 20 ปี` (20-year),
+# `พ.ศ. 2561-2580` (its years) or `สอดคล้องกับ` (in line with).
 _TITLE: Final = re.compile(
     r"ยุทธ(?:ศาสตร์|ฯ|์)? ?(?:ชาติ)?|ยศ\.? ?(?:ชาติ)?|(?:national )?strateg(?:y|ies)|(?:ระยะ ?)?20 ?ปี"
     r"|(?:พ\.? ?ศ\.? ?)?25\d\d ?[-–] ?(?:25)?\d\d|สอดคล้อง(?:กับ)?"

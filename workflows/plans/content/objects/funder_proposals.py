@@ -23,7 +23,8 @@ from saanphaen.workflows.plans.content.objects.values import Money, Stage
 
 Confirmed = Callable[[str], Funder | None]
 
-# A province's or a cluster's budget, as in "งบจังหวัด" or "งบประมาณของกลุ่มจังหวัดภาคเหนือตอนบน 1 ปี 2571".
+# Matches a province's or a cluster's budget without spaces, such as `งบจังหวัด` (provincial budget) or
+# `งบประมาณของกลุ่มจังหวัดภาคเหนือปี2571` (budget of the northern cluster, year 2571).
 _AREA_BUDGET: Final = re.compile(
     r"(?:งบ|ประมาณ|งปม|รายจ่าย|ของ|พัฒนา|ยุทธศาสตร์)*(?P<cluster>กลุ่ม)?(?:จังหวัด|จว)"
     r"(?P<name>.*?)(?:(?:ประจำ)?ปี(?:งบประมาณ)?(?:พศ)?\d{4})?"

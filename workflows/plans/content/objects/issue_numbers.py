@@ -22,6 +22,8 @@ from saanphaen.workflows.plans.states import is_action_key, is_registered_key
 
 ISSUE_WORD: Final = r"(?:ประเด็น|ยุทธศาสตร์)+(?:การพัฒนา)?\s*(?:ที่)?\s*"
 _LEADING_NUMBER: Final = re.compile(rf"\s*(?:{ISSUE_WORD})?\(?(\d\d?)(?!\.?\d)[\s.):–-]*")
+# Matches the number that was typed before a name, as in `ประเด็นการพัฒนาที่ 1 เกษตร` (development issue 1, agriculture),
+# `แผนงานที่ 1.2 น้ำ` (programme 1.2, water) or `2) Tourism`, but not in `ยุทธศาสตร์ 20 ปี` (20-year strategy).
 _TYPED_NUMBER: Final = re.compile(
     r"^\s*(?:(?:ประเด็น(?:การพัฒนา|ยุทธศาสตร์)?|ยุทธศาสตร์)(?:(?:กลุ่ม)?จังหวัด)?\s*(?:ที่\s*)?\d{1,2}"
     r"|(?:แนวทาง(?:การพัฒนา)?|แผนงาน|ชุด(?:โครงการ)?|กิจกรรม(?:หลัก)?)ที่\s*\d{1,2}(?:\.\d{1,2})*|\(?\d{1,2}(?=[.)]))"

@@ -10,6 +10,7 @@ from saanphaen.workflows.plans.content.objects.rule_facts import Works
 
 _ADMINISTRATION: Final = re.compile("ค่าใช้จ่ายในการบริหารงาน(?:กลุ่ม)?จังหวัด|งบบริหารจัดการ$")
 _STRUCTURE: Final = "ถนน|ทางหลวง|ผิว(?:ทาง|จราจร)|สะพาน|อาคาร|ฝาย|เขื่อน|อ่างเก็บ|คลอง|ท่อ(?!ง)|ภูมิทัศน์|ไหล่ทาง|ช่องจราจร"
+# The first words of a name, such as `ก่อสร้าง` (build), `จัดซื้อครุภัณฑ์` (buy equipment) or `ฝึกอบรม` (train).
 _OPENINGS: Final = {
     Works.CONSTRUCTION: re.compile(
         "(?:งาน)?(?:ก่อสร้าง|ขุดลอก|ขุดสระ|ขุดเจาะ|ลาดยาง|เสริมผิว|ซ่อมสร้าง"

@@ -39,7 +39,8 @@ _MIN_SIMILARITY: Final = 0.55
 _MIN_SUBJECT_SIMILARITY: Final = 0.5
 """The same share for their subjects, which are the descriptions without stock phrases."""
 _MIN_SUBJECT_TRIGRAMS: Final = 2
-# Phrases that suit any project, such as "with participation", "promote", "raise the capacity" and "along the border".
+# Finds phrases that suit any project, such as `แบบมีส่วนร่วม` (participatory), `ส่งเสริม` (promote), `เพิ่มศักยภาพ` (raise
+# the capacity) or `ตามแนวรอยต่อ` (along the border).
 _STOCK_PHRASES: Final = re.compile(
     "(?:โดย|แบบ|อย่าง)(?:การ)?(?:มีส่วนร่วม|บูรณาการ|ยั่งยืน|ครบวงจร)"
     "|(?:การ)?(?:แก้(?:ไข)?ปัญหา|ส่งเสริม|สนับสนุน|พัฒนา|ยกระดับ|ขับเคลื่อน|เสริมสร้าง|บูรณาการ|บริหารจัดการ)"

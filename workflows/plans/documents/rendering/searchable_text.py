@@ -35,6 +35,8 @@ _PER_EM: Final = 1000
 # A literal string may hold balanced parentheses without escapes.
 _LITERAL: Final = rb"\((?:[^\\()]++|\\.|" * 4 + rb"\(\)" + rb")*+\)" * 4
 _STRING: Final = rb"(?:%b|<[0-9A-F]*>)" % _LITERAL
+# Matches the PDF operators that draw one run of glyphs: `/f0 11 Tf 1 0 0 -1 72 90 Tm[<0041>-20<0042>]TJ`. They set the
+# font, its size and the position. A span around them may give the text that a reader copies ("ActualText").
 _GLYPH_RUN: Final = re.compile(
     rb"/(?:Span<</ActualText(?P<text>%b)>>BDC(?P<mode> \d Tr)/)?" % _STRING
     + rb"(?P<position>(?P<font>f\d+) (?P<size>\S+) Tf 1 0 0 -1 (?P<x>\S+) (?P<y>\S+) Tm)"

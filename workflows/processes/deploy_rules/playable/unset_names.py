@@ -32,7 +32,7 @@ _SETTINGS: Final = frozenset(
 _TEXT: Final = re.compile(r'"([^"\\]*)"')
 _FILTER: Final = re.compile(r"(?<=[^\s(\[,=:])\[[^\[\]]*\]")  # The names in a filter may be fields of the list's items.
 _TEXTS: Final = r'"[^"\\]*"(?:\s*,\s*"[^"\\]*")*'
-# These match a whole test: `unit = "a"`, `unit in ["a", "b"]`, `"a" = unit` or `list contains(["a"], unit)`.
+# Finds a whole test: `unit = "a"`, `unit in ["a", "b"]`, `"a" = unit` or `list contains(["a"], unit)`.
 _UNIT_TEST: Final = re.compile(
     r"(?:^|\(|\b(?:if|and|or)\s)\s*(?:"
     rf'unit\s*(?:!?=|in)\s*"[^"\\]*"|unit\s+in\s*[\[(]\s*{_TEXTS}\s*[\])]|"[^"\\]*"\s*!?=\s*unit'

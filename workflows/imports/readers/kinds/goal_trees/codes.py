@@ -8,10 +8,12 @@ from typing import Final
 from saanphaen.workflows.core.thai import canonical
 
 MAX_CODE_LENGTH: Final = 100
+# Matches the word for a level of goals, such as `ยุทธศาสตร์ชาติ` (national strategy) or `หมุดหมาย` (milestone).
 GOAL_LEVEL_WORDS: Final = (
     "(?:ประเด็น)?ยุทธศาสตร์(?:ชาติ)?(?:ด้าน)?|แผนแม่บท(?:ประเด็น)?|แผนย่อย|หมุดหมาย|เป้าหมาย|เป้าประสงค์|กลยุทธ์|ประเด็น"
     "|แนวทาง|ทิศทาง|มิติ|ด้าน|หมวด|goal|target|milestone|strategy|pillar"
 )
+# Matches a code and the name after it: `เป้าหมายที่ 1.2 น้ำ` (target 1.2, water), `SDG 3 Health` or `010102 Security`.
 _LEADING_CODE: Final = re.compile(
     rf"(?P<code>(?i:{GOAL_LEVEL_WORDS})(?:ย่อย|หลัก|การพัฒนา)?(?:ที่)? ?\d+(?:\.\d+)*+|SDG ?\d+(?:\.\d+)*+"
     r"|\(?[A-Z]?(?:\d{1,2}|0\d+|\d{6})(?:\.(?:\d+|[a-z]\b))*+)(?![\d,])(?:[.):] ?| |$|(?=[ก-ไ]))(?:[-–:] )?(?P<name>.*)"

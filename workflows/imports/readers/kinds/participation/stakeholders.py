@@ -42,6 +42,7 @@ from saanphaen.workflows.imports.readers.sheets import (
 from saanphaen.workflows.imports.readers.tables import FieldOf, SheetTable, find_tables, table_below
 from saanphaen.workflows.imports.readers.values.areas import is_province
 
+# Matches a word for an organisation, such as `หน่วยงาน` (agency), `ภาคี` (partner) or `สหกรณ์` (cooperative).
 _ORGANISATION_WORD: Final = (
     "(?:หน่วยงาน|องค์กร|ส่วนราชการ|อปท|องค์กรปกครองส่วนท้องถิ่น|ภาคี|ผู้มีส่วนได้(?:ส่วน)?เสีย|ผู้รับเชิญ|สังกัด"
     "|สถานประกอบการ|บริษัท|สมาคม|มูลนิธิ|ชมรม|เครือข่าย|สหกรณ์|วิสาหกิจชุมชน|สถานศึกษา)"

@@ -18,13 +18,20 @@ from saanphaen.workflows.imports.readers.sheets import Value
 from saanphaen.workflows.imports.readers.values.amounts import read_amount
 from saanphaen.workflows.imports.readers.values.years import YEAR_PREFIX, split_years
 
-# Matches "per year" (`each`), years, an amount, the word "total", or filler words and punctuation.
-_TOKEN: Final = re.compile(
-    rf"(?P<each>ปีละ|ต่อปี|/ ?ปี)|(?P<years>(?:(?:{YEAR_PREFIX} ?){{1,3}}(?:\d\d){{1,2}}|25\d\d(?= ?[-–:=)]| \d))"
+# Matches `ปีละ` or `ต่อปี` (per year).
+_EACH_YEAR_PART: Final = r"(?P<each>ปีละ|ต่อปี|/ ?ปี)"
+# Matches `ปี 2571` (year 2571) or `2571-2573`.
+_YEARS_PART: Final = (
+    rf"(?P<years>(?:(?:{YEAR_PREFIX} ?){{1,3}}(?:\d\d){{1,2}}|25\d\d(?= ?[-–:=)]| \d))"
     rf"(?: ?(?:[-–]|ถึง) ?(?:{YEAR_PREFIX} ?){{0,3}}(?:25)?\d\d)?(?![\d.]|,\d))"
-    rf"|(?P<amount>\d(?:[\d,]*\d)?(?:\.\d+)?{CLOSING_MARK}? ?(?:{MONEY_UNIT}|{SCALE_WORD}+)?)"
-    r"|(?P<total>รวม(?:ทั้งสิ้น)?(?: ?\d ปี)?)|งบประมาณ|วงเงิน|จำนวน|เป็นเงิน|และ|[ :=,;()/–-]"
 )
+# Matches `500,000.-` or `1.5 ล้านบาท` (1.5 million baht).
+_AMOUNT_PART: Final = rf"(?P<amount>\d(?:[\d,]*\d)?(?:\.\d+)?{CLOSING_MARK}? ?(?:{MONEY_UNIT}|{SCALE_WORD}+)?)"
+# Matches `รวม` (total) or `รวม 3 ปี` (total of 3 years).
+_TOTAL_PART: Final = r"(?P<total>รวม(?:ทั้งสิ้น)?(?: ?\d ปี)?)"
+# Matches punctuation, and words such as `งบประมาณ` (budget), `จำนวน` (amount) or `และ` (and).
+_FILLER_PART: Final = r"งบประมาณ|วงเงิน|จำนวน|เป็นเงิน|และ|[ :=,;()/–-]"
+_TOKEN: Final = re.compile(f"{_EACH_YEAR_PART}|{_YEARS_PART}|{_AMOUNT_PART}|{_TOTAL_PART}|{_FILLER_PART}")
 _NEGATIVE: Final = re.compile(r"-\d[\d,.]*(?: ?บาท)?")
 _MAX_TEXT_LENGTH: Final = 600
 

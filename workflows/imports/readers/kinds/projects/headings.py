@@ -68,7 +68,7 @@ LABELS: Final = (*TEXTS, ACTIVITY)
 
 _CURRENCY_UNIT: Final = f"(?:หน่วย)?(?:1000|{PLAIN_UNIT_WORD})*"
 _MONEY: Final = r"(?:งบประมาณ|งบฯ?|งปม|วงเงิน|จำนวนเงิน|เงิน|ค่าใช้จ่าย|คำขอ|ยอดเงิน|ประมาณการ|budget|amount|cost)"
-# Words that qualify an amount, such as "requested", "approved" or "investment".
+# Matches one word that qualifies an amount, such as `ขอ` (requested), `อนุมัติ` (approved) or `ลงทุน` (investment).
 _STAGE: Final = (
     r"(?:ที่|ตาม|จะ|เสนอ|ขอ|ได้|รับ|การ|สนับสนุน|จัดสรร|อนุมัติ|ตั้ง|ไว้|ใช้|ใน|แผน|พัฒนา|ท้องถิ่น|พรบ|(?:ข้อ|เทศ)บัญญัติ|จัดซื้อ|จัดจ้าง"
     r"|จัดหา|หรือ|โดยประมาณ|ราคา|รายจ่าย|รายปี|จำแนก|โครงการ|ดำเนินการ|และ|ผ่านมา|มา"
@@ -157,10 +157,14 @@ field_for_heading: Final = field_finder(
 NO_BUDGET: Final = re.compile(
     r"(?<!แผนการ)(?<!แผน)เบิก|จ่ายจริง|ใช้จริง|ใช้ไป|ผลการ|เหลือ|สัญญา|ก่อหนี้|ราคากลาง|ต่อหน่วย|ปรับลด|โอนลด|โอนเพิ่ม|paid|spent|balance"
 )
+# Matches the start of a heading above some projects, such as `1. ประเด็นการพัฒนา: ` (1. Development issue).
 _GROUP_HEADING: Final = re.compile(
-    r"(?:\d[\d.]*\)?\s*|[ก-จ]\. ?)?(?:(?P<set>(?:ชุด|กลุ่ม)โครงการ(?:สำคัญ)?|โครงการสำคัญ(?=\s*(?:ที่|:)))"
-    r"|(?P<issue>ประเด็น(?:การพัฒนา)?|ยุทธศาสตร์)"
-    r"|(?P<programme>แผนงาน(?!\s*(?:/|และ)?\s*โครงการ))|(?P<unit>หน่วย(?:ดำเนิน)?งาน(?=\s*:))|(?P<other>แนวทาง|กลยุทธ์|เป้าประสงค์))"
+    r"(?:\d[\d.]*\)?\s*|[ก-จ]\. ?)?"  # a number, or a Thai letter in place of one
+    r"(?:(?P<set>(?:ชุด|กลุ่ม)โครงการ(?:สำคัญ)?|โครงการสำคัญ(?=\s*(?:ที่|:)))"  # "set of projects", "flagship project"
+    r"|(?P<issue>ประเด็น(?:การพัฒนา)?|ยุทธศาสตร์)"  # "development issue", "strategy"
+    r"|(?P<programme>แผนงาน(?!\s*(?:/|และ)?\s*โครงการ))"  # "programme", but not "programme/project"
+    r"|(?P<unit>หน่วย(?:ดำเนิน)?งาน(?=\s*:))"  # "office:"
+    r"|(?P<other>แนวทาง|กลยุทธ์|เป้าประสงค์))"  # "approach", "tactic", "objective"
     r"(?P<colon>\s*:\s*)?"
 )
 

@@ -25,7 +25,8 @@ _AFTER_OFFICE: Final = re.compile(r" (?:อำเภอ|อ\.|จังหวั
 # Within a title, a name goes on after a space only with its parent office, its place or its number.
 _NAME_GOES_ON: Final = re.compile(r"(?:ตำบล|ต\.|เขต|ที่$|\d{1,2}$)")
 _PROJECT_LIST: Final = re.compile(r"(?:บัญชี|รายชื่อ|รายการ|รายละเอียด|สรุป|แผน|โครงการ)[^:]*")
-# A relative clause or a word such as "all". ที่ is no pronoun in an ordinal number or in a noun such as ที่ดิน (land).
+# Finds a relative clause, as in `หน่วยงานที่เกี่ยวข้อง` (offices that are involved), or a word such as `ทุก` (every),
+# but not the ที่ in `ที่ดิน` (land) or `เขตที่ 1` (zone 1).
 _DESCRIPTION: Final = re.compile(
     r"(?<!พื้น)(?<!สถาน)(?<!หน้า)(?<!ท้อง)(?<!แผน)(?<!เคลื่อน)ที่(?!ดิน|ทำการ|ว่าการ|ปรึกษา|ยว| ?\d|$)"
     r"|ซึ่ง|ทั้งหมด|ทุก(?!ข์)|ต่าง ?ๆ|ในสังกัด|(?:จำแนก|แยก)ตาม"
@@ -48,7 +49,8 @@ _OTHER_ROLE: Final = re.compile(
     r"(?:จาก|โดย|ต่อ|เสนอ|ส่ง|เรียน|ถึง|แก่|ให้|กับ|และ| ณ|ใน|เขต|พื้นที่|สังกัด|รวบรวม|จัดทำ|ที่มา)[ :(]*$|ไม่รวม|ยกเว้น"
 )
 _AND: Final = re.compile(r"(?:และ|ร่วมกับ|[,/]) ?")
-# The words that name a list, its plan, its area, its years and its size. They give an office no other role.
+# Matches a word that names a list, its plan, its area, its years or its size, such as `บัญชี` (list), `แผน` (plan) or
+# `จังหวัดน่าน` (Nan province). Such words give an office no other role.
 _PLAIN_WORD: Final = re.compile(
     r"บัญชี|รายชื่อ|รายการ|รายละเอียด|สรุป|แผน|งาน|ปฏิบัติ|ราชการ|การ|พัฒนา|กลุ่ม|ท้องถิ่น|โครงการ|กิจกรรม|ข้อเสนอ|คำขอ"
     r"|(?:จังหวัด|อำเภอ|[จอต]\.)(?:(?!ตาม)[ก-๙])*|งบ|ประมาณ|ตาม|ภายใต้|ประจำ|ปี|พ\.ศ|ของ|และ|จำนวน|ดำเนิน|ฉบับ|ทบทวน"

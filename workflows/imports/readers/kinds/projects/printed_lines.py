@@ -30,7 +30,8 @@ from saanphaen.workflows.imports.readers.non_data_rows import CARRIED_FORWARD, i
 _PAGE: Final = re.compile(r"(?:[-–~] ?|หน้า(?:ที่)?[ |]*)?(\d{1,3})(?: ?[-–~]| ?(?:/|จาก) ?\d+)?")
 # A note on the source of funding in a money column.
 _FUNDING: Final = re.compile(r"(?:\(|งบ|เงิน|อบ[ตจ]|เทศบ|อุดหนุน)\D*|\D*\)")
-# The start of a unit, source, remark, signature, form number or total.
+# Matches the start of a unit, source, remark, signature, form number or total, such as `(หน่วย: บาท)` (unit: baht),
+# `ลงชื่อ` (signed) or `รวม 12 โครงการ` (in total 12 projects).
 _LABEL: Final = re.compile(
     r"\(?(?:หน่วย|ที่มา|หน่วยงาน) ?:|หมายเหตุ(?:[ :]|$)|\*|\.{3}|\(?(?:ลงชื่อ|นาย|นาง)|\(?แบบ ?[ก-ฮ]{1,2}\. ?\d"
     r"|(?:รวม|จำนวน)\D*\d+ ?โครงการ|รวม(?:ทั้งสิ้น|เป็นเงิน|งบ).*บาท|ข้อมูล ?ณ"

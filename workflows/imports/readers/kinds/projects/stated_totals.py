@@ -12,6 +12,8 @@ from saanphaen.workflows.core.typed_values.numbers import CLOSING_MARK, MONEY_UN
 from saanphaen.workflows.imports.readers.non_data_rows import SUM_WORD
 from saanphaen.workflows.imports.readers.values.amounts import read_money
 
+# Finds the count in `รวม 12 โครงการ` (in total 12 projects), `จำนวน 12 รายการ` (12 items) or `จำนวนโครงการ: 12`
+# (number of projects: 12).
 _COUNT: Final = re.compile(
     rf"(?:^|\(|จำนวน|{SUM_WORD})[ :]*(\d{{1,2}},\d{{3}}|\d{{1,4}}) ?(?:โครงการ(?![ก-๙])|projects)"
     r"|^(?:รวม|จำนวน|ทั้งสิ้น|ทั้งหมด| )+(\d{1,4}) ?รายการ|จำนวนโครงการ(?:ทั้งสิ้น|ทั้งหมด)?[ :]+(\d{1,4})(?![\d,.])",

@@ -32,7 +32,7 @@ from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
 from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.values.outliers import find_outliers
 
-# Thai and English words for rates, means and ranks, which cannot be added.
+# Finds a word for a rate, mean or rank, which cannot be added, such as `ร้อยละ` (per cent), `เฉลี่ย` (mean) or `index`.
 _RATE: Final = re.compile(
     r"ร้อยละ|%|อัตรา|เฉลี่ย|ต่อ|/|สัดส่วน|ดัชนี|คะแนน|หนาแน่น|อันดับ|ลำดับ|percent|average|index"
     r"|(?<![a-z])(?:rate|ratio|mean|per|rank)(?![a-z])",

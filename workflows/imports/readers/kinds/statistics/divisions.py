@@ -24,7 +24,7 @@ _DIMENSION: Final = rf"(?:{_KNOWN_DIMENSION}(?={_QUALIFIER}|และ)|{_WORD_CH
 _FURTHER_DIMENSIONS: Final = (
     rf"(?:[ ,]*(?:และ ?|/ ?){_DIMENSION}|[ ,]+(?:ราย)?{_KNOWN_DIMENSION}(?!{_WORD_CHARACTER}| \d))*"
 )
-# Matches "per province", "classified by ..." or "sorted by ...", and any further dimensions.
+# Matches `รายจังหวัด` (per province), `จำแนกตามเพศและอายุ` (by sex and age) or `เรียงลำดับตามมูลค่า` (sorted by value).
 _DIVISION: Final = re.compile(
     rf"(?:(?:จำแนก|แยก)?(?:ตาม|เป็น)?ราย{_AREA_OR_PERIOD}"
     rf"|(?:จำแนก|แยก)(?:ตาม|เป็น|ราย) ?{_DIMENSION}(?:(?:[ ,]+{_WORD_CHARACTER}+){{1,4}}?(?=[ ,]+และ))?"

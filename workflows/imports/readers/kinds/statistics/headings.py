@@ -78,7 +78,7 @@ CATEGORY_LABEL: Final = re.compile(
     r"|(?:ใน|นอก)เขต.*|เขต(?:เมือง|ชนบท)|\d\d?(?: ?- ?\d\d?)?(?: ?ปี)?(?: ?ขึ้นไป| ?และมากกว่า|\+)?|urban|rural|อื่น ?ๆ)",
     re.IGNORECASE,
 )
-"""Categories such as "male", "urban" or an age group, which mean nothing without their measure."""
+"""Matches a category that means nothing without its measure: `ชาย` (male), `urban` or `15-24 ปี` (15-24 years)."""
 
 _NAME_SUFFIX: Final = r"(?:name)?(?:th|thai|t|en|eng|english|e)?(?:name)?"
 _field_for_heading_text: Final = field_finder(

@@ -31,12 +31,16 @@ _OTHER_REGION: Final = re.compile(
     r"ภาคตะวันตก|west(?:ern)?(?:region)?|มหานครกรุงเทพ|greaterbangkok|(?:กรุงเทพ|กทม).*(?:ปริมณฑล|จังหวัด).*|ปริมณฑล"
     r"|(?:bangkok|bkk).*(?:vicinit|region).*|เขต(?:สุขภาพ|ตรวจราชการ)(?:ที่)?\d+|ภาค(?:เหนือ|กลาง|ใต้|ตะวันออก).+"
 )
-"""Regions that publishers use but the planning system does not. They have no code."""
+"""Regions that publishers use but the planning system does not. They have no code.
+
+Examples, without spaces, are `ภาคตะวันตก` (western region), `greaterbangkok` and `เขตสุขภาพที่1` (health region 1).
+"""
 _LOCAL_GOVERNMENT: Final = re.compile(
     r"(?:ท้องถิ่น)?(?:เทศบาล|เมืองพัทยา)|องค์การบริหารส่วน|อบ[ตจ]|ท[นมต]\.|.+ municipality$", re.IGNORECASE
 )
 _UNNAMED_LARGER_AREA: Final = re.compile(r"ภาค|กลุ่มจังหวัด|เขต(?:สุขภาพ|ตรวจราชการ)?(?:ที่)? ?\d*")
 """A word such as "region", for a larger area that a table uses for comparison without naming it."""
+# Finds the area at the end of `รายได้ของประเทศ` (income of the country) or `ค่าเฉลี่ยระดับภาค` (regional average).
 _TRAILING_AREA: Final = re.compile(
     r"(?:(?:^| |(?<=เฉลี่ย))ระดับ| ?\(?(?:ของ|ทั้ง|ทั่ว)?(?<!ระดับ))"
     rf"(?P<name>ประเทศ(?:ไทย)?|(?:ภาค|(?:กลุ่ม)?จังหวัด)[ก-๙]*(?: \d)?|{_UNNAMED_LARGER_AREA.pattern})\)?$"

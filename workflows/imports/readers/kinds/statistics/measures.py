@@ -48,15 +48,20 @@ from saanphaen.workflows.imports.readers.values.areas import is_province
 from saanphaen.workflows.imports.readers.values.as_of import AS_OF
 from saanphaen.workflows.imports.readers.values.office_headings import is_office
 
-_UNITS: Final = (
-    rf"(?:{MULTIPLIER_WORD}*(?:บาท|คน|ราย|ครัวเรือน|ครอบครัว|แห่ง|ไร่|ตัน|กิโล[ก-๙]+|กก\.?|กม\.?|เมตร|ลิตร"
+# Matches `บาท` (baht), `พันคน` (thousand people), `ไร่` (rai, a unit of land), `กก.` (kg) and other Thai units.
+_THAI_UNIT: Final = (
+    rf"{MULTIPLIER_WORD}*(?:บาท|คน|ราย|ครัวเรือน|ครอบครัว|แห่ง|ไร่|ตัน|กิโล[ก-๙]+|กก\.?|กม\.?|เมตร|ลิตร"
     r"|ตาราง[ก-๙]+|ตร\.[ก-๙.]+"
     r"|ลูกบาศก์เมตร|ลบ\.[ก-๙.]*|จุด|ครั้ง|วัน|คืน|ปี|ตัว|คัน|คดี|เรื่อง|หมู่บ้าน|ชุมชน|กลุ่ม|แปลง|ห้อง|หลัง|เตียง|คะแนน|เท่า|ระดับ|หน่วย|ชิ้น|เครื่อง"
     r"|เลขหมาย|เที่ยว|โครงการ|ผลิตภัณฑ์|มิลลิ[ก-๙]+|มม\.|ไมโคร[ก-๙]+|องศา[ก-๙]*|เมกะวัตต์|ดอลลาร์[ก-๙]*)"
-    rf"|ร้อยละ|เปอร์เซ็นต์|%|percent|(?:{SCALE_WORD} |1,?000 )?(?:baht|persons?|คน|บาท|ไร่|ตัน)"
-    r"|kg|tons?|rai)(?:(?: ?/|-| ?ต่อ).{1,30})?|(?:อัตรา)?ต่อ.{1,30}"
 )
-# Matches any unit after the word "unit" (group `called`), or a known unit in brackets (group `known`).
+# Matches `ร้อยละ` (per cent), `million baht`, `1,000 ตัน` (1,000 tonnes) or `kg`.
+_OTHER_UNIT: Final = rf"ร้อยละ|เปอร์เซ็นต์|%|percent|(?:{SCALE_WORD} |1,?000 )?(?:baht|persons?|คน|บาท|ไร่|ตัน)|kg|tons?|rai"
+# Matches a unit with an optional denominator, such as `บาท/คน` (baht per person), or a denominator alone, such as
+# `ต่อแสนประชากร` (per 100,000 people).
+_UNITS: Final = rf"(?:{_THAI_UNIT}|{_OTHER_UNIT})(?:(?: ?/|-| ?ต่อ).{{1,30}})?|(?:อัตรา)?ต่อ.{{1,30}}"
+# Matches any unit after the word "unit", as in `หน่วย: ตัน` (unit: tonnes), or a known unit in brackets, as in `(คน)`
+# (people). The group "called" has the first kind, and "known" the second.
 _UNIT: Final = re.compile(
     r"\(? ?(?:หน่วย(?:นับ|วัด)?|unit) ?(?::|=|เป็น| ) ?(?P<called>[^():]{1,40}?) ?(?:\)"
     rf"|$)|[(\[] ?(?P<known>{_UNITS})(?:(?<=[ก-๙.])[ :]{{1,3}}[a-z][a-z. ]{{1,30}})? ?[)\]]",
@@ -71,6 +76,7 @@ _PROVISIONAL: Final = (
 _FORECAST: Final = r"พยากรณ์|คาดการณ์|ประมาณการ|คาดประมาณ|forecast|estimate|project(?:ed|ion)"
 FORECAST: Final = re.compile(_FORECAST, re.IGNORECASE)
 NOT_FINAL: Final = re.compile(_PROVISIONAL, re.IGNORECASE)
+# Finds the mark at the end of `12.5*`, `2567p`, `2567 1/` or `2567 (เบื้องต้น)` (preliminary).
 _FOOTNOTE_MARK: Final = re.compile(
     rf" ?(?:\(?(?P<sign>\*+|(?<![a-z])[pe](?![a-z])|(?:(?<= )|(?<=^25\d\d))\d/)\)?"
     rf"|\(?(?P<word>(?:ข้อมูล|ตัวเลข)?(?:{_PROVISIONAL})"
@@ -87,7 +93,7 @@ _EDITION: Final = re.compile(
     r"(?:ล่าสุด|ข้อมูล|ครั้งที่|รอบที่|รอบ|เมื่อ|ใน|ณ|วันที่|ประจำ|\b(?:in|on|of)\b|[\s:]|\d\d?\b)*",
     re.IGNORECASE,
 )
-"""The words before the date on which a table was made."""
+"""Matches the words before the date on which a table was made, such as `ปรับปรุงล่าสุดเมื่อ` (last revised on)."""
 _AFTER_DATE: Final = re.compile(r"\d{4}\)?(?: ?เวลา ?[\d.:]+(?: ?น\.)?)?(\D*)$")
 # Leading words that add nothing to a name, such as "of", "in" and "data".
 _FILLER: Final = re.compile(rf"^(?:ของ|ใน|เขต|พื้นที่|ระหว่าง|ตั้งแต่|ช่วง|ประจำ|ข้อมูล|ตัวเลข|ผล|พยากรณ์|{_PROVISIONAL})+")

@@ -19,6 +19,8 @@ from saanphaen.workflows.imports.readers.kinds.statistics.periods import split_s
 from saanphaen.workflows.imports.readers.tables import plain_heading
 from saanphaen.workflows.imports.readers.values.areas import is_province
 
+# Matches a quantity that names no subject, such as `เนื้อที่เก็บเกี่ยว` (harvested area), `ผลผลิตต่อไร่` (yield per rai) or
+# `production`.
 _QUANTITY: Final = (
     r"(?:เนื้อที่|พื้นที่|ผลผลิต|ปริมาณ|มูลค่า|ราคา|ต้นทุน|คะแนน|น้ำหนัก|จำนวน(?=[ ,]|และ|$)"
     r"|\b(?:(?:planted|harvested) area|area|production|output|yield|quantity|value|price)\b)"
@@ -27,7 +29,7 @@ _QUANTITY: Final = (
 )
 _QUANTITIES: Final = re.compile(_QUANTITY, re.IGNORECASE)
 """Generic quantities, such as area or price, which do not name a measure without a subject."""
-# Leading words that name no subject, such as "table", "report" and "statistics of".
+# Matches leading words that name no subject, such as `ตารางแสดงจำนวน` (table showing the number) or `Statistics of`.
 _GENERIC_PREFIX: Final = re.compile(
     r"^(?:ตาราง|แสดง|แบบ(?=รายงาน|สรุป)|รายงาน|สรุป|ข้อมูล|สถิติ|สถานการณ์|ตัวชี้วัด|เครื่องชี้|จำนวน|ทั่วไป|พื้นฐาน|(?:ที่)?สำคัญ|ย้อนหลัง|ของ|ด้าน"
     r"|(?:เพื่อ|ประกอบ)?(?:การจัดทำ)?แผน(?:พัฒนา|ปฏิบัติราชการ)|การพัฒนา(?=จังหวัด|กลุ่มจังหวัด| |$)|(?:ระดับ|กลุ่ม)?จังหวัด|ประจำปี"
@@ -38,7 +40,7 @@ _NO_SUBJECT: Final = re.compile(
     r"(?:(?:ภาพ)?รวม|ทั้งหมด|หน้า|ใหม่|เดิม|แก้ไข|ปรับปรุง|ล่าสุด|ดิบ|หลัก|สำเนา(?:ของ)?|รายชื่อ|รายการ|รายละเอียด|แบบ|ฟอร์ม|แผ่น(?:งาน)?"
     r"|บัญชี|ทะเบียน|ต้นฉบับ|นำเข้า(?=ข้อมูล)|ข้อมูล|ตาราง|กราฟ|แผน|ชุด|ส่วน|ที่|ต่อ|[\d\s().-])+"
 )
-"""Generic sheet names, such as "copy" or "latest", which name no subject."""
+"""Matches a sheet's name that names no subject, such as `สำเนาของแผ่นงาน 1` (copy of sheet 1) or `ล่าสุด` (latest)."""
 _SHEET_NUMBER: Final = re.compile(r"^[a-z]?[\d.-]+[ _]*(?=[ก-๙])|\(\d+\)$", re.IGNORECASE)
 _PLANNING_WORDS: Final = re.compile("แผน(?:พัฒนา|ปฏิบัติ)|ยุทธศาสตร์|ประเด็น|เป้าประสงค์|เป้าหมาย|ผลการดำเนินงาน")
 _SECTORS: Final = re.compile(

@@ -18,6 +18,7 @@ from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.imports.readers.formats.docx.chart_data import FROM_CHART
 from saanphaen.workflows.imports.readers.formats.docx.passages import CAPTION_STYLE, MISSING_FIGURE, flat_text
 
+# Matches the label that begins a caption: `ตารางที่ 2-1` (table 2-1), `ภาพที่ 3` (figure 3) or `Figure 4:`.
 CAPTION: Final = re.compile(
     r"(?:(?P<table>ตาราง(?:ภาคผนวก|ผนวก)?|table)|(?:รูป|แผน)?ภาพ(?:ประกอบ)?|รูป|แผนภูมิ|แผนที่|แผนผัง|กราฟ|figure|fig\.)"
     r"(?:ที่ [ก-ฮ](?= )| ?(?:ที่)? ?(?:[ก-ฮ][-.]?)?\d{1,3}(?:[-–.]\d{1,3})*(?![\d,]|:\d))\.? ?[:–-]? ?",

@@ -12,6 +12,7 @@ from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.core.typed_values.numbers import MONEY_UNIT
 from saanphaen.workflows.imports.readers.formats.docx.passages import Look, Passage, RawPassage
 
+# Matches the number before a heading: `บทที่ 2` (chapter 2), `Part 2:`, `2.1.3`, `(2)` or `2.`.
 NUMBER: Final = re.compile(
     r"(?:(?P<word>บท|ส่วน|ตอน|หมวด|ภาค)ที่ ?|(?P<english>chapter|part) )(?P<count>\d{1,2})(?!\.?\d)[.:]? ?[:–-]? ?"
     r"|(?P<dotted>\d{1,2}(?:\.\d{1,2}){1,5})(?![\d,]|\.\d)[.)]? ?"

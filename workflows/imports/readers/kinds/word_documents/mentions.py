@@ -13,12 +13,17 @@ from saanphaen.workflows.core.richtext.walk import run_text
 from saanphaen.workflows.core.thai import canonical
 
 _NUMBER: Final = r"(?P<number>(?:[ก-ฮ][-.]?)?\d{1,3}(?:[-–.]\d{1,3}){0,3})(?!\d|[-–.:]\d|,\d{3})"
-_MENTION: Final = re.compile(
-    r"(?:(?<![ก-๎a-z])|(?<=ดัง|ตาม|จาก|และ|ถึง|ของ|กับ)|(?<=ใน|ดู)|(?=(?:ตาราง|แผนภูมิ|แผนภาพ|รูปภาพ)ที่))"  # not in สุขภาพ
+# Thai has no spaces between words, and สุขภาพ (health) ends in ภาพ (figure). The word must therefore stand alone, follow
+# a word such as "in", "see" or "from", or be an unmistakable one with ที่ (number).
+_WORD_START: Final = r"(?:(?<![ก-๎a-z])|(?<=ดัง|ตาม|จาก|และ|ถึง|ของ|กับ)|(?<=ใน|ดู)|(?=(?:ตาราง|แผนภูมิ|แผนภาพ|รูปภาพ)ที่))"
+# Matches `ตาราง` (table), `ภาพ` (figure), `แผนภูมิ` (chart) or `แผนที่` (map).
+_TABLE_OR_FIGURE: Final = (
     r"(?P<word>ตาราง(?:ภาคผนวก|ผนวก)?|table|(?:รูป|แผน)?ภาพ(?:ประกอบ)?|รูป|แผนภูมิ|แผนที่|แผนผัง|กราฟ|figure|fig\.)"
-    rf" ?(?:ที่)? ?{_NUMBER}(?! ?(?:ปี|มิติ|ภาพ|รูป|ตาราง|แผ่น|ชุด|ช่อง)(?: |$))",
-    re.IGNORECASE,
 )
+# The number counts something if a word such as "years", "dimensions" or "sheets" follows it.
+_NO_COUNTED_WORD: Final = r"(?! ?(?:ปี|มิติ|ภาพ|รูป|ตาราง|แผ่น|ชุด|ช่อง)(?: |$))"
+# Finds the mention in `ดังตารางที่ 2-1` (as in table 2-1) or `see Fig. 3`, but not in `ภาพ 3 มิติ` (3D picture).
+_MENTION: Final = re.compile(rf"{_WORD_START}{_TABLE_OR_FIGURE} ?(?:ที่)? ?{_NUMBER}{_NO_COUNTED_WORD}", re.IGNORECASE)
 _NEXT_NUMBER: Final = re.compile(rf" ?(?:,|และ|ถึง|[-–]) ?{_NUMBER}(?= ?(?:$|[,)]|และ|พบ|แสดง|ตามลำดับ))")
 _SYNONYMS: Final = {"รูป": "ภาพ", "รูปภาพ": "ภาพ", "ภาพประกอบ": "ภาพ", "fig.": "figure"}
 

@@ -20,7 +20,8 @@ from saanphaen.workflows.imports.readers.values.figure_dates import dates_of_fig
 
 # Words for a project, a contract or an allotment, which has a date of its own.
 _OTHER_SUBJECT: Final = r"โครงการ|สัญญา|จัดสรร|อนุมัติ"
-# A note that dates the data or their source system, or begins with a date: "ที่มา: ระบบ GFMIS ณ วันที่ 15 มี.ค. 71".
+# Matches a note that dates the data or their source system, or begins with a date: `ที่มา: ระบบ GFMIS ณ วันที่ 15 มี.ค. 71`
+# (source: GFMIS system, as of 15 Mar 71).
 _DATING_NOTE: Final = re.compile(
     r"\W*(?:หมายเหตุ\W*)?(?:\d[.)] ?)?"
     rf"(?:(?:(?:แหล่ง)?ที่มา\W*(?:ข้อมูล|ระบบ|GFMIS)|(?=ข้อมูล)|(?:ระบบ ?)?GFMIS|data)(?:(?!{_OTHER_SUBJECT}).){{0,60}}?"

@@ -70,7 +70,8 @@ _OPTION_TESTS: Final[Sequence[Callable[[str], object]]] = (
     is_rating,
 )
 """For each entry of `TICK_COLUMN_FIELDS`, a function that recognises its headings."""
-# A heading that asks what, why or how, but not for personal details.
+# Matches a heading that asks what, why or how, such as `ควรปรับปรุงอะไร` (what should be improved), but not one that asks
+# for personal details, such as `what is your name`.
 _OPEN_QUESTION: Final = re.compile(
     r"(?!.*(?:ชื่อ|ติดต่อ|ที่อยู่|อาชีพ|ตำแหน่ง|หน่วยงานของ|name|address|contact|occupation))"
     r".*(?:อย่างไร|อะไร|เหตุใด|ทำไม|\b(?:what|why|how)\b)",

@@ -8,13 +8,19 @@ from typing import Final
 
 from saanphaen.workflows.imports.readers.tables import plain_heading
 
-_SCALE: Final = re.compile(
-    r"(?>(?:(?:10|\d)(?!\d)|ไม่|ค่อนข้าง|ค่อย|มาก|น้อย|ที่สุด|ปานกลาง|อย่างยิ่ง|อย่าง|เห็นด้วย|เห็นชอบ|พึง|พอใจ|พอใช้|ดี|เยี่ยม|แย่|สูง|ต่ำ|ควร|ต้อง|ปรับปรุง"
+# A score up to 10, or a word of a scale, such as `ไม่` (not), `มาก` (much), `เห็นด้วย` (agree) or `คะแนน` (points).
+_THAI_SCALE_WORD: Final = (
+    r"(?:10|\d)(?!\d)|ไม่|ค่อนข้าง|ค่อย|มาก|น้อย|ที่สุด|ปานกลาง|อย่างยิ่ง|อย่าง|เห็นด้วย|เห็นชอบ|พึง|พอใจ|พอใช้|ดี|เยี่ยม|แย่|สูง|ต่ำ|ควร|ต้อง|ปรับปรุง"
     r"|เหมาะสม|ชัดเจน|สอดคล้อง|ครอบคลุม|สำคัญ|จำเป็น|เร่งด่วน|แน่ใจ|เฉย|ๆ|ใช่|เคย|ทราบ|ยินยอม|บางส่วน|ทั้งหมด|งดออกเสียง|ระดับ|คะแนน|ดาว"
-    r"|slightly|extremely|moderately|quite|likely|atall|dontknow|clear|useful|bad"
-    r"|strongly|somewhat|very|neither|nor|not|dis|un|agree|satisfied|neutral|sure|excellent|good|fair|poor|average"
-    r"|high|medium|low|important|yes|no|maybe|true|false|stars?)+)|(?:ไม่)?(?:มี|ต้องการ)"
 )
+_ENGLISH_SCALE_WORD: Final = (
+    r"slightly|extremely|moderately|quite|likely|atall|dontknow|clear|useful|bad"
+    r"|strongly|somewhat|very|neither|nor|not|dis|un|agree|satisfied|neutral|sure|excellent|good|fair|poor|average"
+    r"|high|medium|low|important|yes|no|maybe|true|false|stars?"
+)
+# Matches an answer that consists of such words, without its spaces: `ไม่เห็นด้วยอย่างยิ่ง` (strongly disagree) or
+# `verygood`. The words `มี` (have) and `ต้องการ` (want) count only alone or after "not".
+_SCALE: Final = re.compile(rf"(?>(?:{_THAI_SCALE_WORD}|{_ENGLISH_SCALE_WORD})+)|(?:ไม่)?(?:มี|ต้องการ)")
 _NO_COMMENT: Final = re.compile(
     r"ไม่(?:มี|แสดง|ออก(?=ความ))(?:ความ(?:คิด)?เห็น|ข้อเสนอ(?:แนะ)?|เพิ่มเติม|ครับ|ค่ะ|คะ)*|none|nocomments?"
 )

@@ -14,7 +14,8 @@ from saanphaen.workflows.core.personal_data.patterns import NO_PERSON, WORD_ENDS
 from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.imports.readers.values.person_names import people_in, split_name
 
-# Mr, Mrs or Miss with a first and a last name. The lookaheads exclude words that begin the same way, such as "mayor".
+# Matches Mr, Mrs or Miss with a first and a last name, such as `นายสมชาย ใจดี` (Mr Somchai Jaidee), but not a word that
+# begins the same way, as in `นายอำเภอเมือง น่าน` (district chief of Mueang Nan).
 _TITLED_NAME: Final = (
     r"(?:นางสาว|น\.ส\.|นาง(?!รอง|พยาบาล|สาว)|นาย(?!ก(?:\s|อบ|เทศ|รัฐ|สมาคม|องค์|ฯ)|อำเภอ|ทุน|จ้าง|หน้า|ช่าง|ทะเบียน))"
     rf"{WORD_ENDS} ?[ก-๎]{{2,12}} [ก-๎]{{2,20}}(?![ก-๎])"

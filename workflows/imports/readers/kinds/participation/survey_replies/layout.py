@@ -26,7 +26,7 @@ SUMMARY: Final = re.compile(
     rf"(?:คะแนน)?{TOTAL_WORD}(?:คะแนน)?|(?:ค่า|คะแนน)?เฉลี่ย(?:รวม)?|(?:คิดเป็น)?ร้อยละ|(?:การ)?แปลผล"
     r"|(?:ส่วน|ค่า)เบี่ยงเบนมาตรฐาน|sum|mean|average|sd"
 )
-"""The plain label of a row or column that is calculated from the replies."""
+"""The plain label of a row or column that is calculated from the replies, such as `ค่าเฉลี่ย` (mean)."""
 _DISTRICT_ROW: Final = re.compile(r"(?:อำเภอ|อ\.) ?\S+")
 # Such as "(1-5 คะแนน)" or "(1=น้อย 5=มาก)". Without brackets, a range can be an answer, unless it is called a score.
 _SCALE: Final = re.compile(r"\(\D*\d+ ?(?:(?:[-–]|ถึง) ?\d+\D*|=[^=]*=.*)\)|คะแนน ?\d+ ?[-–] ?\d+")

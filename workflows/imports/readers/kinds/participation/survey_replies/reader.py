@@ -29,6 +29,8 @@ from saanphaen.workflows.imports.readers.sheets import MarkKind, Sheet, name_cel
 from saanphaen.workflows.imports.readers.tables import plain_heading
 
 NUMBER_HEADING: Final = "ลำดับ"
+# Matches a word for personal details, such as `ชื่อ` (name), `ที่อยู่` (address), `เบอร์` (phone number) or `email`,
+# but not the same letters in `เชื่อ` (believe) or `ชื่อโครงการ` (name of the project).
 _PERSONAL_WORDS: Final = (
     r"(?<!เ)ชื่อ(?!เสียง|โครงการ|อำเภอ)|(?:นาม)?สกุล|คำนำหน้า|อีเมล์?|e?mail|name|ที่อยู่|บ้านเลขที่|address|เบอร์|โทร(?:ศัพท์)?|มือถือ"
     r"|phone|ติดต่อ|contact|ไลน์|line|facebook|(?:บัตร|ประจำตัว)ประชาชน|วัน(?:เดือนปี)?เกิด|birth|ผู้(?:ตอบ|กรอก|ให้ข้อมูล)|ตำแหน่ง"
