@@ -3,8 +3,8 @@
 The action is really executed. If it has effects on others that the page has not shown, it is rolled back and the page
 shows those effects. What the user confirmed is therefore what happens, even if somebody else acted in the meantime.
 
-`Effects.found` lists the effects, and `Effects.mark` is their fingerprint, which the confirmation sends back. The
-`fate` of an effect is its kind.
+`Effects.found` lists the effects, and the confirmation sends their `Effects.fingerprint` back.
+The `fate` of an effect is its kind.
 """
 
 from __future__ import annotations
@@ -42,11 +42,11 @@ from saanphaen.workflows.plans.process.action_preview import (
 log = structlog.get_logger(__name__)
 Result = TypeVar("Result")
 PAGE: Final = 10
-MARK: Final = "effects"
+FINGERPRINT: Final = "effects"
 """The form field that carries the fingerprint of the effects that the page showed."""
 _BROWSE_BUTTONS: Final = ("effects_find", "effects_page")
 """The buttons that search or page through the effects without confirming them."""
-_OWN_FIELDS: Final = frozenset({"csrf_token", FORM_TOKEN, SENT_FROM, MARK, "effects_sought", *_BROWSE_BUTTONS})
+_OWN_FIELDS: Final = frozenset({"csrf_token", FORM_TOKEN, SENT_FROM, FINGERPRINT, "effects_sought", *_BROWSE_BUTTONS})
 
 
 _OUTCOME_TEXTS: Final[Mapping[SideEffectKind, LazyString]] = {
@@ -111,7 +111,7 @@ class ConfirmationNeeded(Exception):
     """Expected the page to have shown how this action affects others, but it did not; nothing was done."""
 
     def __init__(self, effects: Effects, question: Question | None = None) -> None:
-        super().__init__(effects.mark)
+        super().__init__(effects.fingerprint)
         self.effects = effects
         self.question = question
 
@@ -129,7 +129,7 @@ class Line:
 class Shown:
     """An action's effects as a page shows them, with summary counts and one page of the list.
 
-    `sought` is the search text, `found` is the number of matches, and `mark` is the fingerprint of the effects.
+    `sought` is the search text, `found` is the number of matches, and `fingerprint` identifies the effects.
     """
 
     # One sentence for each kind of effect, with its count.
@@ -139,7 +139,7 @@ class Shown:
     total: int
     page: Page
     sought: str
-    mark: str
+    fingerprint: str
     can_be_withdrawn: bool
     changed: bool  # whether the effects differ from those that the user confirmed
 
@@ -187,14 +187,14 @@ def transact_shown(
     Raises:
         ConfirmationNeeded: The effects have not been confirmed, or have changed since they were shown.
     """
-    confirmed = confirmed_mark()
+    confirmed = confirmed_fingerprint()
 
     def run_if_confirmed(uow: UnitOfWork) -> Result:
         # Only the engine events that the action adds count towards its effects.
         since = len(uow.happened)
         result = action(uow)
         effects = collect_side_effects(uow, first_event_index=since, extra_effects=further)
-        if effects.found and effects.mark != confirmed:
+        if effects.found and effects.fingerprint != confirmed:
             raise ConfirmationNeeded(effects, question)
         return result
 
@@ -234,12 +234,12 @@ def transact_with_what_follows(
             raise
         log.warning("effects_not_foretold", exc_info=True)
         effects = direct
-    if (effects.found or always) and effects.mark != confirmed_mark():
+    if (effects.found or always) and effects.fingerprint != confirmed_fingerprint():
         raise ConfirmationNeeded(effects, question)
 
     def run_if_unchanged(uow: UnitOfWork) -> Result:
         result = action(uow)
-        if collect_side_effects(uow, extra_effects=further).mark != direct.mark:
+        if collect_side_effects(uow, extra_effects=further).fingerprint != direct.fingerprint:
             raise ConfirmationNeeded(effects, question)
         return result
 
@@ -252,7 +252,7 @@ def told_effects(read: Reading, effects: Effects) -> Shown:
     hits = _search(read, effects.found, search_text) if search_text else []
     count = len(hits) if search_text else len(effects.found)
     page = offset_page("effects_page", count, size=PAGE, values=request.form)
-    previous_mark = request.form.get(MARK, "")
+    previous_fingerprint = request.form.get(FINGERPRINT, "")
     return Shown(
         sums=[_summary_text(fate, count) for fate, count in effects.counts.items()],
         lines=page.slice(hits) if search_text else list(_describe_effects(read, page.slice(effects.found))),
@@ -260,9 +260,9 @@ def told_effects(read: Reading, effects: Effects) -> Shown:
         total=len(effects.found),
         page=page,
         sought=search_text,
-        mark=effects.mark,
+        fingerprint=effects.fingerprint,
         can_be_withdrawn=effects.can_be_withdrawn,
-        changed=bool(previous_mark) and previous_mark != effects.mark,
+        changed=bool(previous_fingerprint) and previous_fingerprint != effects.fingerprint,
     )
 
 
@@ -274,9 +274,9 @@ def _search(read: Reading, effects: Sequence[Effect], search_text: str) -> list[
     ]
 
 
-def confirmed_mark() -> str | None:
-    """Return the mark of the confirmed effects: empty if the user only searches them, None if none were shown."""
-    return "" if any(name in request.form for name in _BROWSE_BUTTONS) else request.form.get(MARK)
+def confirmed_fingerprint() -> str | None:
+    """Return the fingerprint of the confirmed effects: empty if the user only searches them, None if none appeared."""
+    return "" if any(name in request.form for name in _BROWSE_BUTTONS) else request.form.get(FINGERPRINT)
 
 
 def _describe_effects(read: Reading, effects: Sequence[Effect]) -> Iterator[Line]:

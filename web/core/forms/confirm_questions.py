@@ -1,6 +1,6 @@
 """Asks the user to confirm form answers that are valid but implausible, such as an unusually large amount.
 
-A confirmation page shows these "questions". Confirming resubmits the form with a "mark", a fingerprint of the doubtful
+A confirmation page shows these "questions". Confirming resubmits the form with a fingerprint of the doubtful
 answers, in the field `sure`. An answer that has changed since is therefore asked about again.
 
 A date before the event that it answers is asked about at its field instead, where the user has to tick a box.
@@ -19,7 +19,7 @@ from typing_extensions import override
 
 from saanphaen.web.core.forms.confirm_effects import Question, sent_again
 from saanphaen.web.core.task_forms import BoundForm, FormError, TaskForm, told
-from saanphaen.web.core.task_forms.checks import CONFIRMED_BEFORE, SURE, read_confirmed_marks
+from saanphaen.web.core.task_forms.checks import CONFIRMED_BEFORE, SURE, read_confirmed_fingerprints
 from saanphaen.web.core.task_forms.values import RawInputs
 from saanphaen.workflows.core.money import format_baht
 
@@ -32,7 +32,7 @@ class Questions:
     """The questions about answers that are otherwise valid."""
 
     texts: Sequence[str] = ()
-    mark: str = ""  # the value of the field `sure` that accepts exactly these answers
+    fingerprint: str = ""  # the value of the field `sure` that accepts exactly these answers
     # Whether the user has yet to confirm them.
     are_open: bool = False
     asking_form: BoundForm | None = None  # the form with its checkbox, if an open question belongs at its field
@@ -42,7 +42,7 @@ class OpenQuestions(Exception):
     """Expected answers that are plausible or confirmed, but the user has not confirmed these."""
 
     def __init__(self, form: BoundForm, questions: Questions, carried: Mapping[str, str] | None = None) -> None:
-        super().__init__(questions.mark)
+        super().__init__(questions.fingerprint)
         self.carried = carried or {}  # further fields that the confirmation page submits
         self.form = form
         self.questions = questions
@@ -67,7 +67,7 @@ class PageForm(TaskForm):
             return questions.asking_form
         if questions.are_open:
             raise OpenQuestions(bound, questions)
-        bound.confirmed = questions.mark  # a preview that follows does not ask again
+        bound.confirmed = questions.fingerprint  # a preview that follows does not ask again
         return bound
 
 
@@ -78,7 +78,7 @@ def read_answers(form: TaskForm, variables: Mapping[str, object], typed: RawInpu
     """
     answers = {name: texts for name, texts in typed.items() if name not in {SURE, CONFIRMED_BEFORE}}
     bound = TaskForm.submit(form, variables, answers)
-    mark = bound.to_confirm
+    fingerprint = bound.to_confirm
     questions = Questions()
     if GO_BACK in typed:
         first = next(
@@ -87,11 +87,11 @@ def read_answers(form: TaskForm, variables: Mapping[str, object], typed: RawInpu
         )
         notice = FormError(first, _("Not submitted yet. Your input is still below"), filled=True)
         bound.errors = bound.errors or (notice,)
-    elif mark and all(error.asked for error in bound.errors):
-        are_open = not read_confirmed_marks(typed).issuperset(mark.split())
+    elif fingerprint and all(error.asked for error in bound.errors):
+        are_open = not read_confirmed_fingerprints(typed).issuperset(fingerprint.split())
         asking_form = bound if are_open and bound.asks_at_field else None
-        questions = Questions([error.message for error in bound.errors], mark, are_open, asking_form)
-        bound = TaskForm.submit(form, variables, {**answers, SURE: [mark]})
+        questions = Questions([error.message for error in bound.errors], fingerprint, are_open, asking_form)
+        bound = TaskForm.submit(form, variables, {**answers, SURE: [fingerprint]})
     bound.to_confirm = bound.confirmed = ""  # only the confirmation page or the `asking_form` accepts questions
     bound.errors = tuple(replace(error, confirmation_id="") for error in bound.errors)
     return bound, questions
@@ -99,10 +99,12 @@ def read_answers(form: TaskForm, variables: Mapping[str, object], typed: RawInpu
 
 def require_confirmation(form: BoundForm, texts: Sequence[str], carried: Mapping[str, str] | None = None) -> None:
     """Raise `OpenQuestions` unless the user has confirmed exactly these questions, which quote the doubtful values."""
-    mark = hashlib.sha256("\n".join(texts).encode()).hexdigest()[:16]
-    marks = read_confirmed_marks(request.form.to_dict(flat=False))
-    if texts and mark not in marks:
-        raise OpenQuestions(form, Questions(texts, " ".join(sorted({*marks, mark})), are_open=True), carried)
+    fingerprint = hashlib.sha256("\n".join(texts).encode()).hexdigest()[:16]
+    fingerprints = read_confirmed_fingerprints(request.form.to_dict(flat=False))
+    if texts and fingerprint not in fingerprints:
+        raise OpenQuestions(
+            form, Questions(texts, " ".join(sorted({*fingerprints, fingerprint})), are_open=True), carried
+        )
 
 
 def amount_question(name: str, satang: int, reference: int | None = None) -> str:
@@ -120,7 +122,7 @@ def confirmation_context(
     form: BoundForm, questions: Questions, carried: Mapping[str, str] | None = None
 ) -> dict[str, object]:
     """Return what `confirm.html` needs to show a form's answers and questions, and to submit them again."""
-    sent = sent_again({**(carried or {}), SURE: questions.mark})
+    sent = sent_again({**(carried or {}), SURE: questions.fingerprint})
     return {"lines": told(form), "questions": questions.texts, "sent": sent}
 
 

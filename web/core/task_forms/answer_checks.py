@@ -61,7 +61,7 @@ class AnswerChecker:
         return AnswerIssue(
             " ".join(issue.message for issue in issues),
             refuses=False,
-            mark="".join(issue.mark for issue in issues),
+            fingerprint="".join(issue.fingerprint for issue in issues),
             asks_at_field=any(issue.asks_at_field for issue in issues),
         )
 

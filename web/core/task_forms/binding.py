@@ -16,7 +16,7 @@ from saanphaen.web.core.task_forms.bulk_entry.fill_rows import apply_common_answ
 from saanphaen.web.core.task_forms.bulk_entry.mark_all import mark_all
 from saanphaen.web.core.task_forms.bulk_entry.outcome_for_all import apply_outcome_to_all
 from saanphaen.web.core.task_forms.bulk_entry.pasting import apply_pastes
-from saanphaen.web.core.task_forms.checks import AnswerIssue, marks_to_confirm, read_confirmed_marks
+from saanphaen.web.core.task_forms.checks import AnswerIssue, fingerprints_to_confirm, read_confirmed_fingerprints
 from saanphaen.web.core.task_forms.controls import Feedback, bind_for_display, bind_submission
 from saanphaen.web.core.task_forms.date_limits import Days
 from saanphaen.web.core.task_forms.duplicate_rows import find_duplicate_texts
@@ -132,7 +132,7 @@ class TaskForm:
         return (
             self._apply_bulk_entries(parsed, declared_inputs)
             or _submit_widgets(parsed, typed)
-            or self._validate(parsed, read_confirmed_marks(typed))
+            or self._validate(parsed, read_confirmed_fingerprints(typed))
         )
 
     def _parse(self, variables: Mapping[str, object], typed: RawInputs | None, *, answered: bool = False) -> ParsedForm:
@@ -156,8 +156,8 @@ class TaskForm:
         )
         return bind_submission(self._parse(parsed.variables, inputs), feedback)
 
-    def _validate(self, parsed: ParsedForm, confirmed_marks: frozenset[str]) -> BoundForm:
-        """Check the answers. A mark is the fingerprint with which the browser confirms a doubtful answer."""
+    def _validate(self, parsed: ParsedForm, confirmed_fingerprints: frozenset[str]) -> BoundForm:
+        """Check the answers. The browser confirms a doubtful answer by sending its fingerprint."""
         errors = parsed.visible_errors()
         # If the user only pressed a search button, show its results and hold back the other errors.
         searched = {node_id for node_id, lookup in parsed.lookups.items() if lookup.searched} - parsed.hidden
@@ -165,14 +165,14 @@ class TaskForm:
             search_errors = {node_id: message for node_id, message in errors.items() if node_id in searched}
             return bind_submission(parsed, Feedback(search_errors, is_search=True))
         issues = {node_id: issue for node_id, issue in self._find_issues(parsed) if node_id not in errors}
-        unconfirmed_marks = marks_to_confirm(issues.values(), confirmed_marks)
-        open_issues = {node_id: issue for node_id, issue in issues.items() if issue.refuses or unconfirmed_marks}
+        unconfirmed_fingerprints = fingerprints_to_confirm(issues.values(), confirmed_fingerprints)
+        open_issues = {node_id: issue for node_id, issue in issues.items() if issue.refuses or unconfirmed_fingerprints}
         messages = errors | {node_id: issue.message for node_id, issue in open_issues.items()}
         bound = bind_submission(parsed, Feedback(messages, open_issues))
         bound.outcome = parsed.outcome()
-        bound.to_confirm = unconfirmed_marks
+        bound.to_confirm = unconfirmed_fingerprints
         bound.asks_at_field = any(issue.asks_at_field for issue in open_issues.values())
-        bound.confirmed = " ".join(sorted(confirmed_marks & {issue.mark for issue in issues.values()}))
+        bound.confirmed = " ".join(sorted(confirmed_fingerprints & {issue.fingerprint for issue in issues.values()}))
         if not bound.errors:
             bound.values = self._visible_values(parsed)
         return bound

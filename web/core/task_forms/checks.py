@@ -40,7 +40,7 @@ class AnswerIssue:
 
     message: str
     refuses: bool
-    mark: str  # A hash that includes the answer, so that a changed answer must be confirmed again.
+    fingerprint: str  # A hash that includes the answer, so that a changed answer must be confirmed again.
     nearest: dt.date | None = None  # The nearest allowed day.
     asks_at_field: bool = False  # The user ticks a box on the form, because a confirmation page is easy to click past.
 
@@ -86,19 +86,22 @@ def warnings_for_field(key: str, node_id: str, scope: Mapping[str, object]) -> I
 
 
 def create_issue(node_id: str, value: object, message: str, *, refuses: bool) -> AnswerIssue:
-    """Create an issue whose mark identifies the field, the answer and the message."""
-    fingerprint = f"{node_id}\n{value!r}\n{message}".encode()
-    return AnswerIssue(message, refuses, hashlib.sha256(fingerprint).hexdigest()[:12])
+    """Create an issue whose fingerprint identifies the field, the answer and the message."""
+    identity = f"{node_id}\n{value!r}\n{message}".encode()
+    return AnswerIssue(message, refuses, hashlib.sha256(identity).hexdigest()[:12])
 
 
-def read_confirmed_marks(typed: Mapping[str, Sequence[str]]) -> frozenset[str]:
-    """Return the marks of the answers that the user has confirmed."""
+def read_confirmed_fingerprints(typed: Mapping[str, Sequence[str]]) -> frozenset[str]:
+    """Return the fingerprints of the answers that the user has confirmed."""
     return frozenset(
-        mark for name in (SURE, CONFIRMED_BEFORE) for texts in typed.get(name, ()) for mark in texts.split()
+        fingerprint
+        for name in (SURE, CONFIRMED_BEFORE)
+        for texts in typed.get(name, ())
+        for fingerprint in texts.split()
     )
 
 
-def marks_to_confirm(issues: Iterable[AnswerIssue], confirmed_marks: Collection[str]) -> str:
+def fingerprints_to_confirm(issues: Iterable[AnswerIssue], confirmed_fingerprints: Collection[str]) -> str:
     """Return the value that confirms all questioned answers, or "" if all are already confirmed."""
-    marks = [issue.mark for issue in issues if not issue.refuses]
-    return " ".join(marks) if set(marks) - set(confirmed_marks) else ""
+    fingerprints = [issue.fingerprint for issue in issues if not issue.refuses]
+    return " ".join(fingerprints) if set(fingerprints) - set(confirmed_fingerprints) else ""

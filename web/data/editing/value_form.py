@@ -17,7 +17,7 @@ from saanphaen.web.core.forms.confirm_questions import OpenQuestions, Questions
 from saanphaen.web.core.forms.date_ranges import ANY_PAST_DATE
 from saanphaen.web.core.inputs import Code, Parameter, Query
 from saanphaen.web.core.record_forms import Choice, Form, Hidden, PastDay, PlannedDay, Text
-from saanphaen.web.core.task_forms.checks import read_confirmed_marks
+from saanphaen.web.core.task_forms.checks import read_confirmed_fingerprints
 from saanphaen.web.core.text.formatting import display_year
 from saanphaen.web.data import labels
 from saanphaen.workflows.core.typed_values.missing_values import Missing
@@ -155,7 +155,7 @@ def require_confirmation(form: ValueForm, change: ObservationChange, today: dt.d
         questions.append(_("This period has not begun yet. Check the year."))
     # A confirmation carries this hash, so it is valid only for exactly this change.
     change_hash = hashlib.sha256(repr(change).encode()).hexdigest()[:16]
-    if questions and change_hash not in read_confirmed_marks(form.submission()):
+    if questions and change_hash not in read_confirmed_fingerprints(form.submission()):
         raise OpenQuestions(
             form.bound, Questions(questions, f"{form.bound.confirmed} {change_hash}".strip(), are_open=True)
         )

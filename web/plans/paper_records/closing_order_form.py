@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.core.composition import Reading, reading
-from saanphaen.web.core.forms.confirm_effects import MARK, sent_again
+from saanphaen.web.core.forms.confirm_effects import FINGERPRINT, sent_again
 from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.inputs import Code
 from saanphaen.web.core.record_forms import LongText, PastDay, PlannedDay, Text
@@ -50,7 +50,7 @@ class ClosingOrderForm(ApprovalForm):
     document_number = Text(_l("Number of the order"), limit=MAX_NUMBER_LENGTH)
     document_date = PastDay(_l("Date of the letter"), within=RECENT_PAST)
     scan = scan_field()
-    confirmed_closing = Code(name=MARK)
+    confirmed_closing = Code(name=FINGERPRINT)
 
     def __init__(self, read: Reading, *, on_paper: bool) -> None:
         super().__init__()
@@ -81,7 +81,7 @@ def confirmation_page(form: ClosingOrderForm, round_key: str) -> str | None:
             document=round_.document,
             closes_at=closes,
             lines=told(form.bound),
-            sent=sent_again({MARK: closes.isoformat()}),
+            sent=sent_again({FINGERPRINT: closes.isoformat()}),
         )
 
 

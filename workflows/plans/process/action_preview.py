@@ -106,7 +106,7 @@ class Effects:
     can_be_withdrawn: bool = field(default=False, compare=False)
 
     @property
-    def mark(self) -> str:
+    def fingerprint(self) -> str:
         """A hash of the effects. The confirmation sends it back to show which effects the user saw."""
         return hashlib.sha256(repr(sorted(map(repr, self.found))).encode()).hexdigest()[:32]
 

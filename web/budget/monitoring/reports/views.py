@@ -42,7 +42,7 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.task_forms import FormError
-from saanphaen.web.core.task_forms.checks import marks_to_confirm, read_confirmed_marks
+from saanphaen.web.core.task_forms.checks import fingerprints_to_confirm, read_confirmed_fingerprints
 from saanphaen.web.core.task_forms.widgets import WidgetState
 from saanphaen.web.core.task_panels.registry import Panels
 from saanphaen.web.core.task_panels.slots import Contribution
@@ -265,7 +265,9 @@ def _render_objections(
         refusal = FormError("report-unrecordable", _("None of your entries can be recorded."))
         return _render_report_form(frame, widget, state, [refusal])
     # Unlikely amounts and conflicting edits are saved only once the user has confirmed them.
-    unconfirmed = marks_to_confirm([state.doubt] if state.doubt else [], read_confirmed_marks(state.inputs))
+    unconfirmed = fingerprints_to_confirm(
+        [state.doubt] if state.doubt else [], read_confirmed_fingerprints(state.inputs)
+    )
     if reply.reports and not (reply.problems or unconfirmed):
         return None
     entries = state.entries or [("report-form", _("Answer for at least one project."))]

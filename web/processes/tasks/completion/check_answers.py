@@ -1,7 +1,7 @@
 """The "check your answers" page: when a task needs it, and what it shows.
 
 The completion is tried in a transaction to learn its effects on other people's work. If the user must confirm first,
-the transaction is rolled back. The confirmation carries a hash (`mark`) of the effects that the page showed.
+the transaction is rolled back. The confirmation carries a fingerprint of the effects that the page showed.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from flask.typing import ResponseReturnValue
 
 from saanphaen.engine import Task, TaskNotActive, UnitOfWork
 from saanphaen.web.core.composition import Reading, present_user, reading, transact
-from saanphaen.web.core.forms.confirm_effects import ConfirmationNeeded, confirmed_mark, told_effects
+from saanphaen.web.core.forms.confirm_effects import ConfirmationNeeded, confirmed_fingerprint, told_effects
 from saanphaen.web.core.forms.confirm_questions import Questions
 from saanphaen.web.core.task_forms.checks import SURE
 from saanphaen.web.processes.tasks.completion.draft_actions import (
@@ -61,7 +61,7 @@ def complete_if_confirmed(submitted: SubmittedForm) -> tuple[Completion, Effects
         effects = collect_side_effects(uow, first_event_index=first_event_index)
         effects = replace(effects, can_be_withdrawn=completion.is_reversible)
         must_confirm = ignores_request or _needs_confirmation(uow, task, submission.outcome, effects)
-        if (must_confirm and effects.mark != confirmed_mark()) or submitted.questions.are_open:
+        if (must_confirm and effects.fingerprint != confirmed_fingerprint()) or submitted.questions.are_open:
             raise ConfirmationNeeded(effects)
         return completion, effects
 
@@ -82,7 +82,7 @@ def ask_for_confirmation(submitted: SubmittedForm, effects: Effects) -> Response
 def _needs_confirmation(uow: UnitOfWork, task: Task, outcome: str | None, effects: Effects) -> bool:
     sent = TaskSubmission()
     is_confirmed_by_reason = sent.is_from_reason_page and outcome == RETURN
-    if confirmed_mark() is not None or (
+    if confirmed_fingerprint() is not None or (
         sent.is_from_page and is_irreversible(task, outcome) and not is_confirmed_by_reason
     ):
         return True
@@ -91,7 +91,7 @@ def _needs_confirmation(uow: UnitOfWork, task: Task, outcome: str | None, effect
 
 
 def _render(read: Reading, page: TaskPageView, effects: Effects, questions: Questions) -> str:
-    """Render the page. It carries the submission unchanged, including the mark of the edition that was shown."""
+    """Render the page. It carries the submission unchanged, including the token of the edition that was shown."""
     form = page.form
     outcome = str(form.outcome.value) if form and form.outcome else None
     return render_template(
@@ -104,5 +104,5 @@ def _render(read: Reading, page: TaskPageView, effects: Effects, questions: Ques
         shown=told_effects(read, effects),
         is_final=bool(effects.found) or is_irreversible(page.task, outcome),
         # `SURE` is the field with which the user confirms the questions about unusual answers.
-        sent=carried_inputs(page, {SURE: questions.mark}),
+        sent=carried_inputs(page, {SURE: questions.fingerprint}),
     )
