@@ -49,7 +49,7 @@ _AREA_LEVEL_BY_FIELD: Final = {
 
 
 class AreaColumns:
-    """Knows which columns name areas, and at which level. Names are looked up in `provinces` first."""
+    """Knows which columns name areas, and at which level. Districts are looked up in `provinces`."""
 
     def __init__(self, cells: ColumnCells, provinces: tuple[str, ...]) -> None:
         self._cells = cells
