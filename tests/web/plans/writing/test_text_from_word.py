@@ -11,6 +11,7 @@ from lxml import html
 
 from saanphaen.engine import TaskFilter
 from saanphaen.web.core.composition import EXTENSION
+from saanphaen.web.plans.projects.importing import word_preview
 from saanphaen.workflows.plans.content.imports.paragraphs import text_of
 from saanphaen.workflows.plans.content.new_plan.default_chapters import numbered_chapters
 from saanphaen.workflows.plans.documents import forms
@@ -260,6 +261,60 @@ def test_near_headings_go_into_standard_chapters_unless_the_user_chooses_others(
     assert len(texts_at(shown, "//*[@id='refused-5']")) == 1
     take(planner, address, shown, target=targets, seen_target=targets)
     assert texts_of(drafting, comparison) == ["เรื่องข้อมูลพื้นฐานด้านเกษตร"]
+
+
+def press(browser, page, choices=None):
+    """Send the preview's form with the controls that stand outside it, and open the next page."""
+    root = html.fromstring(page.text)
+    form = root.get_element_by_id("take")
+    form.extend(root.xpath("//*[@form='take']"))
+    values = [(name, value) for name, value in form.form_values() if name != "csrf_token"]
+    sent = {name: [value for other, value in values if other == name] for name, _value in values}
+    for name, value in (choices or {}).items():
+        sent.setdefault(name, []).append(value)
+    return browser.get(browser.post(form.action, sent).location.partition("#")[0])
+
+
+@pytest.fixture
+def long_preview(drafting: Product, monkeypatch: pytest.MonkeyPatch):
+    """A planner, and the first of three pages that have one chapter each. The first chapter has typed text."""
+    monkeypatch.setattr(word_preview, "_PAGE_SIZE", 1)
+    add_content_object(drafting, chapter("น้ำ", "พิมพ์เอง"))
+    add_content_object(drafting, chapter("ดิน"))
+    planner = drafting.browser(PLANNER)
+    body = (part for name in ("น้ำ", "ป่า", "ถนน") for part in (p(name, style=1), p(f"เรื่อง{name}")))
+    return planner, planner.get(upload(planner, *body).location)
+
+
+def test_a_long_preview_keeps_the_choices_of_its_other_pages(drafting: Product, long_preview) -> None:
+    planner, first = long_preview
+    water, soil = outline(drafting).values()
+
+    second = press(planner, first, {"override": "1", "page": "2"})
+    third = press(planner, second, {"target": f"3:{soil}", "page": "3"})
+    third = press(planner, third, {"skip": "5", "act": "show"})
+    assert [texts_at(page, "//*[@data-chapter]/h2") for page in (first, second, third)] == [["น้ำ"], ["ป่า"], ["ถนน"]]
+    first = press(planner, third, {"page": "1"})
+    assert html.fromstring(first.text).xpath("//*[@checked]/@id") == ["override-1"]
+    result = press(planner, first)
+
+    assert [texts_of(drafting, uid) for uid in outline(drafting).values()] == [["เรื่องน้ำ"], ["เรื่องป่า"]]
+    assert (list(outline(drafting).values()), len(texts_at(result, "//a[@rel='next']"))) == ([water, soil], 1)
+
+
+@pytest.mark.parametrize("button", [{"page": "3"}, {}])
+def test_an_edit_to_a_chapter_on_an_earlier_page_outdates_the_preview(drafting: Product, long_preview, button) -> None:
+    planner, first = long_preview
+    water, _soil = outline(drafting).values()
+    second = press(planner, first, {"override": "1", "page": "2"})
+    save_object_form(planner, water, {"lines": "พิมพ์ใหม่"})
+
+    again = press(planner, planner.get(second.request.full_path), {"skip": "3", **button})
+
+    assert "มีผู้แก้ไขแผน" in again.text
+    assert (texts_at(again, "//*[@data-spared]/p"), texts_at(again, "//*[@checked]")) == (["พิมพ์ใหม่"], [])
+    press(planner, again)
+    assert (texts_of(drafting, water), len(outline(drafting))) == (["พิมพ์ใหม่", "เรื่องน้ำ"], 3)
 
 
 def test_a_corrected_outline_is_previewed_before_it_is_imported(drafting: Product) -> None:

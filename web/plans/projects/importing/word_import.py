@@ -2,7 +2,8 @@
 
 The user chooses a chapter for the whole text (`into`) or for each of its chapters (`target`), which are identified by
 their position (`at`). The fields `seen`, `seen_into` and `seen_target` say what the preview showed, so that nothing is
-imported unseen. `sent_id` in a URL is the stored import's ID.
+imported unseen. A long preview has pages, and each one sends the choices of the others as hidden inputs.
+`sent_id` in a URL is the stored import's ID.
 """
 
 from __future__ import annotations
@@ -10,8 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from functools import partial
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any
 
 from flask import flash, url_for
 from flask_babel import gettext as _
@@ -24,7 +24,6 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, composition
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.inputs import Action, ByKey, Code, Many, Parameter, Query
-from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -35,14 +34,15 @@ from saanphaen.web.plans.projects.blueprint import blueprint
 from saanphaen.web.plans.projects.importing.plan_importer import PlanImporter
 from saanphaen.web.plans.projects.importing.store import PreparedText, apply_text, dump_text, load_text, store_images
 from saanphaen.workflows.imports.drafts import draft_of, update_draft, with_draft
-from saanphaen.workflows.imports.errors import PreviewOutdated, QuestionsOpen
+from saanphaen.workflows.imports.errors import QuestionsOpen
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from saanphaen.workflows.imports.readers.formats.docx.passages import MAX_PARAGRAPHS, Text
 from saanphaen.workflows.imports.store import ParsedFile, outcome_of
 from saanphaen.workflows.plans.content.imports.applying import preview_text
 
-_CHAPTERS_PER_PAGE: Final = 20
+if TYPE_CHECKING:
+    from saanphaen.workflows.plans.content.imports.chapters import TextProposal
 
 
 class ChapterChoices(Action):
@@ -62,6 +62,8 @@ class ChapterChoices(Action):
     seen = Code()
     seen_into = Code()
     seen_targets = Many(str, name="seen_target")
+    seen_page = Code()
+    page = Code()
 
 
 class ChapterQuery(ChapterChoices, Query):
@@ -75,10 +77,11 @@ class TextImporter(PlanImporter):
     title = _l("Import text from Word")
     outdated_message = _l("The plan has changed in the meantime. Review the chapters again, then import them.")
     file_extensions = (".docx", ".docm")
-    _skipped: Sequence[str] = ()
+    _resumed: Mapping[str, Any] = {}  # the URL parameters with which the user continues on the preview
     _uploaded = Text((), ())
     _draft: Mapping[str, Any]
     _corrected: ParsedFile | None  # the preview with a new outline
+    _is_outdated: bool  # whether somebody has edited a target chapter since the user saw the preview
     _prepared: PreparedText | None  # None if the user must see the preview again
 
     @override
@@ -87,11 +90,8 @@ class TextImporter(PlanImporter):
         if import_id is None:
             return url_for("projects.text_form", **self.place)
         form = ChapterChoices()
-        into = form.into or None
-        targets = list(filter(None, form.targets))
-        return url_for(
-            "projects.text_show", sent_id=import_id, into=into, target=targets, skip=list(self._skipped), **self.place
-        )
+        choices = {"into": form.into or None, "target": list(filter(None, form.targets)), "skip": list(form.skipped)}
+        return url_for("projects.text_show", sent_id=import_id, **{**choices, **self._resumed, **self.place})
 
     @override
     def form(self, _read: Reading, /) -> ImportPage:
@@ -125,29 +125,25 @@ class TextImporter(PlanImporter):
             lookalikes,
             outline_of,
             possible_headings,
-            with_levels,
         )
-        from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices
 
         query = ChapterQuery()
         original = load_text(stored.content)
         outline = OutlineChoices.of(stored)
         levels = outline.levels
-        text = with_levels(original, levels)
-        # A heading that the user has turned into ordinary text gives up its chapter.
-        targets = {at: target for at, target in _parse_targets(query.targets).items() if levels.get(at) != 0}
-        choices = word_questions.with_saved_answers(
-            TextImportChoices(into=query.into, targets=targets), draft_of(stored)
-        )
-        proposal = preview_text(read, self.plan_key, text, choices, actor=current_user.actor)
+        proposal = self._propose(read, original, levels, draft_of(stored), into=query.into, targets=query.targets)
+        text = proposal.text
+        summary = word_preview.summarise_text_import(proposal)
         texts = {chapter.at: chapter.text for chapter in proposal.chapters}
         return self._page(
-            import_summary=word_preview.summarise_text_import(proposal),
+            import_summary=summary,
             proposal=proposal,
-            chapter_page=None,
+            chapter_page=word_preview.chapter_page(summary["chapters"], destination_count=len(proposal.destinations)),
+            stamp=query.seen or proposal.stamp,
+            ticks={"skip": set(query.skipped), "override": set(query.overriding)},
             questions=word_questions,
             texts=texts,
-            targets=choices.targets,
+            targets=proposal.choices.targets,
             outline=outline_of(text, levels),
             possible_headings=possible_headings(text, levels),
             level_labels=word_preview.level_labels(text),
@@ -162,18 +158,15 @@ class TextImporter(PlanImporter):
         """Work out the import, or only the form's answers if the user must see the preview again."""
         from saanphaen.web.plans.projects.importing.outline_choices import OutlineChoices
         from saanphaen.web.plans.projects.importing.word_questions import with_saved_answers, with_sent_answers
-        from saanphaen.workflows.imports.readers.kinds.word_documents.outline import with_levels
-        from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices
 
         form = ChapterChoices()
         original = load_text(stored.content)
         shown = OutlineChoices.of(stored)
         outline = shown.updated(original, form.levels, like=form.like, confirms=form.act == "confirm")
-        seen = with_saved_answers(
-            TextImportChoices(into=form.seen_into, targets=_parse_targets(form.seen_targets)), draft_of(stored)
+        proposal = self._propose(
+            read, original, shown.levels, draft_of(stored), into=form.seen_into, targets=form.seen_targets
         )
-        preview = partial(preview_text, read, self.plan_key, actor=current_user.actor)
-        proposal = preview(with_levels(original, shown.levels), seen)
+        seen = proposal.choices
         sent = {"same": form.pairs, "keep": form.conflicts}
         self._draft = with_sent_answers(draft_of(stored), proposal, sent, (form.paired_heading, form.paired_chapter))
         answered = with_saved_answers(seen, self._draft)
@@ -181,58 +174,97 @@ class TextImporter(PlanImporter):
         corrected = with_draft(ParsedFile(stored.content, options=outline.as_options()), self._draft)
         self._corrected = corrected if has_new_outline else None
         self._prepared = None
+        self._resumed = {}
+        self._is_outdated = proposal.stamp != form.seen
+        if self._is_outdated:
+            return  # The user starts on the first page again, without the ticks that overwrite text.
         has_moved = _parse_targets(form.targets) != seen.targets or answered.same != seen.same
-        if (
-            has_new_outline
-            or has_moved
-            or (form.into or "") != form.seen_into
-            or form.act in {"show", "confirm"}
-            or form.like
-        ):
-            self._skipped = form.skipped
+        if has_new_outline or has_moved or (form.into or "") != form.seen_into:
+            changed = self._propose(read, original, outline.levels, self._draft, into=form.into, targets=form.targets)
+            self._resumed = _resume(form, proposal, changed)
             return  # Preview the new outline, target chapters or pairs before importing.
+        self._resumed = _resume(form, proposal, proposal)
+        if form.act in {"show", "confirm"} or form.like or form.page:
+            return
         if outline.is_open(original):
-            self._skipped = form.skipped
             raise QuestionsOpen
-        if proposal.stamp != form.seen:
-            self._skipped = form.skipped  # Ticks that overwrite text were meant for the outdated preview only.
-            raise PreviewOutdated(target=True)
-        skip_ticks = set(form.skipped)
-        override_ticks = set(form.overriding)
-        skipped = {chapter.at for chapter in proposal.chapters if str(chapter.at) in skip_ticks}
-        overriding = {chapter.at for chapter in proposal.chapters if str(chapter.at) in override_ticks}
+        skipped, overriding = (_ticked(proposal, ticks) for ticks in (form.skipped, form.overriding))
         choices = replace(answered, into=proposal.into, without=skipped, overriding=overriding)
-        self._prepared = PreparedText.of(preview(proposal.text, choices))
+        self._prepared = PreparedText.of(
+            preview_text(read, self.plan_key, proposal.text, choices, actor=current_user.actor)
+        )
+
+    def _propose(
+        self,
+        read: Reading,
+        original: Text,
+        levels: Mapping[int, int],
+        draft: Mapping[str, Any],
+        *,
+        into: str | None,
+        targets: Sequence[str],
+    ) -> TextProposal:
+        from saanphaen.web.plans.projects.importing.word_questions import with_saved_answers
+        from saanphaen.workflows.imports.readers.kinds.word_documents.outline import with_levels
+        from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices
+
+        # A heading that the user has turned into ordinary text gives up its chapter.
+        kept = {at: target for at, target in _parse_targets(targets).items() if levels.get(at) != 0}
+        choices = with_saved_answers(TextImportChoices(into=into, targets=kept), draft)
+        return preview_text(read, self.plan_key, with_levels(original, levels), choices, actor=current_user.actor)
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         update_draft(stored, **self._draft)
         if self._corrected is not None:
             flow.save_reading(uow, self, stored.id, self._corrected, stored.revision)
+        if self._is_outdated:
+            flash(str(self.outdated_message), "due")
         if self._prepared is None:
             return
         try:
             apply_text(uow, stored, self.plan_key, self._prepared)
         except QuestionsOpen:  # No chapter has been written, and the answers so far stay saved.
-            self._skipped = ChapterChoices().skipped
             flash(_("Nothing was imported. Answer the question about the file first."), "due")
+        else:
+            self._resumed = {}
 
     @override
     def result(self, _read: Reading, stored: StoredImport, /) -> ImportPage:
-        from saanphaen.web.plans.projects.importing.word_preview import split_visible_and_collapsed
+        from saanphaen.web.plans.projects.importing.word_preview import chapter_page
 
         summary = outcome_of(stored)
-        visible_chapters, _unchanged = split_visible_and_collapsed(summary["chapters"])
-        page = offset_page("page", len(visible_chapters), size=_CHAPTERS_PER_PAGE)
-        return self._page(import_summary=summary, proposal=None, chapter_page=page)
+        return self._page(import_summary=summary, proposal=None, chapter_page=chapter_page(summary["chapters"]))
 
     def _page(self, **context: object) -> ImportPage:
         from saanphaen.web.plans.projects.importing import word_preview
 
-        return ImportPage(
-            "projects/text_review.html",
-            {**self.context, **context, "words": word_preview, "skipped_chapters": ChapterQuery().skipped},
-        )
+        return ImportPage("projects/text_review.html", {**self.context, **context, "words": word_preview})
+
+
+def _ticked(proposal: TextProposal, ticks: Sequence[str]) -> set[int]:
+    """Return the positions of the ticked chapters."""
+    values = set(ticks)
+    return {chapter.at for chapter in proposal.chapters if str(chapter.at) in values}
+
+
+def _resume(form: ChapterChoices, before: TextProposal, after: TextProposal) -> dict[str, Any]:
+    """Return the URL parameters of the next preview.
+
+    It gets its stamp from here, so that a later edit to a chapter on another page outdates it. A tick that overwrites
+    text stays only if its heading still goes into the same chapter.
+    """
+    old, new = (
+        {(chapter.at, chapter.item.uid) for chapter in proposal.chapters if chapter.item}
+        for proposal in (before, after)
+    )
+    overriding = _ticked(before, form.overriding) & {at for at, _uid in old & new}
+    return {
+        "seen": after.stamp,
+        "override": sorted(overriding),
+        "page": form.page or form.seen_page or None,
+        "_anchor": "chapters" if form.page else None,
+    }
 
 
 def _parse_targets(values: Sequence[str]) -> dict[int, str]:

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import Any, Final
 
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from saanphaen.web.core.pagination import Page, offset_page
 from saanphaen.web.core.text.imports.word_documents import document_notices
 from saanphaen.web.core.text.imports.word_outline import describe_level
 from saanphaen.web.core.text.plan_content import STATES
@@ -31,6 +32,22 @@ CHAPTER_STATES: Final[Mapping[ImportOutcomeState, LazyString]] = {
 }
 _MAX_QUOTE_LENGTH: Final = 80
 _MAX_UNCHANGED_SHOWN: Final = 5
+# A page is filled by size, counted in paragraphs, so that a usual document with many short chapters needs only one.
+_PAGE_SIZE: Final = 1_200
+_SIZE_OF_EMPTY_CHAPTER: Final = 3
+_OPTIONS_PER_PARAGRAPH: Final = 3
+
+Chapters = Sequence[Mapping[str, Any]]
+
+
+@dataclass(frozen=True, slots=True)
+class ChapterPage:
+    """The summarised chapters on one page of a preview or a result, and those on its other pages."""
+
+    page: Page
+    visible: Chapters
+    collapsed: Chapters
+    elsewhere: Chapters
 
 
 def summarise_text_import(proposal: TextProposal) -> dict[str, Any]:
@@ -42,16 +59,35 @@ def summarise_text_import(proposal: TextProposal) -> dict[str, Any]:
     }
 
 
-def split_visible_and_collapsed(chapters: Sequence[Mapping[str, Any]]) -> tuple[Sequence[object], Sequence[object]]:
-    """Split chapters into visible and collapsed ones. Unchanged chapters collapse if there are many."""
+def chapter_page(chapters: Chapters, *, destination_count: int = 0) -> ChapterPage:
+    """Return the requested page. If many chapters are unchanged, they come last and are collapsed.
+
+    A preview offers `destination_count` targets for each chapter that the plan does not have under the same name.
+    """
     unchanged = {
-        chapter["at"]: chapter
+        chapter["at"]
         for chapter in chapters
         if chapter["state"] == ImportOutcomeState.UNCHANGED and not chapter["spared"]
     }
-    if len(unchanged) <= _MAX_UNCHANGED_SHOWN:
-        return chapters, ()
-    return [chapter for chapter in chapters if chapter["at"] not in unchanged], list(unchanged.values())
+    collapsed = unchanged if len(unchanged) > _MAX_UNCHANGED_SHOWN else set()
+    pages: list[list[Mapping[str, Any]]] = [[]]
+    filled = 0
+    for chapter in sorted(chapters, key=lambda chapter: chapter["at"] in collapsed):
+        if filled >= _PAGE_SIZE:
+            pages.append([])
+            filled = 0
+        pages[-1].append(chapter)
+        filled += _SIZE_OF_EMPTY_CHAPTER + sum(len(chapter[texts]) for texts in ("added", "replaced", "spared"))
+        if destination_count and not chapter["is_exact"]:
+            filled += destination_count // _OPTIONS_PER_PARAGRAPH
+    page = offset_page("page", len(pages), size=1)
+    shown = pages.pop(page.offset)
+    return ChapterPage(
+        page,
+        visible=[chapter for chapter in shown if chapter["at"] not in collapsed],
+        collapsed=[chapter for chapter in shown if chapter["at"] in collapsed],
+        elsewhere=[chapter for other_page in pages for chapter in other_page],
+    )
 
 
 def level_labels(text: Text) -> dict[int, str]:
