@@ -20,7 +20,6 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import reading, transact
 from saanphaen.web.core.forms.confirm_questions import amount_question, require_confirmation
 from saanphaen.web.core.http.request_limits import takes_long_form
-from saanphaen.web.core.inputs import Action, Code
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -78,36 +77,41 @@ def save_grid(cycle: str, unit: str) -> Response | tuple[str, int]:
 @signed_in
 @describe_route(_l("Change several projects"), expect.DRAFT_EDITORS.checked)
 def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
-    """Preview a change to the ticked projects, or to all listed ones. With a preview's token, apply it."""
+    """Preview a change to the ticked projects, or to all listed ones. With a preview's token, apply it.
+
+    Turning a page of the preview sends the token too, so it is refused as well once a project has changed.
+    """
     from saanphaen.web.plans.projects.grid.bulk_form import BulkForm, BulkSelection
     from saanphaen.workflows.plans.content.projects import bulk_changes
 
     selection = BulkSelection()
     token = selection.token
-    uids = selection.previewed.split() if token else selection.ticked
+    shows_preview = not token or bool(selection.page)
+    uids = selection.ticked if shows_preview else selection.previewed.split()
     with reading() as read:
         share = require_writable_plan_share(read, cycle, unit)[1]
         space, office = load_project_workspace(read, cycle, unit)
         form = BulkForm(read.session, space.content, is_office=share is not None)
         change = form.change()
-        if not token and not isinstance(change, FormError):
+        if shows_preview and not isinstance(change, FormError):
             uids = uids or [project.uid for project in ProjectListing(space, office).matching_projects]
             preview = bulk_changes.preview(space.content, share, uids, change)
-            return render_template(
-                "projects/grid/preview.html",
-                space=space,
-                form=form,
-                preview=preview,
-                ticked=selection.ticked,
-                grid_url=grid_url,
-                unavailable=len(set(uids)) - len(preview.selected),
-                **bulk_preview_context(preview, change),
-            )
+            if not token or token == preview.token:
+                return render_template(
+                    "projects/grid/preview.html",
+                    space=space,
+                    form=form,
+                    preview=preview,
+                    ticked=selection.ticked,
+                    grid_url=grid_url,
+                    unavailable=len(set(uids)) - len(preview.selected),
+                    **bulk_preview_context(preview, change, selection.page),
+                )
     if isinstance(change, FormError):
         return grid_page(cycle, unit, Refused(bulk_error=change)), HTTPStatus.UNPROCESSABLE_ENTITY
     if selection.goes_back:
         return grid_page(cycle, unit, Refused())
-    result = transact(lambda uow: bulk_changes.apply(uow, space.key, uids, change, token))
+    result = None if shows_preview else transact(lambda uow: bulk_changes.apply(uow, space.key, uids, change, token))
     if isinstance(result, SavedStep):
         return _redirect_to_grid(result)
     if result is bulk_changes.NotApplied.ALREADY_DONE:
@@ -139,13 +143,7 @@ def _redirect_to_grid(saved: SavedStep | None) -> Response:
     return redirect(grid_url("projects.index", **(saved._asdict() if saved else {})), code=HTTPStatus.SEE_OTHER)
 
 
-class _PreviewPager(Action):
-    """The number of the page of changed projects that the user asked for."""
-
-    rows = Code()
-
-
-def bulk_preview_context(preview: BulkChangePreview, change: Change) -> dict[str, Any]:
+def bulk_preview_context(preview: BulkChangePreview, change: Change, page_number: str) -> dict[str, Any]:
     """Return the variables of the preview's template."""
     from saanphaen.workflows.plans.content.projects.bulk_changes import ScaleAmounts, Shift
 
@@ -168,7 +166,7 @@ def bulk_preview_context(preview: BulkChangePreview, change: Change) -> dict[str
         for uid in unchanged
         if isinstance(change, ScaleAmounts | Shift)
     )
-    page = offset_page("rows", len(preview.changed), values={"rows": _PreviewPager().rows})
+    page = offset_page("rows", len(preview.changed), values={"rows": page_number})
     return {
         "page": page,
         "unfunded": unfunded,

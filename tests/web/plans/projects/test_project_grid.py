@@ -138,6 +138,20 @@ def test_a_preview_is_applied_once_and_only_while_it_is_current(drafting, planne
     assert [plan(drafting).money(uid)[2028] for uid in "pq"] == [27_000_009, 50_000_000]
 
 
+def test_turning_a_page_of_the_preview_does_not_accept_a_colleagues_edit(drafting, planner):
+    plan(drafting, *(Item(uid=f"n{number}", body=Project(name=f"ฝาย {number}")) for number in range(50)))
+    first = OpenForm(planner, planner.post(CHANGES, {"change": "to_issue", "to_issue": "i"}), "token")
+    page = first.send({"rows": "2"})
+    second = OpenForm(planner, page, "token")
+    assert (texts_at(page, "//*[@data-changes]//tbody//th"), second["token"]) == (["ฝาย 48", "ฝาย 49"], first["token"])
+
+    planner.post(CELLS, {"cell:c:2030": "1000"})
+    edited = state(drafting)
+
+    assert [form.status_code for form in (first.send({"rows": "2"}), second.send())] == [409, 409]
+    assert state(drafting) == edited
+
+
 def test_each_bulk_change_has_one_undo(drafting, planner):
     before = state(drafting)
     for kind, target, check in (

@@ -45,6 +45,7 @@ class BulkSelection(Action):
     ticked = Many(str, name="uid")
     previewed = Code(name="selected")
     token = Code()
+    page = Code(name="rows")  # the page of the preview that the user asked for
     goes_back = Button(name="back")
 
 
