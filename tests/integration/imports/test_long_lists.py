@@ -2,14 +2,16 @@
 
 from contextlib import contextmanager
 
-from sqlalchemy import event
+from sqlalchemy import event, select
 
 from saanphaen.web.plans.projects.importing.views import ListImporter
 from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.organization.approvals import changes
 from saanphaen.workflows.organization.approvals.undo import undo_command
 from saanphaen.workflows.plans.content.history.undo import undo
 from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.offers.answering import OfferReply, answer_together
 from saanphaen.workflows.plans.content.offers.sending import OfferedProject, create_offers
 from saanphaen.workflows.plans.content.storage.change_log import last_entry_id
 from tests.support.imports.import_cases import CASES
@@ -17,7 +19,9 @@ from tests.support.imports.import_pages import product, send, states, upload
 from tests.support.imports.project_lists import edit, import_list
 from tests.support.participation.opinions import round_transaction, uid_of
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.proposals import propose_for_office
 from tests.support.plans.writing import content_of
+from tests.support.plans.writing_pages import AGRI
 
 __all__ = ["product"]
 
@@ -83,6 +87,26 @@ def test_offers_are_sealed_together(product):
 
     assert [offer.sha256 for offer in first] == [offer.sha256 for offer in again]
     assert len({offer.sha256 for offer in first}) == len(projects)
+
+
+def test_offers_are_accepted_together_and_each_answer_is_notified(product):
+    product.holder(AGRI)
+    proposed = [name for name, _baht in rows(0)]
+    with round_transaction(product) as (uow, _round):
+        offer_ids = propose_for_office(uow, LAMPANG, "TH-52-AGRI", proposed)
+
+    with (
+        fewer_statements_than_rows(product, "content_"),
+        fewer_statements_than_rows(product, "notification"),
+        round_transaction(product) as (uow, _round),
+    ):
+        outcomes = answer_together(uow, LAMPANG, dict.fromkeys(offer_ids, 0), OfferReply(outcome="taken", reason="มติ"))
+
+    assert names(product)[-_ROWS:] == proposed
+    assert all(outcomes[offer_id].is_sender_notified for offer_id in offer_ids)
+    with product.engine.reading() as read:
+        keys = set(read.session.scalars(select(Notification.key)))
+    assert keys >= {f"offer:{offer_id}:1" for offer_id in offer_ids}
 
 
 def test_an_edit_between_preparing_and_applying_stops_the_import(product, monkeypatch):

@@ -68,10 +68,11 @@ from saanphaen.workflows.plans.content.offers.record import STATE_BY_ANSWER, Pos
 from saanphaen.workflows.plans.content.offers.recording import add_event, record_statement
 from saanphaen.workflows.plans.content.offers.sending import OfferedProject, create_offers, offer_projects, withdraw
 from saanphaen.workflows.plans.content.offers.shares import copied_activities, keep_cut, set_share
-from saanphaen.workflows.plans.content.offers.stored_statements import revision_amounts
+from saanphaen.workflows.plans.content.offers.stored_statements import SealedRevisions
 from saanphaen.workflows.plans.content.offers.texts import clean_offer_text, required_reason
 from saanphaen.workflows.plans.content.queries import edition_content
 from saanphaen.workflows.plans.content.storage.offer_notifications import (
+    OfferNotices,
     find_source_plan,
     notify_of_offers,
     source_plan_key,
@@ -142,22 +143,29 @@ def answer_together(
         PartOfClusterOffer: A merged proposal would move, although the cluster has it in the project it was merged into.
         NothingToMergeInto: The plan has no such project.
     """
-    outcomes = {}
     with edit_working_copy(uow, plan_key) as copy:
         plan = copy.document
         proposals = _proposals_to_answer(uow, plan, turns, reply)
         reply = _checked_reply(uow, plan, reply)
         content = copy.content()
         copy_uids = {key: item.uid for key, item in copies_by_origin(content).items()}
+        sealed = SealedRevisions(uow.session, [proposal.current.row for proposal in proposals])
         events = []
         for proposal in proposals:
-            into = _change_plan(uow, copy, content, proposal, reply, copy_uid=copy_uids.get(proposal.key))
+            into = _change_plan(
+                uow, copy, content, proposal, reply, sealed=sealed, copy_uid=copy_uids.get(proposal.key)
+            )
             events.append(_record_answer(uow, copy, proposal, reply, into))
         copy.offer_removals.forget()
     reconcile(uow, plan)
-    for proposal, event in zip(proposals, events, strict=True):
-        is_notified = _notify_sender(uow, copy, proposal.current.row, event)
-        outcomes[event.offer_id] = AnswerOutcome(_project_with_remnants(uow, copy, proposal, event), is_notified)
+    answered = list(zip(proposals, events, strict=True))
+    notified_ids = _notify_senders(uow, copy, [(proposal.current.row, event) for proposal, event in answered])
+    outcomes = {
+        event.offer_id: AnswerOutcome(
+            _project_with_remnants(uow, copy, proposal, event), event.offer_id in notified_ids
+        )
+        for proposal, event in answered
+    }
     if plan.level == PlanLevel.PROVINCE:
         _update_linked_proposals(uow, plan, proposals, events, reply)
     return outcomes
@@ -223,7 +231,14 @@ def _declines_only_revision(proposal: Proposal, reply: OfferReply) -> bool:
 
 
 def _change_plan(
-    uow: UnitOfWork, copy: WorkingCopy, content: Content, proposal: Proposal, reply: OfferReply, *, copy_uid: str | None
+    uow: UnitOfWork,
+    copy: WorkingCopy,
+    content: Content,
+    proposal: Proposal,
+    reply: OfferReply,
+    *,
+    sealed: SealedRevisions,
+    copy_uid: str | None,
 ) -> str | None:
     """Make the plan agree with an answer, and return the uid of the project that now has the proposal."""
     if reply.outcome == OfferState.RETURNED or _declines_only_revision(proposal, reply):
@@ -260,9 +275,9 @@ def _change_plan(
         update_project_fields(uow.session, copy, copy_uid, proposal.revision_of(earlier).row, row)
     origin = ObjectOrigin(plan=source_plan_key(copy.document, row), edition=row.edition, uid=row.uid, offer=row.sha256)
     uid = add_revision(
-        uow.session,
         copy,
         row,
+        sealed.content(row),
         origin,
         proposal.revisions,
         into=into,
@@ -270,18 +285,20 @@ def _change_plan(
         funder=reply.funder,
         former_uid=proposal.copy_uid,
     )
-    _keep_cut(uow, copy, content, proposal, replace(reply, into=uid, with_parts=with_parts))
+    _keep_cut(copy, content, proposal, replace(reply, into=uid, with_parts=with_parts), sealed)
     if has_own_copy:
         link_to_named_issue(copy, content, proposal, uid)
     return uid
 
 
-def _keep_cut(uow: UnitOfWork, copy: WorkingCopy, before: Content, proposal: Proposal, reply: OfferReply) -> None:
+def _keep_cut(
+    copy: WorkingCopy, before: Content, proposal: Proposal, reply: OfferReply, sealed: SealedRevisions
+) -> None:
     """Keep a cluster's changes to the amounts, unless it gives them up or repeats its answer to restore parts."""
     row = proposal.current.row
     is_repeated = (proposal.current.state, row.into) == (reply.outcome, reply.into)
     if reply.with_parts and not proposal.is_from_office:
-        revised = revision_amounts(uow.session, [row.sha256]).get(row.sha256, ())
+        revised = sealed.amounts.get(row.sha256, ())
         keep_cut(
             copy, before, proposal, revised, into=reply.into, is_given_up=is_repeated or reply.takes_offered_amounts
         )
@@ -396,7 +413,7 @@ def take_from_edition(uow: UnitOfWork, plan_key: str, origin: ObjectOrigin) -> t
         row.provinces = previous_offer.row.provinces if previous_offer is not None else row.provinces
         uow.session.add(row)
         uow.session.flush()
-        into = add_revision(uow.session, copy, row, origin, earlier_offers, into=None)
+        into = add_revision(copy, row, offered_content(uow.session, row), origin, earlier_offers, into=None)
         (proposal,) = load_proposals(uow.session, copy.document, Offer.province == key[0], Offer.uid == key[1])
         position = proposal.last(Side.SENDER, *POSITION_ACTIONS)
         basis = position.reference if position else NO_POSITION
@@ -411,7 +428,7 @@ def take_from_edition(uow: UnitOfWork, plan_key: str, origin: ObjectOrigin) -> t
         row.answered_by = uow.actor.id
         copy.offer_removals.forget()
     reconcile(uow, copy.document)
-    _notify_sender(uow, copy, row, event)
+    _notify_senders(uow, copy, [(row, event)])
     return into, True
 
 
@@ -437,19 +454,29 @@ def _record_answer(
     )
 
 
-def _notify_sender(uow: UnitOfWork, copy: WorkingCopy, row: Offer, answer: ProposalEvent) -> bool:
-    if (plan := find_source_plan(uow.session, copy.document, row)) is None:
-        return False
-    host = copy.find(answer.target) if answer.act == ProposalAction.MERGE else None
-    return notify_of_offers(
-        uow.session,
-        plan,
-        [row],
-        now=uow.now,
-        event=answer,
-        merged_without_parts=answer.scope == Scope.WITHOUT_PARTS,
-        into_from=source_province(host, copy.document) if host else "",
-    )
+def _notify_senders(uow: UnitOfWork, copy: WorkingCopy, answers: Sequence[tuple[Offer, ProposalEvent]]) -> set[int]:
+    """Notify the senders of their answers, and return the IDs of the offers about which somebody was notified."""
+    by_sender = {row.province: row for row, _answer in answers}
+    plans = {sender: find_source_plan(uow.session, copy.document, row) for sender, row in by_sender.items()}
+    notices = OfferNotices(uow.session, uow.now)
+    notified_ids = set()
+    for row, answer in answers:
+        if (plan := plans[row.province]) is None:
+            continue
+        host = copy.find(answer.target) if answer.act == ProposalAction.MERGE else None
+        if notify_of_offers(
+            uow.session,
+            plan,
+            [row],
+            now=uow.now,
+            event=answer,
+            merged_without_parts=answer.scope == Scope.WITHOUT_PARTS,
+            into_from=source_province(host, copy.document) if host else "",
+            batch=notices,
+        ):
+            notified_ids.add(row.id)
+    notices.send()
+    return notified_ids
 
 
 def _source_content(uow: UnitOfWork, cluster: Document, origin: ObjectOrigin) -> Content:

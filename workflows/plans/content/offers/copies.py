@@ -15,7 +15,7 @@ from saanphaen.workflows.plans.content.new_plan.copying import add_detached
 from saanphaen.workflows.plans.content.objects.codec import to_json
 from saanphaen.workflows.plans.content.objects.funders import paid_by, source_of_total
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
-from saanphaen.workflows.plans.content.objects.tree import Item, ObjectOrigin
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, ObjectOrigin
 from saanphaen.workflows.plans.content.objects.values import Link
 from saanphaen.workflows.plans.content.offers.errors import NothingToMergeInto
 from saanphaen.workflows.plans.content.offers.events import ProposalAction, Side
@@ -33,9 +33,9 @@ _OTHER_SOURCE: Final = "แหล่งอื่น"
 
 
 def add_revision(
-    session: Session,
     copy: WorkingCopy,
     row: Offer,
+    revision: Content,
     origin: ObjectOrigin,
     revisions: Sequence[OfferWithState],
     *,
@@ -53,7 +53,7 @@ def add_revision(
     if into is not None and not isinstance(getattr(copy.find(into), "body", None), Project):
         raise NothingToMergeInto(field="into")
     keeps_links = is_from_office(copy.document, row.province)
-    offered = offered_content(session, row).subtree(row.uid)
+    offered = revision.subtree(row.uid)
     project, *parts = (
         [_funded_by(item, funder) for item in offered] if keeps_links else paid_by(offered, Funder.CLUSTER)
     )

@@ -52,7 +52,7 @@ from saanphaen.workflows.plans.content.offers.relays import missing_relays
 from saanphaen.workflows.plans.content.offers.statements import Statement
 from saanphaen.workflows.plans.content.offers.texts import required_reason
 from saanphaen.workflows.plans.content.storage.cache import get_working_content
-from saanphaen.workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
+from saanphaen.workflows.plans.content.storage.offer_notifications import OfferNotices, notify_of_offers, position_of
 from saanphaen.workflows.plans.data_requests.inputs import is_signed
 from saanphaen.workflows.plans.editions.lifecycle import find_document, get_document, planner_group_of
 from saanphaen.workflows.plans.models import Cycle, Document, Edition
@@ -106,9 +106,11 @@ def reconcile(uow: UnitOfWork, holder: Document) -> None:
     lock_holder(uow.session, holder)
     before = load_proposals(uow.session, holder)
     proposals, plans = restate(uow, holder, before)
+    notices = OfferNotices(uow.session, uow.now)
     for earlier, proposal in zip(before, proposals, strict=True):
         if Side.RECEIVER in earlier.statements and (province := plans.get(proposal.plan_key_of(Side.SENDER))):
-            notify_of_changed_share(uow, earlier, proposal, province)
+            notify_of_changed_share(uow, earlier, proposal, province, notices)
+    notices.send()
     for proposal in proposals:
         update_revisions(proposal)
     proposals = _with_new_relays(uow, holder, proposals)

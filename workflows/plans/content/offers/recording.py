@@ -19,7 +19,7 @@ from saanphaen.workflows.plans.content.offers.queries import OfferState
 from saanphaen.workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal, ends_acceptance
 from saanphaen.workflows.plans.content.offers.statements import Stated, Statement
 from saanphaen.workflows.plans.content.offers.stored_statements import store_statement
-from saanphaen.workflows.plans.content.storage.offer_notifications import notify_of_offers
+from saanphaen.workflows.plans.content.storage.offer_notifications import OfferNotices, notify_of_offers
 from saanphaen.workflows.plans.content.storage.removed_offers import OfferFate
 from saanphaen.workflows.plans.models import Document
 
@@ -51,7 +51,9 @@ def record_statement(
     return replace(proposal, statements={**proposal.statements, side: stated})
 
 
-def notify_of_changed_share(uow: UnitOfWork, before: Proposal, after: Proposal, province: Document) -> None:
+def notify_of_changed_share(
+    uow: UnitOfWork, before: Proposal, after: Proposal, province: Document, batch: OfferNotices | None = None
+) -> None:
     """Tell a province that its cluster has cut, raised or moved what it accepted. A removal has its own notice."""
     old, new = before.comparison.cluster, after.comparison.cluster
     sender = before.statement_of(Side.SENDER)
@@ -61,7 +63,13 @@ def notify_of_changed_share(uow: UnitOfWork, before: Proposal, after: Proposal, 
         was = old or agreed
         changes = [[year, was.get(year, 0), new.get(year, 0)] for year in sorted({*was, *new})]
         notify_of_offers(
-            uow.session, province, [after.current.row], now=uow.now, fate=OfferFate.RESIZED, amounts=changes
+            uow.session,
+            province,
+            [after.current.row],
+            now=uow.now,
+            fate=OfferFate.RESIZED,
+            amounts=changes,
+            batch=batch,
         )
 
 

@@ -181,7 +181,15 @@ def _set_cluster_share(session: Session, copy: WorkingCopy, proposal: Proposal, 
             plan=source_plan_key(proposal.holder, row), edition=row.edition, uid=row.uid, offer=row.sha256
         )
         into = acceptance.target if copy.find(acceptance.target) else None
-        add_revision(session, copy, row, origin, proposal.revisions, into=into, former_uid=acceptance.target)
+        add_revision(
+            copy,
+            row,
+            offered_content(session, row),
+            origin,
+            proposal.revisions,
+            into=into,
+            former_uid=acceptance.target,
+        )
     elif not proposal.terms.basis and own_copy and is_unedited(session, copy, own_copy.uid, proposal):
         copy.remove(own_copy.uid)
     elif (

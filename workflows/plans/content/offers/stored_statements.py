@@ -1,8 +1,9 @@
-"""Loads and stores the statements of proposals, and reads the amounts of the revisions that were accepted."""
+"""Loads and stores the statements of proposals, and reads the revisions that are accepted."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
+from functools import cached_property
 from typing import Final
 
 import orjson
@@ -10,12 +11,13 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Cache
-from saanphaen.workflows.plans.content.models import ProposalStatement
+from saanphaen.workflows.plans.content.models import Offer, ProposalStatement
 from saanphaen.workflows.plans.content.objects.funders import FundedAmount, funded_amounts
 from saanphaen.workflows.plans.content.objects.rows import read_file
+from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.offers.events import Side
 from saanphaen.workflows.plans.content.offers.statements import Stated, Statement
-from saanphaen.workflows.plans.content.storage.sealing import intact_files
+from saanphaen.workflows.plans.content.storage.sealing import intact_files, sealed_bytes
 from saanphaen.workflows.plans.models import Document
 
 _amounts_by_revision: Final = Cache[str, Sequence[FundedAmount]](5_000)
@@ -66,3 +68,25 @@ def revision_amounts(session: Session, hashes: Collection[str]) -> Mapping[str, 
         found[sha256] = [amount for project in projects.values() for amount in project]
         _amounts_by_revision.put(sha256, found[sha256])
     return found
+
+
+class SealedRevisions:
+    """The sealed files of several offers, which are loaded together when the first one is needed."""
+
+    def __init__(self, session: Session, offers: Collection[Offer]) -> None:
+        self._session = session
+        self._hashes = {offer.sha256 for offer in offers}
+
+    def content(self, offer: Offer) -> Content:
+        """Return the project as it was offered. Raise `SealBroken` if the sealed file is missing or altered."""
+        body = self._intact.get(offer.sha256)
+        return read_file(sealed_bytes(self._session, offer.sha256) if body is None else body.encode())
+
+    @cached_property
+    def amounts(self) -> Mapping[str, Sequence[FundedAmount]]:
+        """The result of `revision_amounts`."""
+        return revision_amounts(self._session, self._hashes)
+
+    @cached_property
+    def _intact(self) -> Mapping[str, str]:
+        return dict(intact_files(self._session, self._hashes))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 from sqlalchemy.orm import Session
@@ -41,6 +41,31 @@ def find_source_plan(session: Session, cluster: Document, offer: Offer) -> Docum
     return find_document(session, source_plan_key(cluster, offer))
 
 
+class OfferNotices:
+    """Collects the notices of many offers, so that they are stored together by `send`."""
+
+    def __init__(self, session: Session, now: dt.datetime) -> None:
+        self._session = session
+        self._now = now
+        self._people_by_position: dict[str, list[str]] = {}
+        self._notices: list[Notice] = []
+
+    def add(self, position: str, key: str, facts: Mapping[str, object]) -> bool:
+        """Add a notice for each holder of a position, and return whether it has any."""
+        if position not in self._people_by_position:
+            holders = holders_of_any(self._session, [position], self._now)
+            self._people_by_position[position] = sorted({holder.person for holder in holders})
+        people = self._people_by_position[position]
+        self._notices += [
+            Notice(person_id=person_id, kind=MessageKind.PLAN_OFFER, key=key, facts=facts) for person_id in people
+        ]
+        return bool(people)
+
+    def send(self) -> None:
+        """Create the notifications."""
+        notify(self._session, self._notices, now=self._now)
+
+
 def notify_of_offers(
     session: Session,
     document: Document,
@@ -54,6 +79,7 @@ def notify_of_offers(
     event: ProposalEvent | None = None,
     to_office: bool = False,
     amounts: Sequence[Sequence[int]] = (),
+    batch: OfferNotices | None = None,
 ) -> bool:
     """Notify the writers of a plan of the current state of offers that were sent together.
 
@@ -61,8 +87,8 @@ def notify_of_offers(
     to that and is omitted. `into_from` is the source province of the project into which the offer was merged.
     `event` is the act to report, if it is not a new offer. An office, and not the writers, hears of its own answers.
     `name` replaces the name of the first offer. With `to_office`, the office hears of an act that the planners entered
-    for it. `amounts` has each year with the cluster's satang before and after a change. Return whether anybody holds
-    the position that is to be notified.
+    for it. `amounts` has each year with the cluster's satang before and after a change. With a `batch`, the caller
+    sends the notices. Return whether anybody holds the position that is to be notified.
     """
     first = offers[0]
     has_office = document.level == PlanLevel.PROVINCE and first.province != document.unit
@@ -91,7 +117,8 @@ def notify_of_offers(
     if amounts:
         facts["amounts"] = amounts
         key += ":" + hashlib.sha256(repr(amounts).encode()).hexdigest()[:16]
-    people = sorted({holder.person for holder in holders_of_any(session, [position], now)})
-    notices = [Notice(person_id=person_id, kind=MessageKind.PLAN_OFFER, key=key, facts=facts) for person_id in people]
-    notify(session, notices, now=now)
-    return bool(people)
+    notices = batch or OfferNotices(session, now)
+    is_held = notices.add(position, key, facts)
+    if batch is None:
+        notices.send()
+    return is_held
