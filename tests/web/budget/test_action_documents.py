@@ -12,6 +12,7 @@ from openpyxl import load_workbook
 from sqlalchemy import select, update
 
 from saanphaen.workflows.budget.action_plans.ministries.answers import RecordAnswer
+from saanphaen.workflows.budget.action_plans.process.opening import set_envelope
 from saanphaen.workflows.budget.action_plans.ranking.commands import move_project
 from saanphaen.workflows.budget.action_plans.rules.checks import edition_checks
 from saanphaen.workflows.budget.action_plans.rules.overrides import override_rule
@@ -105,6 +106,9 @@ def test_a_draft_prints_every_document_with_its_overrides(sqlite_url, tmp_path):
         assert [row[5] for row in ranked if row[5:]][1:] == [1_000_000.25, 3_000_000.27, 301_000_000.27]
         assert ["รวมทั้งสิ้น", 301_000_000.27] in ranked
         assert [row[0] for row in ranked if "เกินกรอบวงเงิน" in str(row)] == [2]
+        with office.engine.unit_of_work(office.actor("planner")) as uow:
+            set_envelope(uow, office.key, 310 * MILLION, provisional=False)
+        assert texts_at_xpath(planner.get(urls["annual-book.pdf"], follow_redirects=True), "//*[@data-older]")
         with office.engine.unit_of_work(office.actor("planner")) as uow:
             move_project(uow, office.key, "b", 1)
         assert "299000000.25" in str(sheets(planner.get(urls["ranking.xlsx"]).data))
