@@ -1,5 +1,8 @@
 """The pages and bulk actions of a plan with many projects."""
 
+import json
+from types import SimpleNamespace
+
 from saanphaen.workflows import install
 from saanphaen.workflows.plans import commands
 from saanphaen.workflows.plans.content.objects.kinds import Project
@@ -17,6 +20,7 @@ from tests.benchmarks.growth.scenarios.plan_imports import (
     import_projects,
     invented_projects,
 )
+from tests.support.api.client import Api
 from tests.support.plans.submitted_content import submit_content
 
 
@@ -87,6 +91,29 @@ def grow_comparison(trial):
         assert projects[-1][0] in trial.command("content", "diff", f"{PLAN_KEY}@1", PLAN_KEY, "--json")
 
 
+def grow_api(trial):
+    """The API reads the projects of sealed editions, and has no operation that writes them."""
+    _planner, projects = _full_plan(trial)
+    with trial.engine.unit_of_work() as uow:
+        _submit_draft(uow)
+        document = get_document(uow.session, PLAN_KEY)
+        edition = f"/plans/{document.id}/editions/{last_edition(uow.session, document).number}"
+    headers = {"Authorization": f"Bearer {Api(SimpleNamespace(engine=trial.engine)).token('TH-58')}"}
+    client = trial.visitor()
+
+    def read(action, path):
+        with trial.measure(action, through="API"):
+            answer = client.get(f"/api/v1{path}", headers=headers)
+        assert answer.status == 200, answer.data[:300]
+        return json.loads(answer.data)
+
+    first = read("Read the first page of an edition's projects", f"{edition}/projects?limit=50")
+    second = read("Read the next page of an edition's projects", f"{edition}/projects?limit=50&after={first['next']}")
+    assert {project["name"] for project in second["items"]} <= {name for name, _office in projects}
+    assert len({project["uid"] for project in (*first["items"], *second["items"])}) == 100
+    assert read("Search a plan's projects", "/projects?cycle=FY2571-NEW&unit=TH-58&q=ฝาย")["items"]
+
+
 def grow_next_year(trial):
     planner, projects = _full_plan(trial)
     with trial.engine.unit_of_work() as uow:
@@ -117,7 +144,7 @@ def grow_ranking(trial):
     with trial.engine.reading() as read:
         document_id = get_document(read.session, "FY2571-ACT/TH-52").id
     page = measure_page(trial, planner, "Open the ranked list", f"/action-plans/{document_id}/ranking")
-    form = page.forms("rank")[-1]
+    form = planner.get(f"{page.url}?page=99").forms("rank")[-1]
     with trial.measure("Move a project to the first rank"):
         page = planner.send(form, {"rank": "1"})
     assert " to 1. " in page.text, page.text[:500]
