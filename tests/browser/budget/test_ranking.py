@@ -7,6 +7,7 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.web.budget.action_plans.ranking import page as ranking_page
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ranking import MILLION, add_projects, order
 from tests.support.pages.browser import assert_accessible, served
@@ -77,3 +78,23 @@ def test_a_meeting_reorders_by_keyboard_number_and_drag(sqlite_url, tmp_path, ow
         expect(projector.locator("nav:visible")).to_have_count(0)
         assert_accessible(projector, "ranking-projector")
         projector.close()
+
+
+def test_a_project_moves_to_another_page_and_back(sqlite_url, tmp_path, desk, monkeypatch):
+    monkeypatch.setattr(ranking_page, "_PAGE_SIZE", 3)
+    with closing(ActionOffice(sqlite_url, tmp_path)) as office, served(office.app) as address:
+        add_projects(office, dict.fromkeys("abcde", 70 * MILLION))
+        open_as(desk, office, "planner", f"{address}/action-plans/{office.document_id}/ranking")
+
+        desk.press("#handle-c", "ArrowDown")
+        assert (layout(desk), desk.url[-7:]) == ("c|e", "?page=2")
+        desk.keyboard.press("ArrowDown")
+        assert layout(desk) == "e|c"
+        expect(desk.locator("#rank-c")).to_have_value("5")
+        desk.fill("#rank-c", "1")
+        desk.keyboard.press("Enter")
+        assert layout(desk) == "cab"
+        for expected in ("e|c", "c|e", "abc"):
+            desk.click("[data-ranking-undo]")
+            assert layout(desk) == expected
+        assert order(office) == "abcde"

@@ -10,6 +10,7 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
+from saanphaen.web.budget.action_plans.ranking import page as ranking_page
 from saanphaen.workflows.budget.action_plans.ranking import commands
 from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
@@ -76,6 +77,28 @@ def test_lines_and_totals_follow_a_move_and_ministries_have_their_own_list(offic
         assert answer.status_code == 422
         assert html.fromstring(answer.text).xpath("//*[@id='rank-b'][@aria-invalid]/@value") == [typed]
     assert order(office) == "cabd"
+
+
+def test_a_long_list_has_pages_and_follows_a_project_to_its_page(office, monkeypatch):
+    monkeypatch.setattr(ranking_page, "_PAGE_SIZE", 3)
+    browser = office.browser("planner")
+    first = page_of(browser, office.url)
+    second = page_of(browser, first.xpath("//a[@rel='next']/@href")[0])
+    assert (layout(first), layout(second)) == ("a b envelope c least most", "least most d")
+    assert [len(page.xpath("//*[@id='project-z']")) for page in (first, second)] == [1, 0]
+
+    refused = html.fromstring(move(browser, second, "d", "5").text)
+    assert refused.xpath("//*[@id='rank-d'][@aria-invalid]/@value") == ["5"]
+    assert page_of(browser, move(browser, refused, "d", "1").location).xpath("//@data-ranked") == ["d", "a", "b"]
+    outdated = html.fromstring(move(browser, first, "c", "2").text)
+    assert outdated.xpath("//*[@data-ranked]//*[@name='rank']/@value") == ["2"], "It is on the second page by now."
+
+    editor = page_of(browser, outdated.xpath("//a[@data-edit]/@href")[0])
+    cut = page_of(
+        browser, submit(browser, editor, "//*[@data-ranking-editor]/td/form", {"amount-c-0": "900,000"}).location
+    )
+    undone = page_of(browser, submit(browser, cut, "//form[@data-ranking-saved]").location)
+    assert [page.xpath("//@data-ranked") for page in (cut, undone)] == [["c"], ["c"]]
 
 
 def test_any_moves_give_the_expected_order_even_when_the_keys_run_out(office, monkeypatch):

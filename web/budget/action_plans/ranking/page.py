@@ -8,11 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import cached_property
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from flask_babel import gettext as _
 
 from saanphaen.web.core.composition import Reading, current_access
+from saanphaen.web.core.pagination import Page, offset_page
 from saanphaen.web.core.permissions.partner_masking import mask_for_partner
 from saanphaen.workflows.budget.action_plans.rules.checks import edition_checks
 from saanphaen.workflows.budget.action_plans.rules.envelope import envelope_range
@@ -25,6 +26,15 @@ from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.lead_offices import office_name, project_lead_offices
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.models import Document
+
+_PAGE_SIZE: Final = 200  # A province's usual list fits on one page.
+
+
+def ranking_page(ranking: RankedList, uid: str) -> Page:
+    """Return the page that the project `uid` is on. If the list has no such project, return the requested page."""
+    rank = next((row.rank for row in ranking.rows if row.uid == uid), None)
+    values = None if rank is None else {"page": str((rank - 1) // _PAGE_SIZE + 1)}
+    return offset_page("page", len(ranking.rows), size=_PAGE_SIZE, values=values)
 
 
 class ThresholdLine(NamedTuple):

@@ -7,6 +7,7 @@ it.
 
 from __future__ import annotations
 
+from functools import partial
 from http import HTTPStatus
 from typing import Any
 
@@ -20,11 +21,11 @@ from saanphaen.engine import NotAuthorized
 from saanphaen.web.budget.action_plans.funding_conflicts import funding_conflicts
 from saanphaen.web.budget.action_plans.overview.page import visible_action_plan
 from saanphaen.web.budget.action_plans.ranking.forms import AmountsForm, RankingAction, RankingQuery
-from saanphaen.web.budget.action_plans.ranking.page import RankedListView, threshold_lines
+from saanphaen.web.budget.action_plans.ranking.page import RankedListView, ranking_page, threshold_lines
 from saanphaen.web.core.composition import Reading, reading, transact
 from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
 from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
-from saanphaen.web.core.pagination import int_cursor
+from saanphaen.web.core.pagination import int_cursor, page_number
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import background, signed_in
@@ -128,7 +129,7 @@ def version(document_id: int) -> dict[str, str]:
 @signed_in
 @describe_route(_l("Move a project in the ranked list"), expect.ACTION_PLAN_DRAFTERS.conflict)
 def move(document_id: int) -> Response:
-    """Move a project. The page's script gets the new totals as JSON."""
+    """Move a project, and open the page that it is on now. The script gets that page's URL and totals as JSON."""
     key = _plan_key(document_id)
     action = RankingAction()
     number = parse_number(action.rank or "") or 0
@@ -152,9 +153,10 @@ def move(document_id: int) -> Response:
     )
     if rank == before.rank:
         message = _("Nothing was changed.")
+    page = ranking_page(ranking, action.uid)
     if not wants_json:
         flash(message, "due" if rank == before.rank else "done")
-        return _redirect_to_list(document_id, action.uid)
+        return _redirect_to_list(document_id, action.uid, page=page.number)
     with reading() as read:
         document = read.session.get_one(Document, document_id)
         content = get_working_content(read.session, document)
@@ -165,7 +167,8 @@ def move(document_id: int) -> Response:
         state=state,
         message=message,
         former_rank=before.rank,
-        rows=[(row.uid, format_baht(row.running_total)) for row in ranking.rows],
+        url=_url(".show", document_id, page=page.number),
+        rows=[(row.uid, format_baht(row.running_total)) for row in page.slice(ranking.rows)],
         lines={code: line.after for code, line in lines.items()},
     )
 
@@ -268,29 +271,37 @@ def _is_projector() -> bool:
     return RankingQuery().view == "projector"
 
 
-def _url(endpoint: str, document_id: int, **query: Any) -> str:
+def _url(endpoint: str, document_id: int, *, page: int = 1, **query: Any) -> str:
     """Return a URL that keeps the chosen list and view."""
     current_query: dict[str, Any] = {
         "list": "ministries" if _is_ministries() else None,
         "view": "projector" if _is_projector() else None,
+        "page": page if page > 1 else None,
     }
     return url_for(endpoint, document_id=document_id, **(current_query | query))
 
 
 def _redirect_to_list(document_id: int, uid: str = "", **query: Any) -> Response:
     anchor = f"project-{uid[:100]}" if uid else None
+    query.setdefault("page", page_number())
     return redirect(_url(".show", document_id, _anchor=anchor, **query), HTTPStatus.SEE_OTHER)
 
 
 def _render(view: RankedListView, **values: object) -> str:
+    query = RankingQuery()
+    sent = RankingAction()
+    page = ranking_page(view.ranking, sent.uid or query.edit)
+    list_url = partial(_url, document_id=view.document.id)
     return render_template(
         f"action_plans/ranking/{'projector' if _is_projector() else 'page'}.html",
         document=view.document,
         view=view,
         list_endpoint="ranking.show" if request.method == "POST" else request.endpoint,
-        query=RankingQuery(),
-        sent=RankingAction(),
+        query=query,
+        sent=sent,
+        list_page=page,
         projector=_is_projector(),
-        list_url=lambda endpoint, **query: _url(endpoint, view.document.id, **query),
+        list_url=list_url,
+        list_page_url=partial(list_url, page=page.number),
         **values,
     )

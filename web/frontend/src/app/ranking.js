@@ -1,5 +1,5 @@
 // Reorders the ranked list by arrow key, number or drag. A row moves at once, and goes back if the move is not saved.
-// The server computes every amount.
+// The server computes every amount. If a row moves to another page of a long list, that page replaces this one.
 import { askBeforeLeaving } from "../compat/leaving.js";
 import { poll } from "./polling.js";
 import { isSessionProblem, reportSessionProblem } from "./sessions.js";
@@ -11,6 +11,10 @@ const find = (name) => document.querySelector(`[data-ranking-${name}]`);
 const rows = () => [...document.querySelectorAll("tbody[data-ranked]")];
 const rowOf = (uid) => document.getElementById(`project-${uid}`);
 const uidOf = (row) => row.dataset.ranked;
+const offset = () => Number(find("list").dataset.offset); // the number of ranks on earlier pages
+const lastRank = () => Number(find("list").dataset.lastRank);
+const rankOf = (row) => offset() + rows().indexOf(row) + 1;
+const rowAt = (rank) => rows()[rank - offset() - 1] ?? null; // null if the rank is on another page
 
 const pendingMoves = []; // moves that the server has not confirmed; the first one is being sent
 const undoable = [];
@@ -25,13 +29,12 @@ function startRanking() {
   page.addEventListener("keydown", (event) => {
     if (!event.target.matches("[data-handle]") || event.ctrlKey || event.metaKey || event.altKey) return;
     const row = event.target.closest("tbody");
-    const allRows = rows();
-    const currentRank = allRows.indexOf(row) + 1;
-    const rank = { ArrowUp: currentRank - 1, ArrowDown: currentRank + 1, Home: 1, End: allRows.length }[event.key];
+    const currentRank = rankOf(row);
+    const rank = { ArrowUp: currentRank - 1, ArrowDown: currentRank + 1, Home: 1, End: lastRank() }[event.key];
     if (rank === undefined && event.key !== "Enter" && event.key !== " ") return;
     event.preventDefault();
     if (rank === undefined) row.querySelector("[name=rank]").focus();
-    else if (rank >= 1 && rank <= allRows.length) move(row, rank);
+    else if (rank >= 1 && rank <= lastRank()) move(row, rank);
   });
   page.addEventListener("focusin", ({ target }) => target.name === "rank" && target.select());
   page.addEventListener("input", ({ target }) => target.name === "rank" && showTyped(target));
@@ -42,7 +45,7 @@ function startRanking() {
     event.stopPropagation();
     const field = event.target.elements.rank;
     field.focus();
-    if (/^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= rows().length) return move(field.closest("tbody"), Number(text));
+    if (/^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= lastRank()) return move(field.closest("tbody"), Number(text));
     field.setCustomValidity(page.dataset.invalid);
     field.reportValidity();
   });
@@ -80,7 +83,7 @@ function startDragging(page) {
     const target = targetOf(event);
     if (!target) return;
     event.preventDefault();
-    move(dragged, rows().indexOf(target) + 1);
+    move(dragged, rankOf(target));
   });
   page.addEventListener("dragend", () => {
     clear();
@@ -89,11 +92,12 @@ function startDragging(page) {
 }
 
 function move(row, rank, { isUndo = false } = {}) {
-  const allRows = rows();
-  if (allRows[rank - 1] === row) return;
-  if (pendingMoves.length === 0) savedOrder = allRows.map(uidOf);
+  const target = rowAt(rank);
+  const isTurningPage = pendingMoves.some((pending) => !rowAt(pending.rank));
+  if (target === row || isTurningPage) return;
+  if (pendingMoves.length === 0) savedOrder = rows().map(uidOf);
   moveCount += 1;
-  keepingFocus(() => allRows[rank - 1][allRows.indexOf(row) < rank ? "after" : "before"](row));
+  keepingFocus(() => target?.[rankOf(row) < rank ? "after" : "before"](row));
   renumber();
   mark(row, "moved");
   find("list").setAttribute("aria-busy", "true");
@@ -111,6 +115,8 @@ async function sendNextMove() {
   const response = await fetch(form.action, options).catch(() => null);
   const result = await response?.json().catch(() => null);
   if (!response?.ok || !result) return rollBack(uid, rank, response, result);
+  if (!isUndo) undoable.push({ uid, rank: result.former_rank });
+  if (!rowAt(rank)) return followToPage(uid, result);
 
   savedOrder = result.rows.map(([projectUid]) => projectUid);
   for (const [projectUid, runningTotal] of result.rows) {
@@ -120,10 +126,21 @@ async function sendNextMove() {
   Object.assign(find("list").dataset, { version: result.version, state: result.state });
   for (const field of find("list").querySelectorAll("[name=version]")) field.value = result.version;
   for (const line of lines()) line.dataset.after = result.lines[line.dataset.line] ?? line.dataset.after;
-  if (!isUndo) undoable.push({ uid, rank: result.former_rank });
   pendingMoves.shift();
   if (pendingMoves.length > 0) return sendNextMove();
   showOutcome(result.message, "");
+}
+
+async function followToPage(uid, { url, version, message }) {
+  const savedMoves = [...undoable];
+  find("page").dataset.rankingPage = url;
+  history.replaceState(null, "", url);
+  const isLoaded = await reload();
+  pendingMoves.length = 0;
+  if (!isLoaded) return location.reload();
+  if (find("list").dataset.version === version) undoable.push(...savedMoves);
+  showOutcome(message, "");
+  mark(rowOf(uid), "moved");
 }
 
 async function rollBack(uid, rank, response, result) {
@@ -138,15 +155,14 @@ async function rollBack(uid, rank, response, result) {
   showOutcome("", `${messages.notSaved} ${reason}`);
   mark(rowOf(uid), "failed");
   if (!(await reload())) return;
-  if (!result && rows()[rank - 1] === rowOf(uid)) showOutcome(messages.saved, ""); // only the answer was lost
+  if (!result && rowAt(rank) === rowOf(uid)) showOutcome(messages.saved, ""); // only the answer was lost
   else mark(rowOf(uid), "failed");
 }
 
 const lines = () => [...find("list").querySelectorAll("tbody[data-line]")];
 
 function showOutcome(status, error) {
-  const allRows = rows();
-  for (const line of lines()) line.parentElement.insertBefore(line, allRows[Number(line.dataset.after)] ?? null);
+  for (const line of lines()) line.parentElement.insertBefore(line, rowAt(Number(line.dataset.after) + 1));
   find("list").removeAttribute("aria-busy");
   find("status").textContent = status;
   find("error").textContent = error;
@@ -154,10 +170,11 @@ function showOutcome(status, error) {
 }
 
 function renumber() {
+  const firstRank = offset() + 1;
   rows().forEach((row, index) => {
     const field = row.querySelector("[name=rank]");
-    if (field.value === `${index + 1}` && field.defaultValue === field.value) return;
-    field.value = field.defaultValue = index + 1;
+    if (field.value === `${firstRank + index}` && field.defaultValue === field.value) return;
+    field.value = field.defaultValue = firstRank + index;
     showTyped(field);
   });
 }
