@@ -141,7 +141,7 @@ test-newest: test-setup ## run the core tests with the newest dependencies that 
 .PHONY: test-platforms
 test-platforms: test-setup ## try other browsers and Pythons, a minimal Debian 13, the image and a recovery; needs root (PART=test_image.py selects)
 	@$(BIN)/python tests/support/system_packages.py firefox-esr webkit2gtk-driver xvfb xauth debootstrap buildah restic pgbackrest iproute2
-	$(BIN)/python -m pytest tests/platforms/$(PART)
+	$(BIN)/python -m pytest -o faulthandler_timeout=0 tests/platforms/$(PART)  # these tests set longer limits themselves
 
 .PHONY: screenshots
 screenshots: setup system ## regenerate the manual's pictures from a fresh demo
