@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from saanphaen.workflows.imports.readers.pasted import match_lines_to_rows, read_lines, without_name
+from saanphaen.workflows.imports.readers.pasted.rows import match_lines_to_rows, read_lines, without_name
 from saanphaen.workflows.processes.calendar_steps import CALENDAR
 
 NAMES = ["รวบรวมข้อมูล", "ยกร่างแผนจังหวัด", "ยกร่างแผนกลุ่มจังหวัด", "มติ ก.บ.จ. / ก.บ.ก."]

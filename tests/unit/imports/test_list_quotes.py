@@ -8,7 +8,7 @@ import pytest
 
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from saanphaen.workflows.imports.readers.formats.delimited_text import read_text
-from saanphaen.workflows.imports.readers.pasted import read_lines
+from saanphaen.workflows.imports.readers.pasted.rows import read_lines
 
 HEADER = ["no", "name", "text", "office"]
 

@@ -16,7 +16,7 @@ from saanphaen.workflows.imports.readers.kinds.projects import read_projects
 from saanphaen.workflows.imports.readers.kinds.staff import read_staff
 from saanphaen.workflows.imports.readers.kinds.statistics import read_indicators
 from saanphaen.workflows.imports.readers.kinds.statistics.periods import split_period
-from saanphaen.workflows.imports.readers.pasted import read_lines
+from saanphaen.workflows.imports.readers.pasted.rows import read_lines
 
 
 def in_lampang(read):

@@ -18,5 +18,5 @@
 - `account/`: the account of every column of numbers, and the checks of the file's arithmetic
 - `findings.py`, `causes.py`, `errors.py`: the problems found in a file, and why a file cannot be read
 - `masking.py`, `personal_numbers.py`: masking ID and phone numbers in cells
-- `pasted.py`, `pasted_paragraphs.py`: matching pasted lines with the rows of a form
+- `pasted/`: matching pasted lines with the rows of a form
 """

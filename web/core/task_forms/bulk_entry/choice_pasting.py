@@ -31,7 +31,7 @@ from saanphaen.web.core.task_forms.bulk_entry.paste_report import (
 )
 from saanphaen.web.core.task_forms.bulk_entry.row_matching import RowMatcher
 from saanphaen.web.core.task_forms.field_tree import FieldNode
-from saanphaen.workflows.imports.readers.pasted import PastedLine, is_running_number
+from saanphaen.workflows.imports.readers.pasted.rows import PastedLine, is_running_number
 
 
 def paste_choices(

@@ -18,8 +18,8 @@ from typing import Final
 from saanphaen.web.core.task_forms.bulk_entry.headings import field_for_heading, is_heading
 from saanphaen.web.core.task_forms.bulk_entry.row_matching import RowMatcher
 from saanphaen.web.core.task_forms.schema import Field
-from saanphaen.workflows.imports.readers.pasted import PastedLine, is_running_number
-from saanphaen.workflows.imports.readers.pasted_paragraphs import rejoin_paragraphs
+from saanphaen.workflows.imports.readers.pasted.paragraphs import rejoin_paragraphs
+from saanphaen.workflows.imports.readers.pasted.rows import PastedLine, is_running_number
 
 # Matches a personal title, such as Mr, Mrs or Dr, and the name after it.
 PERSON_NAME: Final = re.compile(r"(?:นาย(?!ก(?:\s|อง|เทศ|สมาคม|อบ)|อำเภอ|แพทย์)|นาง|น\.ส\.|ดร\.|ว่าที่)\s*\S+")

@@ -16,7 +16,7 @@ from saanphaen.web.core.task_forms.values import RawInputs
 from saanphaen.workflows.core.names.abbreviations import expand_abbreviations
 from saanphaen.workflows.core.numbers import without_exponent
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.imports.readers.pasted import find_row_by_partial_name
+from saanphaen.workflows.imports.readers.pasted.rows import find_row_by_partial_name
 
 NAME_SEPARATOR: Final = " · "
 """Separates cells that were combined into one field, such as a person and their office."""

@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 
 from saanphaen.web.core.task_forms.schema import Field
 from saanphaen.workflows.core.thai import tidy
-from saanphaen.workflows.imports.readers.pasted import PastedLine
+from saanphaen.workflows.imports.readers.pasted.rows import PastedLine
 
 FormInputs = dict[str, Sequence[str]]
 CellConverter = Callable[[Field, str], Mapping[str, Sequence[str]]]

@@ -28,7 +28,7 @@ from saanphaen.web.core.task_forms.schema import Field, FieldType, Option
 from saanphaen.web.core.task_forms.values import RawInputs, plain_digits, value_to_inputs
 from saanphaen.workflows.core.numbers import without_exponent
 from saanphaen.workflows.core.thai import canonical, tidy
-from saanphaen.workflows.imports.readers.pasted import PastedLine, match_lines_to_rows, read_lines, without_name
+from saanphaen.workflows.imports.readers.pasted.rows import PastedLine, match_lines_to_rows, read_lines, without_name
 from saanphaen.workflows.imports.readers.values.date_order import writes_month_first
 from saanphaen.workflows.imports.readers.values.dates import read_date_cell
 

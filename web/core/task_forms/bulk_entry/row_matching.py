@@ -15,7 +15,7 @@ from saanphaen.web.core.task_forms.bulk_entry.known_rows import NAME_SEPARATOR, 
 from saanphaen.web.core.task_forms.field_tree import FieldNode
 from saanphaen.web.core.task_forms.schema import FieldType
 from saanphaen.workflows.core.numbers import without_exponent
-from saanphaen.workflows.imports.readers.pasted import comparable_name, find_row_by_name, find_row_by_partial_name
+from saanphaen.workflows.imports.readers.pasted.rows import comparable_name, find_row_by_name, find_row_by_partial_name
 
 # Words that may precede an office's name, such as "representative of", "deputy", "head" and "director".
 _JOB_TITLE: Final = re.compile(r"(?:ผู้แทน|แทน|รอง|หัวหน้า|ผู้อำนวยการ|ประธาน(?:กรรมการ)?|นายแพทย์|นายก|ปลัด(?!อำเภอ))")

@@ -38,8 +38,8 @@ from saanphaen.web.core.task_forms.bulk_entry.paste_report import (
 from saanphaen.web.core.task_forms.bulk_entry.repeated_lines import TEXT_FIELD_TYPES, find_repeated_lines
 from saanphaen.web.core.task_forms.field_tree import MAX_ROWS, FieldNode, submitted_row_ids
 from saanphaen.web.core.task_forms.schema import Field, FieldType
-from saanphaen.workflows.imports.readers.pasted import PastedLine, is_running_number
-from saanphaen.workflows.imports.readers.pasted_paragraphs import rejoin_paragraphs
+from saanphaen.workflows.imports.readers.pasted.paragraphs import rejoin_paragraphs
+from saanphaen.workflows.imports.readers.pasted.rows import PastedLine, is_running_number
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.structure.office_kinds import infer_office_kind
 from saanphaen.workflows.organization.structure.offices import SECTORS

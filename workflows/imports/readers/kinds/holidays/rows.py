@@ -24,7 +24,7 @@ from saanphaen.workflows.imports.readers.kinds.holidays.headings import join_int
 from saanphaen.workflows.imports.readers.kinds.holidays.lines import HolidayLine, HolidayProblem, lines_of_row
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
-from saanphaen.workflows.imports.readers.pasted import is_running_number
+from saanphaen.workflows.imports.readers.pasted.rows import is_running_number
 from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally
 from saanphaen.workflows.imports.readers.sheets import SheetRow, format_cell_value
 from saanphaen.workflows.imports.readers.tables import SheetTable

@@ -28,7 +28,7 @@ from saanphaen.workflows.imports.readers.kinds.staff import headings as known_he
 from saanphaen.workflows.imports.readers.kinds.staff.records import StaffLine
 from saanphaen.workflows.imports.readers.merged_cells import filled_down
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, TOTAL_LABEL, is_note, is_signature
-from saanphaen.workflows.imports.readers.pasted import is_running_number
+from saanphaen.workflows.imports.readers.pasted.rows import is_running_number
 from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number, mask_numbers, without_number
 from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally
 from saanphaen.workflows.imports.readers.sheets import (

@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from typing import Final
 
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.imports.readers.pasted import PastedLine, is_running_number
+from saanphaen.workflows.imports.readers.pasted.rows import PastedLine, is_running_number
 
 _LIST_MARKER: Final = re.compile(
     r"\(?(?:\d{1,2}(?:\.\d{1,2})*|[ก-ฮa-z])[.)]|\d{1,2}(?:\.\d{1,2})+|[•·*o\-–\uf0a7\uf0b7]"

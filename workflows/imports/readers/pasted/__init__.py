@@ -1,0 +1,1 @@
+"""Matches pasted lines with the rows of a form."""
