@@ -11,6 +11,7 @@
 - `evaluation/`: evaluations and lessons
 - `withdrawals/`, `withdrawal_dependents.py`: withdrawing an entry, and what goes with it
 - `layout.py`, `project_sections.py`: the tabs of a year, and the sections of a project's page
+- `project_search.py`: the search in a form whose lists cannot offer all projects
 - `labels.py`: the labels of the parts of a budget and of a project's status
 - `search.py`, `subpages.py`: the projects and pages that the global search offers
 
