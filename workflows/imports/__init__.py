@@ -64,7 +64,7 @@ PUBLIC_MODULES = (
     "readers.kinds.word_documents.mentions",
     "readers.kinds.word_documents.reader",
     "readers.non_data_rows",
-    "readers.pasted",
+    "readers.pasted.rows",
     "readers.pipeline.driver",
     "readers.pipeline.validation",
     "readers.sheets",
