@@ -7,6 +7,7 @@ from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import lru_cache
+from typing import NamedTuple
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session, undefer
@@ -36,6 +37,15 @@ from saanphaen.workflows.plans.content.objects import kinds
 from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 
 
+class _Activity(NamedTuple):
+    """The columns of a `YearActivity` that a snapshot needs, which load faster than the model."""
+
+    id: int
+    uid: str
+    name: str
+    district: str
+
+
 def build_snapshot(session: Session, year: BudgetYear, today: dt.date) -> ReleaseSnapshot:
     """Return the funded and cancelled projects with masked texts. Requests without money stay private."""
     position = load_year_position(session, year.id)
@@ -48,8 +58,10 @@ def build_snapshot(session: Session, year: BudgetYear, today: dt.date) -> Releas
         for activity_id, activity_position in _released_positions(position).items()
     }
     activities = defaultdict(list)
-    for activity in session.scalars(select(YearActivity).filter_by(year_id=year.id).order_by("position", "id")):
-        activities[activity.project_id].append(activity)
+    columns = (getattr(YearActivity, name) for name in _Activity._fields)
+    of_year = select(YearActivity.project_id, *columns).where(YearActivity.year_id == year.id)
+    for project_id, *values in session.execute(of_year.order_by(YearActivity.position, YearActivity.id)).all():
+        activities[project_id].append(_Activity(*values))
     query = select(YearProject).filter_by(year_id=year.id, administration=False).options(undefer(YearProject.brief))
     projects = []
     for row in session.scalars(query.order_by(YearProject.id)):
@@ -107,8 +119,8 @@ def _released_positions(position: YearPosition) -> dict[int, BudgetPosition]:
 
 
 def _covered_activities(
-    position: YearPosition, first: YearActivity, activities: Sequence[YearActivity], merged_ids: Collection[int]
-) -> list[YearActivity]:
+    position: YearPosition, first: _Activity, activities: Sequence[_Activity], merged_ids: Collection[int]
+) -> list[_Activity]:
     """Return the funded activities of a line. `merged_ids` are those that have no line of their own."""
     if not merged_ids or first.id not in position.whole_projects:
         return [first]
@@ -117,7 +129,7 @@ def _covered_activities(
 
 
 def _released_activity(
-    activities: Sequence[YearActivity], districts: Mapping[str, str], money: BudgetBreakdown
+    activities: Sequence[_Activity], districts: Mapping[str, str], money: BudgetBreakdown
 ) -> ReleasedActivity:
     codes = {districts[activity.uid] for activity in activities}
     name = _mask(" · ".join(activity.name for activity in activities))
@@ -156,7 +168,7 @@ def _with_progress(project: ReleasedProject, progress: ReportedStatus | None) ->
     )
 
 
-def _activity_districts(project: YearProject, activities: Sequence[YearActivity], areas: AreaLookup) -> dict[str, str]:
+def _activity_districts(project: YearProject, activities: Sequence[_Activity], areas: AreaLookup) -> dict[str, str]:
     """Return the district of each activity by uid.
 
     The district comes from a planner's correction, or else from the registered sheet, the places in the plan or the
