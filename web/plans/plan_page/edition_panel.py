@@ -287,7 +287,7 @@ def _count_unapplied_opinions(page: PlanPage, task: Task, number: int) -> int:
     )
 
 
-def _sendings_of_last_pass(sendings: list[SendingView]) -> list[SendingView]:
+def _sendings_of_last_pass(sendings: Sequence[SendingView]) -> Sequence[SendingView]:
     """Return the submissions of an edition's last pass from its planners to the signer."""
     by_writers = _sendings_by_planners(sendings)
     start = next((index for index, sending in enumerate(sendings) if by_writers and sending is by_writers[-1]), 0)
