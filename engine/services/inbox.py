@@ -398,7 +398,10 @@ class Inbox:
         cache_key = (criteria.person, criteria.withheld)
         if cache_key not in self._waiting_list_sizes:
             keys, values = (criteria.withheld.keys, criteria.withheld.values) if criteria.withheld else (None, {})
-            statement = waiting_size_statement(_MAX_COMPLETED_STEPS + 1, _MAX_SORTED_TASKS + 1, keys)
+            on_sqlite = self._tx.connection.dialect.name == "sqlite"
+            statement = waiting_size_statement(
+                _MAX_COMPLETED_STEPS + 1, _MAX_SORTED_TASKS + 1, keys, on_sqlite=on_sqlite
+            )
             row = statement.row(self._tx.connection, {"person": criteria.person, **values})
             assert row is not None
             self._waiting_list_sizes[cache_key] = _WaitingListSize(**row)

@@ -236,18 +236,25 @@ def page_and_counts_statement(
 
 
 @lru_cache
-def waiting_size_statement(max_steps: int, max_tasks: int, withheld: Select[tuple[str]] | None) -> Prepared:
+def waiting_size_statement(
+    max_steps: int, max_tasks: int, withheld: Select[tuple[str]] | None, *, on_sqlite: bool
+) -> Prepared:
     """Return the statement that estimates the size of a user's waiting list, with two capped counts.
 
     `tasks` counts the open tasks of the user's subjects, and one for each subject that a scan would visit in vain. If
     it reaches its limit, `steps` counts the tasks that the user has completed.
     """
     subjects = _select_live_subjects().subquery("subjects")
-    key: ColumnElement[Any] = subjects.c.business_key
     if withheld is not None:
-        key = case((_is_visible(withheld, key), key))
-    is_open_task = and_(TASK_COLUMNS.business_key == key, OPEN, _HAS_BUSINESS_KEY)
-    visits = select(subjects).outerjoin(TaskRow.__table__, is_open_task).limit(literal_column(str(max_tasks)))
+        key = subjects.c.business_key
+        subjects = select(case((_is_visible(withheld, key), key)).label("business_key")).subquery("visible")
+    is_open_task = and_(TASK_COLUMNS.business_key == subjects.c.business_key, OPEN, _HAS_BUSINESS_KEY)
+    visits = select(subjects).limit(literal_column(str(max_tasks)))
+    if on_sqlite:
+        visits = visits.outerjoin(TaskRow.__table__, is_open_task)
+    else:  # With outdated statistics, PostgreSQL would read all tasks for a plain join.
+        open_tasks = select(TASK_COLUMNS.id).where(is_open_task).limit(literal_column(str(max_tasks)))
+        visits = visits.outerjoin(open_tasks.lateral(), true())
     tasks = select(func.count().label("tasks")).select_from(visits.subquery()).subquery("size").c.tasks
     steps = case((tasks == literal_column(str(max_tasks)), _count_up_to(_select_completed_subjects(), max_steps)))
     return Prepared(select(func.coalesce(steps, literal_column("0")).label("steps"), tasks))

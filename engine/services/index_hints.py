@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, Final
 
-from sqlalchemy import ColumnElement, Select, case, false, literal_column, true
+from sqlalchemy import ColumnElement, Select, case, false, literal_column, select, true
 from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.functions import FunctionElement
 from sqlalchemy.types import NullType
+
+_NO_LIMIT: Final = 2**62
 
 
 def exists_per_row(subquery: Select[Any]) -> ColumnElement[bool]:
@@ -69,6 +71,15 @@ def hide_order(key: ColumnElement[int]) -> ColumnElement[int]:
     With a limit, it might otherwise walk through the whole table in that order, expecting to fill the page early.
     """
     return key + literal_column("0")
+
+
+def in_index_order(query: Select[Any], *keys: ColumnElement[Any], limit: int = _NO_LIMIT) -> Select[Any]:
+    """Make PostgreSQL read a query's rows through the partial index that is sorted by `keys`.
+
+    By outdated statistics, the index has every row, so the table looks cheaper. The limit is hidden in a subquery,
+    because PostgreSQL then expects to stop after a tenth of the rows, which only the index allows.
+    """
+    return query.order_by(*keys).limit(select(literal_column(str(limit))).scalar_subquery())
 
 
 def indexed_by(query: Select[Any], row_class: Any, index: str) -> Select[Any]:

@@ -26,6 +26,7 @@ from saanphaen.engine.errors import InstanceNotFound
 from saanphaen.engine.execution.rows import instance_view
 from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.index_hints import indexed_by
 from saanphaen.engine.services.instance_overview import InstanceOverview
 from saanphaen.engine.services.pagination import bounded_page_size
 from saanphaen.engine.states import InstanceState
@@ -33,6 +34,7 @@ from saanphaen.engine.store import IncidentRow, InstanceRow, JobRow, Subscriptio
 from saanphaen.engine.store.incident import OPEN as OPEN_INCIDENT
 from saanphaen.engine.store.job import OPEN as OPEN_JOB
 from saanphaen.engine.store.task import OPEN as OPEN_TASK
+from saanphaen.engine.store.task import SQLITE_INSTANCE_INDEX
 from saanphaen.engine.views import Instance, StepCount
 
 _INSTANCE: Final = InstanceRow.__table__.c
@@ -127,9 +129,11 @@ class InstanceCounts:
 
         is_late = case((_TASK.due_at < bindparam("now", self._tx.now, type_=_TASK.due_at.type), 1), else_=0)
         child = _CHILD_INSTANCE.c
+        tasks = select_waits(_TASK.instance_id, _TASK.element_id, late=is_late).where(OPEN_TASK)
+        jobs = select_waits(_JOB.instance_id, _JOB.element_id).where(OPEN_JOB, _JOB.element_id.not_in(listener_ids))
         return union_all(
-            select_waits(_TASK.instance_id, _TASK.element_id, late=is_late).where(OPEN_TASK),
-            select_waits(_JOB.instance_id, _JOB.element_id).where(OPEN_JOB, _JOB.element_id.not_in(listener_ids)),
+            indexed_by(tasks, TaskRow, SQLITE_INSTANCE_INDEX),
+            indexed_by(jobs, JobRow, "ix_bpm_job_instance_id"),
             select_waits(_SUBSCRIPTION.instance_id, _SUBSCRIPTION.element_id).where(
                 _SUBSCRIPTION.element_id.not_in(listener_ids)
             ),

@@ -13,6 +13,7 @@ from sqlalchemy import Select, Subquery, Text, case, cast, distinct, func, null,
 from saanphaen.engine.bpmn.model import ElementKind
 from saanphaen.engine.execution.rows import incident_view, instance_view
 from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.services.index_hints import indexed_by
 from saanphaen.engine.services.pagination import bounded_page_size
 from saanphaen.engine.states import InstanceState
 from saanphaen.engine.store import IncidentRow, InstanceRow, JobRow, SubscriptionRow, TaskRow
@@ -135,9 +136,11 @@ class InstanceOverview:
             details = (task.label("task"), due_at.label("due_at"), incident.label("incident"))
             return select(family.c.run, element, *details).where(table.instance_id == family.c.member)
 
+        tasks = select_waits(_TASK, _TASK.id, _TASK.due_at).where(OPEN_TASK)
+        jobs = select_waits(_JOB).where(OPEN_JOB, _JOB.element_id.not_in(listeners))
         return union_all(
-            select_waits(_TASK, _TASK.id, _TASK.due_at).where(OPEN_TASK),
-            select_waits(_JOB).where(OPEN_JOB, _JOB.element_id.not_in(listeners)),
+            indexed_by(tasks, TaskRow, "ix_bpm_task_open"),
+            indexed_by(jobs, JobRow, "ix_bpm_job_open"),
             select_waits(_SUBSCRIPTION).where(_SUBSCRIPTION.element_id.not_in(listeners)),
             select_waits(_INCIDENT, incident=_INCIDENT.id).where(OPEN_INCIDENT),
             # This row makes an instance count even if it has no task, job, subscription or incident.

@@ -327,7 +327,7 @@ class Instances:
         if tenants is not None:
             filters.append(_INSTANCE.tenant.in_(tenants))
         if with_incident:
-            filters.append(_INSTANCE.incidents > 0)
+            filters.append(hide_selectivity(_INSTANCE.incidents > 0))
         if roots_only:
             filters.append(_INSTANCE.parent_id.is_(None))
         if state is not None:

@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from types import SimpleNamespace
-from typing import Any, Final, Generic, TypeVar
+from typing import Any, Final, Generic, NamedTuple, TypeVar
 
 from sqlalchemy import ColumnElement, FromClause, RowMapping, Select, Text, case, func, literal_column, select
 
@@ -18,6 +18,7 @@ from saanphaen.engine import codec
 from saanphaen.engine.execution.model_cache import definition_view
 from saanphaen.engine.execution.rows import element_instance_view, incident_view, instance_view, task_view
 from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.services.index_hints import indexed_by
 from saanphaen.engine.services.query_pages import MAX_TOTAL, Column, Condition, Fields, Query, read_page
 from saanphaen.engine.states import IncidentState, InstanceState, TaskState
 from saanphaen.engine.store import (
@@ -49,6 +50,22 @@ _SHARED_FIELDS: Final = {
     "version": _DEFINITIONS.c.version,
     "version_tag": _DEFINITIONS.c.version_tag,
 }
+_SELECTIVE_FIELDS: Final = frozenset({"id", "instance_id", "parent_id", "business_key", "assignee"})
+
+
+class _OpenIndex(NamedTuple):
+    """A partial index of the rows that are in one of the open `states`."""
+
+    row_class: Any
+    name: str
+    keys: tuple[str, ...]
+    states: tuple[str, ...]
+
+
+_OPEN_TASKS: Final = _OpenIndex(TaskRow, "ix_bpm_task_open", ("id",), (TaskState.CREATED, TaskState.ASSIGNED))
+_RUNNING_INSTANCES: Final = _OpenIndex(
+    InstanceRow, "ix_bpm_process_instance_running", ("state", "id"), (InstanceState.ACTIVE, InstanceState.SUSPENDED)
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -158,10 +175,9 @@ class Queries:
         fields["element_instance_id"] = _select_element_instance_id(_INSTANCES.c.parent_id, _INSTANCES.c.parent_wait_id)
         columns = [column for column in _INSTANCES.c if column.name != "variables"]
         instances: Select[Any] = select(*columns, _INSTANCES.c.parent_wait_id.label("wait_id")).select_from(_INSTANCES)
-        source = _within_open_rows(instances, query, _INSTANCES, (InstanceState.ACTIVE, InstanceState.SUSPENDED))
-        return self._search(
-            source, fields, _with_implied_instances(query, "parent_id"), partial(instance_view, variables={})
-        )
+        query = _with_implied_instances(query, "parent_id")
+        source, index_keys = _within_open_rows(instances, query, _RUNNING_INSTANCES)
+        return self._search(source, fields, query, partial(instance_view, variables={}), index_keys)
 
     def tasks(self, query: Query) -> QueryResult[Task]:
         """Search open and ended user tasks.
@@ -179,8 +195,9 @@ class Queries:
         source = select(_TASKS, _INSTANCES.c.tenant, _INSTANCES.c.root_id).join_from(
             _TASKS, _INSTANCES, _INSTANCES.c.id == _TASKS.c.instance_id
         )
-        source = _within_open_rows(source, query, _TASKS, (TaskState.CREATED, TaskState.ASSIGNED))
-        return self._search(source, fields, _with_implied_instances(query, "instance_id"), task_view)
+        query = _with_implied_instances(query, "instance_id")
+        source, index_keys = _within_open_rows(source, query, _OPEN_TASKS)
+        return self._search(source, fields, query, task_view, index_keys)
 
     def incidents(self, query: Query) -> QueryResult[Incident]:
         """Search the incidents of instances, also by `element_id`, `code`, `job_id` and `created_at`."""
@@ -201,7 +218,12 @@ class Queries:
         return None if instance_id is None else str(instance_id)
 
     def _search(
-        self, source: Select[Any], fields: Fields, query: Query, view: Callable[[RowMapping, ProcessDefinition], T]
+        self,
+        source: Select[Any],
+        fields: Fields,
+        query: Query,
+        view: Callable[[RowMapping, ProcessDefinition], T],
+        index_keys: Sequence[Column] = (),
     ) -> QueryResult[T]:
         tx = self._tx
         root = _INSTANCES.alias()
@@ -212,7 +234,7 @@ class Queries:
         source = source.join(_DEFINITIONS, _DEFINITIONS.c.id == _INSTANCES.c.definition_id).add_columns(
             root_process.label("root_process")
         )
-        rows, total = read_page(tx, source, fields, query)
+        rows, total = read_page(tx, source, fields, query, index_keys)
         hits = []
         for row, position in rows:
             definition = tx.models.get(tx.connection, row["definition_id"]).definition
@@ -236,15 +258,22 @@ def _fields(table: FromClause, *names: str) -> dict[str, Column]:
     return {**_SHARED_FIELDS, **{name: table.c[name] for name in ("id", "state", *names)}}
 
 
-def _within_open_rows(source: Select[Any], query: Query, table: FromClause, open_states: Sequence[str]) -> Select[Any]:
-    """Add the literal condition of the table's partial indexes, if the query asks only for open states."""
+def _within_open_rows(source: Select[Any], query: Query, index: _OpenIndex) -> tuple[Select[Any], Sequence[Column]]:
+    """Add the literal condition of the table's partial indexes, if the query asks only for open states.
+
+    Unless another condition selects few rows, the source then uses `index`, whose columns are returned too.
+    """
+    listed = [condition for condition in query.conditions if condition.operator == "in"]
     asks_for_open = any(
-        (condition.field, condition.operator) == ("state", "in")
-        and all(state in open_states for state in condition.values)
-        for condition in query.conditions
+        condition.field == "state" and all(state in index.states for state in condition.values) for condition in listed
     )
-    literals = [literal_column(f"'{state}'", Text()) for state in open_states]
-    return source.where(table.c.state.in_(literals)) if asks_for_open else source
+    if not asks_for_open:
+        return source, ()
+    columns = index.row_class.__table__.c
+    source = source.where(columns.state.in_([literal_column(f"'{state}'", Text()) for state in index.states]))
+    if any(condition.field in _SELECTIVE_FIELDS and None not in condition.values for condition in listed):
+        return source, ()
+    return indexed_by(source, index.row_class, index.name), [columns[key] for key in index.keys]
 
 
 def _has_token(wait_id: Column) -> ColumnElement[bool]:

@@ -13,6 +13,7 @@ from sqlalchemy import ColumnElement, RowMapping, Select, and_, false, func, lit
 from saanphaen.engine.errors import InvalidArgument
 from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.search_text import storable
+from saanphaen.engine.services.index_hints import in_index_order
 from saanphaen.engine.services.pagination import bounded_page_size
 from saanphaen.engine.store.base import BIG, UtcDateTime
 
@@ -46,9 +47,12 @@ class Query:
 
 
 def read_page(
-    tx: Transaction, source: Select[Any], fields: Fields, query: Query
+    tx: Transaction, source: Select[Any], fields: Fields, query: Query, index_keys: Sequence[Column] = ()
 ) -> tuple[list[tuple[RowMapping, tuple[object, ...]]], int]:
-    """Return the rows of a page with their positions, and the number of matches up to `MAX_TOTAL` plus one."""
+    """Return the rows of a page with their positions, and the number of matches up to `MAX_TOTAL` plus one.
+
+    `index_keys` are the columns of a partial index through which the matches should be counted.
+    """
     if not 0 <= query.offset <= MAX_TOTAL:
         raise InvalidArgument(f"The offset must be from 0 to {MAX_TOTAL}. Use `after` to read further.")
     matching = source.where(*(_condition_to_sql(fields, condition) for condition in query.conditions))
@@ -60,8 +64,9 @@ def read_page(
     if query.after is not None:
         page = page.where(_after_position(order, query.after))
     rows = tx.connection.execute(page.limit(bounded_page_size(tx, query.limit)).offset(query.offset)).mappings().all()
-    counted = matching.with_only_columns(_column(fields, "id")).limit(MAX_TOTAL + 1).subquery()
-    total = tx.connection.execute(select(func.count()).select_from(counted)).scalar_one()
+    ids = matching.with_only_columns(_column(fields, "id"))
+    counted = in_index_order(ids, *index_keys, limit=MAX_TOTAL + 1) if index_keys else ids.limit(MAX_TOTAL + 1)
+    total = tx.connection.execute(select(func.count()).select_from(counted.subquery())).scalar_one()
     return [(row, tuple(row[label.name] for label in labels)) for row in rows], total
 
 

@@ -19,7 +19,6 @@ from weakref import WeakKeyDictionary
 
 import orjson
 from sqlalchemy import (
-    JSON,
     BigInteger,
     ColumnElement,
     CompoundSelect,
@@ -47,6 +46,7 @@ from sqlalchemy import (
 from saanphaen.engine.search_text import ESCAPE, fts_phrase, like_pattern, sought_words
 from saanphaen.engine.services.index_hints import exists_per_row, in_by_index_lookup, in_precomputed_set
 from saanphaen.engine.store import DefinitionRow, SubjectRow, TaskCandidateRow, TaskNameRow, TaskRow
+from saanphaen.engine.store.base import select_json_elements
 from saanphaen.engine.store.prepared import Prepared, first_rows
 from saanphaen.engine.store.subject import TRIGRAM_LENGTH, WORDS_INDEX, WORDS_TABLE
 from saanphaen.engine.store.task import TAKEN
@@ -96,7 +96,6 @@ class SearchWord(NamedTuple):
     """
 
     place: int
-    on_sqlite: bool
     matches_step_names: bool
     subjects: SubjectMatches
     matches_tasks: bool = False  # Matches a task's computed name or its ID.
@@ -202,7 +201,7 @@ class SearchWord(NamedTuple):
 
     def _is_offered(self, task: Any) -> ColumnElement[bool]:
         """Return the condition that one of a task's candidate groups matches the word."""
-        candidate_groups = _select_json_elements(task.candidate_groups, on_sqlite=self.on_sqlite)
+        candidate_groups = select_json_elements(task.candidate_groups)
         return exists_per_row(
             candidate_groups.where(candidate_groups.selected_columns[0].in_(self._list_parameter("groups"))).correlate(
                 TaskRow
@@ -216,7 +215,7 @@ class SearchWord(NamedTuple):
         return bindparam(f"word_{self.place}_{name}", type_=Text())
 
     def _list_parameter(self, name: str) -> Select[tuple[str]]:
-        return _select_json_elements(self._parameter(name), on_sqlite=self.on_sqlite)
+        return select_json_elements(self._parameter(name))
 
 
 class SearchTerms(NamedTuple):
@@ -293,7 +292,7 @@ def _look_up_word(connection: Connection, named: Named) -> tuple[SearchWord, Nam
     values["names"] = _json(named.names)
     is_common = len(named.people) + len(named.groups) > _MANY_HOLDERS
     statements = [
-        _step_matches_statement(on_sqlite=on_sqlite, with_names=bool(named.names)),
+        _step_matches_statement(with_names=bool(named.names)),
         _subject_matches_statement(on_sqlite=on_sqlite, by_phrase=_can_use_full_text_index(connection, word)),
         _task_matches_statement(MANY_TASKS, on_sqlite=on_sqlite, with_names=bool(named.names)),
     ]
@@ -311,7 +310,6 @@ def _look_up_word(connection: Connection, named: Named) -> tuple[SearchWord, Nam
         subject_matches = SubjectMatches.NONE
     search_word = SearchWord(
         place=0,
-        on_sqlite=on_sqlite,
         matches_step_names=bool(in_names["found"] or named.steps),
         has_supplied_steps=bool(named.steps),
         has_supplied_names=bool(named.names),
@@ -378,12 +376,6 @@ def _has_words(words: Any, like: Any) -> ColumnElement[bool]:
     return condition
 
 
-def _select_json_elements(texts: Any, *, on_sqlite: bool) -> Select[tuple[str]]:
-    """Return a query for the strings in a JSON array."""
-    elements = func.json_each(texts) if on_sqlite else func.json_array_elements_text(cast(texts, JSON))
-    return select(elements.table_valued(column("value", Text())).c.value)
-
-
 def _has_name(words: Any, like: Any, names: Select[tuple[str]] | None) -> ColumnElement[bool]:
     """Return the condition that a name contains a word, or is one of those that the application supplied."""
     contains_word = _has_words(words, like)
@@ -424,15 +416,15 @@ def _subject_matches_statement(*, on_sqlite: bool, by_phrase: bool) -> Prepared:
 
 
 @lru_cache
-def _step_matches_statement(*, on_sqlite: bool, with_names: bool) -> Prepared:
-    names = _select_json_elements(_NAMES, on_sqlite=on_sqlite) if with_names else None
+def _step_matches_statement(*, with_names: bool) -> Prepared:
+    names = select_json_elements(_NAMES) if with_names else None
     steps = select(_STEP_NAME.definition_id).where(_has_name(_STEP_NAME.words, _LIKE, names))
     return Prepared(select(steps.exists().label("found")))
 
 
 @lru_cache
 def _task_matches_statement(limit: int, *, on_sqlite: bool, with_names: bool) -> Prepared:
-    names = _select_json_elements(_NAMES, on_sqlite=on_sqlite) if with_names else None
+    names = select_json_elements(_NAMES) if with_names else None
     tasks = _select_matching_tasks(_LIKE, bindparam("number", type_=BigInteger()), names).subquery()
     return _count_and_keys_statement(select(tasks.c.business_key), limit, on_sqlite=on_sqlite)
 
@@ -440,9 +432,7 @@ def _task_matches_statement(limit: int, *, on_sqlite: bool, with_names: bool) ->
 @lru_cache
 def _assignee_matches_statement(limit: int, *, on_sqlite: bool) -> Prepared:
     """Return the statement that counts the open tasks assigned to certain people or offered to certain groups."""
-    people, groups = (
-        _select_json_elements(bindparam(name, type_=Text()), on_sqlite=on_sqlite) for name in ("people", "candidates")
-    )
+    people, groups = (select_json_elements(bindparam(name, type_=Text())) for name in ("people", "candidates"))
     tasks = union_all(
         select(_TASK.business_key).where(TAKEN, in_by_index_lookup(_TASK.assignee, people)),
         select(_CANDIDATE.business_key).where(in_by_index_lookup(_CANDIDATE.candidate, groups)),

@@ -7,6 +7,7 @@ state is split into parts, and the main part, whose name is empty, is called the
 from __future__ import annotations
 
 import datetime as dt
+import json
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
@@ -223,7 +224,7 @@ class TaskLists:
         if criteria.root_id is not None:
             values["root_id"] = parse_id(criteria.root_id, TaskNotFound)
         if criteria.instance_ids is not None:
-            values |= _list_parameters("instance_ids", [parse_id(key, TaskNotFound) for key in criteria.instance_ids])
+            values["instance_ids"] = json.dumps([parse_id(key, TaskNotFound) for key in criteria.instance_ids])
         if (names := _candidates(criteria)) is not None:
             values |= _list_parameters("candidates", names)
         if (actor := criteria.actor) is not None:

@@ -4,7 +4,8 @@ The database may have no statistics, or ones from a time when every task was ope
 the most selective criterion, the *lead*, and hides the others. The lead's index is then the only good plan, and no list
 of open tasks reads an ended one.
 
-A criterion with a list has the parameters `NAME_0`, `NAME_1` and so on, and `NAME` itself only marks it as given.
+A criterion with a list of candidates has the parameters `NAME_0`, `NAME_1` and so on, and `NAME` itself only marks it
+as given. `instance_ids` is one JSON array, because it can be longer than the databases' limits on parameters.
 """
 
 from __future__ import annotations
@@ -13,15 +14,35 @@ from collections.abc import Sequence
 from functools import lru_cache
 from typing import Any, Final, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, bindparam, false, func, literal_column, or_, select, union
+from sqlalchemy import (
+    ColumnElement,
+    Select,
+    Text,
+    and_,
+    bindparam,
+    cast,
+    false,
+    func,
+    literal_column,
+    or_,
+    select,
+    union,
+)
 
 from saanphaen.engine.errors import InvalidArgument
 from saanphaen.engine.execution.rows import TASK_VIEW_COLUMNS
-from saanphaen.engine.services.index_hints import hide_order, hide_selectivity, in_by_index_lookup, indexed_by
+from saanphaen.engine.services.index_hints import (
+    hide_order,
+    hide_selectivity,
+    in_by_index_lookup,
+    in_index_order,
+    indexed_by,
+)
 from saanphaen.engine.states import TaskState
 from saanphaen.engine.store import DefinitionRow, InstanceRow, TaskCandidateRow, TaskRow
+from saanphaen.engine.store.base import BIG, select_json_elements
 from saanphaen.engine.store.prepared import Prepared
-from saanphaen.engine.store.task import ANYBODY, NO_ASSIGNEE, OPEN, TAKEN
+from saanphaen.engine.store.task import ANYBODY, NO_ASSIGNEE, OPEN, SQLITE_INSTANCE_INDEX, TAKEN
 
 _TASK: Final = TaskRow.__table__.c
 _CANDIDATE: Final = TaskCandidateRow.__table__.c
@@ -37,16 +58,17 @@ _OF_DUE_DATES: Final = ("due_before", "due_from", "without_due")
 _LEADS_OF_OPEN: Final = (*_OF_INSTANCES, "business_key", "assignee", *_OF_CANDIDATES)
 _LEADS_OF_ENDED: Final = (*_OF_INSTANCES, "business_key")
 _INDEXES_OF_OPEN: Final = {"business_key": "ix_bpm_task_open_subject", "assignee": "ix_bpm_task_open_assignee"}
-_SQLITE_INSTANCE_INDEX: Final = "sqlite_autoindex_bpm_task_1"  # That of the unique instance and wait.
 
 _AFTER_ID: Final = bindparam("after", type_=_TASK.id.type)
 _AFTER_MOMENT: Final = bindparam("after_moment", type_=_TASK.due_at.type)
+_INSTANCE_IDS: Final = select_json_elements(bindparam("instance_ids", type_=Text())).subquery()
 _IS_UNCLAIMED: Final = _CANDIDATE.assignee == NO_ASSIGNEE
 _FIXED_CONDITIONS: Final[dict[str, ColumnElement[bool]]] = {
     **{
         name: _TASK[name] == bindparam(name)
         for name in ("instance_id", "business_key", "definition_id", "element_id", "assignee", "completed_by")
     },
+    "instance_ids": in_by_index_lookup(_TASK.instance_id, select(cast(_INSTANCE_IDS.c.value, BIG))),
     "root_id": in_by_index_lookup(
         _TASK.instance_id, select(_INSTANCE.id).where(_INSTANCE.root_id == bindparam("root_id"))
     ),
@@ -111,8 +133,8 @@ def page_statement(shape: TaskShape) -> Prepared:
 def count_statement(shape: TaskShape) -> Prepared:
     """Return the statement that counts tasks."""
     tasks = _matching(shape, select(_TASK.id))
-    if shape.is_open and shape.lead is None:  # Without an order, PostgreSQL may prefer the table to the index.
-        tasks = tasks.order_by(_TASK.due_at if _has_due_criterion(shape) else _TASK.id)
+    if shape.is_open and shape.lead is None:
+        tasks = in_index_order(tasks, _TASK.due_at if _has_due_criterion(shape) else _TASK.id)
     return Prepared(select(func.count()).select_from(tasks.subquery()))
 
 
@@ -126,7 +148,7 @@ def _matching(shape: TaskShape, query: Select[Any]) -> Select[Any]:
         index = "ix_bpm_task_open_due_at" if by_due_date else "ix_bpm_task_open"
         shown = ["open", "after", *_OF_DUE_DATES]
     elif lead in _OF_INSTANCES or not shape.is_open:
-        index = _SQLITE_INSTANCE_INDEX
+        index = SQLITE_INSTANCE_INDEX
         # Without statistics, PostgreSQL takes the instances of a root for a large part of the table.
         shown = [lead] if lead == "instance_id" else [lead, "open"]
     else:
@@ -154,8 +176,6 @@ def _conditions(shape: TaskShape) -> dict[str, Any]:
         conditions["business_key"] = _OF_INSTANCES_WITH_KEY
     if shape.state is not None:
         conditions["state"] = _TASK.state == literal_column(f"'{shape.state}'")
-    if "instance_ids" in given:
-        conditions["instance_ids"] = _is_one_of(_TASK.instance_id, shape.items("instance_ids"))
     for name in _OF_CANDIDATES:
         if name in given:
             conditions[name] = _is_offered(shape, name)

@@ -1,12 +1,15 @@
-"""The declarative base of all tables, with its naming convention and the shared column types."""
+"""The declarative base of all tables, with its naming convention, the shared column types and a JSON reader."""
 
 from __future__ import annotations
 
 import datetime as dt
 from typing import TYPE_CHECKING, Annotated, Any
 
-from sqlalchemy import BigInteger, DateTime, Integer, MetaData, Text
+from sqlalchemy import BigInteger, DateTime, Integer, MetaData, Select, Text, column, select
+from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.orm import DeclarativeBase, mapped_column
+from sqlalchemy.sql.compiler import SQLCompiler
+from sqlalchemy.sql.functions import FunctionElement
 from sqlalchemy.types import TypeDecorator
 from typing_extensions import override
 
@@ -55,6 +58,25 @@ class UtcDateTime(TypeDecorator[dt.datetime]):
         if value.tzinfo is None:
             return value.replace(tzinfo=dt.UTC)  # type: ignore[no-any-return]
         return value.astimezone(dt.UTC)  # type: ignore[no-any-return]
+
+
+def select_json_elements(array: Any) -> Select[tuple[str]]:
+    """Return a query for the elements of a JSON array that is given as text. Its column is named `value`."""
+    return select(_JsonElements(array).table_valued(column("value", Text())).c.value)
+
+
+class _JsonElements(FunctionElement[Any]):
+    inherit_cache = True
+
+
+@compiles(_JsonElements)
+def _json_each(element: _JsonElements, compiler: SQLCompiler, **options: Any) -> str:
+    return f"json_each({compiler.process(element.clauses, **options)})"
+
+
+@compiles(_JsonElements, "postgresql")
+def _json_array_elements(element: _JsonElements, compiler: SQLCompiler, **options: Any) -> str:
+    return f"json_array_elements_text(CAST({compiler.process(element.clauses, **options)} AS JSON))"
 
 
 # SQLite generates primary keys only for a column whose type is exactly INTEGER.

@@ -21,6 +21,9 @@ OPEN_WITH_SUBJECT = text("state IN ('created', 'assigned') AND business_key IS N
 DONE_WITH_SUBJECT = text("state = 'completed' AND business_key IS NOT NULL")
 NAMED = text("words IS NOT NULL")
 
+SQLITE_INSTANCE_INDEX: Final = "sqlite_autoindex_bpm_task_1"
+"""SQLite's name for the index of the unique instance and wait."""
+
 NO_ASSIGNEE: Final = ""
 """The placeholder assignee of an unclaimed task."""
 

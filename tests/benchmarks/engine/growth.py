@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, closing
+from contextlib import AbstractContextManager, closing, contextmanager
 from functools import partial
 from itertools import repeat
 from typing import Final
@@ -40,14 +40,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
 
 
 def _measure_ended_instances(run: BenchmarkRun) -> Iterator[Measurement]:
-    with (
-        run.database(empty=True) as small_url,
-        run.database(empty=True) as large_url,
-        ProcessEngine.open(small_url) as small_engine,
-        ProcessEngine.open(large_url) as large_engine,
-    ):
-        small, large = Orders(small_engine), Orders(large_engine)
-        large.add_ended(run.full_or_quick(100_000, 1_000))
+    with _orders_beside(run, 0) as small, _orders_beside(run, run.full_or_quick(100_000, 1_000)) as large:
         times: dict[tuple[str, Orders], Timings] = defaultdict(Timings)
         for _ in range(run.full_or_quick(40, 2)):
             for orders in (large, small):
@@ -63,6 +56,18 @@ def _measure_ended_instances(run: BenchmarkRun) -> Iterator[Measurement]:
             times |= alternate(sides, slice_size=_SLICE, warm_up=1)
     for name in dict.fromkeys(name for name, _orders in times):
         yield run.row(f"growth-ended/{name}", times[name, large].median, times[name, small].median)
+
+
+@contextmanager
+def _orders_beside(run: BenchmarkRun, ended: int) -> Iterator[Orders]:
+    """Fill a database and connect again, because PostgreSQL keeps a connection's plans until autovacuum runs."""
+    with run.database(empty=True) as url:
+        with ProcessEngine.open(url, engine_only=True) as engine:
+            orders = Orders(engine)
+            if ended:
+                orders.add_ended(ended)
+        with ProcessEngine.open(url, engine_only=True) as orders.engine:
+            yield orders
 
 
 def _run_in(open_unit: Callable[[], AbstractContextManager[UnitOfWork]], operation: Operation) -> None:

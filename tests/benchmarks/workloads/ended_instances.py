@@ -127,6 +127,7 @@ class Orders:
             "step": TaskFilter(process_id="order", element_id="approve"),
             "due": TaskFilter(due_before=next_week),
             "instance": TaskFilter(instance_id=instance.id),
+            "instances": TaskFilter(instance_ids=[waiting.id for waiting in self._waiting[:5]]),
             "root": TaskFilter(root_id=instance.id),
             "key": TaskFilter(business_key=instance.business_key),
         }
@@ -153,6 +154,12 @@ class Orders:
             "inbox-counts-by-due": lambda uow: uow.inbox.count_by_due(TaskList.TO_DO, inbox, [next_week]),
             "search-tasks": lambda uow: uow.queries.tasks(Query([Condition("state", ["created", "assigned"])])),
             "search-instances": lambda uow: uow.queries.instances(Query([Condition("state", ["active"])])),
+            "search-tasks-newest": lambda uow: uow.queries.tasks(
+                Query([Condition("state", ["created"])], ["-created_at"])
+            ),
+            "search-instances-newest": lambda uow: uow.queries.instances(
+                Query([Condition("state", ["active"])], ["-started_at"])
+            ),
             "standings": lambda uow: uow.standings.count(instance.definition_id),
             "overview": lambda uow: uow.standings.overview(instance.definition_id).total(),
             "jobs": lambda uow: uow.jobs.find(),

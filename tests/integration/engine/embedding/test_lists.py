@@ -208,3 +208,14 @@ def test_growing_queries_use_their_index(sqlite_url: str, query: str, index: str
 
     assert index in plan
     assert "SCAN" not in plan
+
+
+@pytest.mark.both_databases
+def test_the_list_of_instances_may_exceed_the_databases_limits_on_parameters(board):
+    first, second, *_ = board.engine.tasks()
+    unknown = map(str, range(1_000, 301_000))
+    wanted = TaskFilter(instance_ids=[second.instance_id, *unknown, first.instance_id, first.instance_id])
+
+    with board.engine.reading() as uow:
+        assert uow.tasks.find(wanted) == [first, second]
+        assert uow.tasks.find(TaskFilter(instance_ids=[])) == []

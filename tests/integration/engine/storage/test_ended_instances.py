@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 import pytest
-from sqlalchemy import make_url, text
+from sqlalchemy import text
 
 from saanphaen.engine import ProcessEngine
 from tests.benchmarks.workloads.ended_instances import CLERK, Orders
 
 ENDED = 4_000
-# These read a whole table while the statistics say that all its rows are open. Autovacuum corrects PostgreSQL's within
-# a minute, and SQLite has none unless somebody runs ANALYZE.
+# These read a whole table on PostgreSQL, until autovacuum updates its statistics. They count or sort all open rows, so
+# forcing an index would slow them down when many really are open.
 MISLED_BY_STATISTICS = {
-    "sqlite": {"search-tasks", "search-instances", "standings", "overview"},
-    "postgresql": {
-        *("search-tasks", "search-instances", "standings", "overview"),
-        *("tasks-unassigned-count", "tasks-step-count", "instances-incident"),
-    },
+    "absent": {"standings", "overview"},
+    "outdated": {"standings", "overview", "search-tasks-newest", "search-instances-newest"},
+    "current": set(),
 }
 ROWS_READ = text("SELECT sum(pg_stat_get_xact_tuples_returned(oid)) FROM pg_class WHERE relname ~ 'bpm_'")
 
@@ -57,6 +55,8 @@ def test_no_everyday_operation_reads_the_ended_instances(database_url, statistic
         many = efforts(orders)
 
     assert few["tasks-all"] > 0
-    growing = {name for name in few if many[name] - few[name] > 0.95 * ENDED}
-    excused = MISLED_BY_STATISTICS[make_url(database_url).get_backend_name()] if statistics == "outdated" else set()
+    on_postgresql = database_url.startswith("postgresql")
+    scan = ENDED / 2 if on_postgresql else 0.95 * ENDED  # SQLite takes several steps for each row that it scans.
+    growing = {name for name in few if many[name] - few[name] > scan}
+    excused = MISLED_BY_STATISTICS[statistics] if on_postgresql else set()
     assert growing - excused == set()
