@@ -11,7 +11,7 @@ from saanphaen.engine.audit.trail import GENESIS
 from saanphaen.engine.errors import InstanceNotFound
 from saanphaen.engine.execution.rows import Columns
 from saanphaen.engine.execution.task_ids import allocate_start_ids
-from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.execution.transaction import INSERT_INSTANCE, LockedInstance, Transaction
 from saanphaen.engine.states import InstanceState
 from saanphaen.engine.store import InstanceRow
 from saanphaen.engine.store.last_id import UnusedId
@@ -23,7 +23,6 @@ _SELECT: Final = Prepared(_BY_ID)
 # FOR NO KEY UPDATE still lets other transactions insert rows that reference the instance, such as a message delivery.
 _LOCK: Final = Prepared(_BY_ID.with_for_update(key_share=True))
 _LOCK_OR_SKIP: Final = Prepared(_BY_ID.with_for_update(key_share=True, skip_locked=True))
-_INSERT: Final = Prepared(insert(InstanceRow))
 _INSERT_ON_SQLITE: Final = Prepared(insert(InstanceRow).values(id=UnusedId(InstanceRow)).inline())
 
 
@@ -118,7 +117,7 @@ def insert_instance(tx: Transaction, **values: object) -> LockedInstance:
             allocate_start_ids(tx)
         row["id"], tx.next_instance_id = tx.next_instance_id, None
         row["root_id"] = row["root_id"] or row["id"]  # Setting it later would write every index of the table again.
-        _INSERT.put(tx.connection, row)
+        INSERT_INSTANCE.put(tx.connection, row)
     else:
         row["id"] = _INSERT_ON_SQLITE.add(tx.connection, row)
     instance = register_locked_row(tx, row)

@@ -42,10 +42,10 @@ from saanphaen.engine.store import HistoryRow, InstanceRow, OutboxRow
 from saanphaen.engine.store.prepared import Prepared
 
 _INSTANCE: Final = InstanceRow.__table__.c
+INSERT_INSTANCE: Final = Prepared(insert(InstanceRow))
 _INSERT_OUTBOX: Final = Prepared(insert(OutboxRow))
 _INSERT_HISTORY: Final = Prepared(insert(HistoryRow))
 _SAVED_IF_CHANGED: Final = ("state", "ended_at", "end_reason", "incidents", "variables", "root_id")
-_ALWAYS_SAVED: Final = ("lock_version", "history_count", "history_head")
 
 
 class Journal(Protocol):
@@ -415,18 +415,20 @@ class LockedInstance:
         # The last signed checkpoint of the audit log (an anchor) no longer covers this instance's chain.
         if stored.get("anchored"):
             changed["anchored"] = False
-        values = {
-            "key": self.id,
-            "seen": self._lock_version,
-            "new_lock_version": self._lock_version + 1,
-            "new_history_count": self._history_count,
-            "new_history_head": self._history_head,
+        saved = {
+            "lock_version": self._lock_version + 1,
+            "history_count": self._history_count,
+            "history_head": self._history_head,
+            **changed,
         }
-        for name, value in changed.items():
-            values[f"new_{name}"] = value
-        _update_statement(tuple(changed)).put(
-            self.tx.connection, values, otherwise=lambda: ConcurrentUpdate(instance_id=str(self.id))
-        )
+        # The INSERT of a new instance may still be queued, and can then write these values itself.
+        is_new = self._lock_version == 0
+        if not (is_new and INSERT_INSTANCE.amend(self.tx.connection, dict(stored), saved)):
+            values = {f"new_{name}": value for name, value in saved.items()}
+            values |= {"key": self.id, "seen": self._lock_version}
+            _update_statement(tuple(saved)).put(
+                self.tx.connection, values, otherwise=lambda: ConcurrentUpdate(instance_id=str(self.id))
+            )
         self._lock_version += 1
         if changed:
             self._stored = {**stored, **changed}
@@ -450,11 +452,11 @@ def _takes_batches(listener: object) -> TypeGuard[HearsMany]:
 
 @cache
 def _update_statement(names: tuple[str, ...]) -> Prepared:
-    """Return the statement that updates the given columns and those that every save writes."""
+    """Return the statement that updates the given columns, unless another command has changed the instance."""
     return Prepared(
         update(InstanceRow)
         .where(_INSTANCE.id == bindparam("key"), _INSTANCE.lock_version == bindparam("seen"))
-        .values({name: bindparam(f"new_{name}") for name in (*names, *_ALWAYS_SAVED)})
+        .values({name: bindparam(f"new_{name}") for name in names})
     )
 
 

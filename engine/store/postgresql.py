@@ -172,6 +172,14 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
             }
         self._queued.append(Statement(sql, parameters, otherwise))
 
+    def replace_queued(self, sql: str, parameters: Any, replacement: Any) -> bool:
+        """Replace the parameters of a queued write. Return False if it has already been sent."""
+        for statement in self._queued:
+            if statement.sql == sql and statement.values == parameters:
+                statement.values = replacement
+                return True
+        return False
+
     def send_queued(self, *, before: str = "") -> None:
         """Send the queued statements ahead of the SQL `before`, which bypasses the queue and may write."""
         if not before.startswith("SELECT"):

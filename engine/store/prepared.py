@@ -134,6 +134,15 @@ class Prepared:
             except connection.dialect.loaded_dbapi.Error as error:
                 raise _wrap_driver_error(connection, compiled.sql, error) from error
 
+    def amend(self, connection: Connection, values: Values, changes: Values) -> bool:
+        """Change some of the values with which `put` has queued this statement. Return False if it has already run."""
+        raw = _driver_connection(connection)
+        if raw is None or not raw.is_remote:
+            return False
+        compiled = self._get_compiled(connection, values)
+        amended = compiled.parameters({**values, **changes})
+        return bool(raw.replace_queued(compiled.sql, compiled.parameters(values), amended))
+
     def ahead(self, connection: Connection, values: Values) -> None:
         """Prefetch this query's result together with the next query on the connection.
 

@@ -90,6 +90,21 @@ def test_what_was_put_aside_is_seen_by_whatever_is_asked_next(connection: Connec
 
 
 @pytest.mark.both_databases
+def test_only_a_write_that_is_still_queued_is_amended(connection: Connection) -> None:
+    first, second = ({"topic": topic, "payload": "{}", "at": _AT} for topic in ("first", "second"))
+    _ADD.put(connection, first)
+    _ADD.put(connection, second)
+
+    is_amended = _ADD.amend(connection, second, {"topic": "amended"})
+
+    assert is_amended == (
+        connection.dialect.name == "postgresql" and not connection.engine.dispatch.before_cursor_execute
+    )
+    assert _TOPICS.column(connection, {}) == ["first", "amended" if is_amended else "second"]
+    assert not _ADD.amend(connection, first, {"topic": "too late"})
+
+
+@pytest.mark.both_databases
 def test_what_was_put_aside_is_committed(connection: Connection) -> None:
     _ADD.put(connection, _row("kept"))
     connection.commit()
