@@ -272,13 +272,20 @@ def _select_live_subjects() -> Select[Any]:
     from there to the user's next subject. Any number of ended cases in between is thus skipped in one step. The order
     is descending, because keys contain years or numbers, so active subjects tend to come first.
     """
-    completed_key, open_key = _COMPLETED_TASK.c.business_key, _OPEN_TASK.c.business_key
-    newest = _select_completed_subjects().order_by(completed_key.desc()).limit(literal_column("1"))
+    person, completed_key = _COMPLETED_TASK.c.completed_by, _COMPLETED_TASK.c.business_key
+    open_key = _OPEN_TASK.c.business_key
+    # Each step takes the nearest index entry, and then checks that it is the user's. With an equality instead,
+    # PostgreSQL without statistics expects a single task, and sorts all of the user's tasks at every step.
+    nearest = select(case((person == _PERSON, completed_key))).where(_COMPLETED_WITH_KEY)
+    nearest = nearest.order_by(person.desc(), completed_key.desc()).limit(literal_column("1"))
+    newest = nearest.where(person <= _PERSON)
     live = select(newest.scalar_subquery().label("business_key")).cte("live", recursive=True, nesting=True)
     later_open = select(open_key).where(OPEN, open_key < live.c.business_key)
     next_open = later_open.order_by(open_key.desc()).limit(literal_column("1"))
-    following = newest.where(completed_key <= next_open.correlate(live).scalar_subquery())
-    live = live.union_all(select(following.scalar_subquery()).where(live.c.business_key.is_not(None)))
+    lowest_key = literal_column("''", completed_key.type)
+    bound = func.coalesce(next_open.correlate(live).scalar_subquery(), lowest_key)
+    following = nearest.where(tuple_(person, completed_key) <= tuple_(_PERSON, bound))
+    live = live.union_all(select(following.scalar_subquery()).where(live.c.business_key > lowest_key))
     return select(live.c.business_key).where(live.c.business_key.is_not(None))
 
 
