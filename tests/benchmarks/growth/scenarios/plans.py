@@ -61,7 +61,7 @@ def grow_grid(trial):
     form = grid.form("percent")
     with trial.measure("Preview a cut of all budgets"):
         preview = planner.send(form, {"change": "cut", "percent": "10"})
-    second_page = planner.send(preview.form("rows"), {"rows": "2"})
+    second_page = planner.send(preview.form("token"), {"rows": "2"})
     form = second_page.form("token")
     assert "page 2 of" in second_page.text
     assert form.values["token"] == preview.form("token").values["token"]
