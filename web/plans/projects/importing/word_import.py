@@ -189,10 +189,10 @@ class TextImporter(PlanImporter):
         if outline.is_open(original):
             raise QuestionsOpen
         skipped, overriding = (_ticked(proposal, ticks) for ticks in (form.skipped, form.overriding))
-        choices = replace(answered, into=proposal.into, without=skipped, overriding=overriding)
-        self._prepared = PreparedText.of(
-            preview_text(read, self.plan_key, proposal.text, choices, actor=current_user.actor)
-        )
+        if skipped or overriding or answered != seen:
+            choices = replace(answered, into=proposal.into, without=skipped, overriding=overriding)
+            proposal = preview_text(read, self.plan_key, proposal.text, choices, actor=current_user.actor)
+        self._prepared = PreparedText.of(proposal)
 
     def _propose(
         self,
