@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from contextlib import closing
 from typing import Any
 
+from saanphaen.web.budget.action_plans.ranking.page import _PAGE_SIZE
 from saanphaen.workflows.core.places.geography import clusters, provinces
 from tests.benchmarks.measuring import (
     as_in_production,
@@ -39,7 +40,8 @@ def _time_moves(browser: Any, url: str, count: int) -> Iterator[float]:
         began = time.perf_counter()
         response = browser.client.post(f"{url}/move", data=form, headers={"Accept": "application/json"})
         yield (time.perf_counter() - began) * 1000
-        assert [uid for uid, _total in response.json["rows"]] == order
+        page_start = new_index - new_index % _PAGE_SIZE
+        assert [uid for uid, _total in response.json["rows"]] == order[page_start : page_start + _PAGE_SIZE]
         form["version"] = response.json["version"]
 
 
