@@ -122,6 +122,7 @@ def _signature_skip(edition_decisions: Sequence[DecisionView]) -> DecisionView |
 
 
 def _last_signed_at(edition_decisions: Sequence[DecisionView]) -> dt.datetime | None:
+    """Return when an edition last passed its signer. A skipped signature counts too."""
     for decision in reversed(edition_decisions):
         if decision.body in SIGNERS and decision.outcome != DecisionOutcome.RETURN:
             return decision.at

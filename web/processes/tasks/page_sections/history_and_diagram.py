@@ -167,7 +167,7 @@ class _EntryDescriber:
         )
         outcome = labels.outcome_word(entry.details, step)
         comment = labels.shown_reason(entry.details.get(_comment_key(entry)) or message_comment)
-        is_unique = outcome or comment or entry.actor == SYSTEM.id
+        is_never_merged = outcome or comment or entry.actor == SYSTEM.id
         return HistoryLine(
             at=entry.at,
             text=": ".join(filter(None, [action, " · ".join(filter(None, subject_parts))])),
@@ -175,7 +175,7 @@ class _EntryDescriber:
             outcome=outcome,
             comment=comment,
             offices=[self._position_titles[position] for position in positions] if len(positions) > MAX_NAMED else (),
-            alike="" if is_unique else step,
+            alike="" if is_never_merged else step,
         )
 
     def _positions_to_name(self, entry: HistoryEntry, task_ids: Sequence[str]) -> list[str]:

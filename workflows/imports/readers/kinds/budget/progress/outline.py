@@ -98,7 +98,10 @@ class ProgressOutline:
     def _classify(
         self, entry: OutlineEntry, name: str, activity: str, *, is_listed: bool, is_total_row: bool, has_number: bool
     ) -> None:
-        """Set the role or level that a row reveals by itself. A listed row has a name, and a number or a code."""
+        """Set the role or level that a row reveals by itself.
+
+        A listed row has a name, and also has a number or a code, or is a record of a flat table.
+        """
         cells = entry.cells
         if not is_listed and _DERIVED.fullmatch(entry.text):
             entry.role = RowRole.NOTE

@@ -132,11 +132,9 @@ class TableRows:
         """Add up a table with a row for each month, if the user says that its payments are monthly."""
         if not self._table.columns["month"] or len({line.identity for line in lines}) == len(lines):
             return lines
-        cell = self._table.guesses.table.heading_cell(self._table.columns["month"][0])
-        if (
-            self._table.guesses.ask("monthly_payments", Aspect.YEARLY_VALUE, "last", cell, options=("last", "sum"))
-            == "last"
-        ):
+        guesses = self._table.guesses
+        cell = guesses.table.heading_cell(self._table.columns["month"][0])
+        if guesses.ask("monthly_payments", Aspect.YEARLY_VALUE, "last", cell, options=("last", "sum")) == "last":
             return lines
         sums: dict[tuple[int | None, str], ProgressLine] = {}
         for line in sorted(lines, key=lambda line: line.as_of or dt.date.min):

@@ -80,26 +80,22 @@ class AreaColumns:
     @cached_property
     def office_name_column(self) -> int | None:
         """The column of office names that mention provinces, if the table otherwise only numbers the provinces."""
-        headed = (
+        province_columns = (
             position
             for position, column in self._cells.columns.items()
             if field_of(plain_heading(column.heading)) in (OF_PROVINCE, AREA_CODE)
         )
-        if self.name_levels or not any(map(self._cells.has_values, headed)):
+        if self.name_levels or not any(map(self._cells.has_values, province_columns)):
             return None
-        texts = (
+        text_columns = (
             position
             for position, column in self._cells.columns.items()
             if column.field != SOURCE and not self._cells.has_numbers(position)
         )
-        return next(
-            (
-                position
-                for position in texts
-                if self._cells.most_cells_match(position, lambda text: province_in_office_name(text).area)
-            ),
-            None,
-        )
+        for position in text_columns:
+            if self._cells.most_cells_match(position, lambda text: province_in_office_name(text).area):
+                return position
+        return None
 
     def is_numeric_after_names(self, position: int) -> bool:
         """Return whether a column has numbers, and follows all columns that name areas."""
@@ -107,22 +103,8 @@ class AreaColumns:
 
     def is_second_area(self, position: int, earlier_fields: Mapping[int, str]) -> bool:
         """Return whether the title or another column already gives the area, as with origin and destination."""
-        title_provinces = {
-            location.province
-            for text in self._cells.titles
-            if (location := area_in_title(text, self._provinces)) and location.province
-        }
-        if (
-            title_provinces
-            and self._cells.columns[position].heading
-            and self.level_of(position) in (*ABOVE_PROVINCE, LocationLevel.PROVINCE)
-        ):
-            texts = self._cells.distinct_texts(position)
-            # A row that is labelled just "province" stands for the one in the title.
-            if "จังหวัด" not in texts and title_provinces.isdisjoint(
-                locate(text, (PROVINCE,), ()).province for text in texts
-            ):
-                return True
+        if self._omits_province_of_title(position):
+            return True
         others = [
             column.at
             for column in self._cells.columns.values()
@@ -130,17 +112,33 @@ class AreaColumns:
         ]
         if self.level_of(position) is LocationLevel.NATION and len(self._cells.samples[position]) > 1:  # countries
             return bool(others)
-        kind = (self.level_of(position), self._cells.is_english(position))
-        return any((self.level_of(other), self._cells.is_english(other)) == kind for other in others)
+        level_and_language = (self.level_of(position), self._cells.is_english(position))
+        return any((self.level_of(other), self._cells.is_english(other)) == level_and_language for other in others)
+
+    def _omits_province_of_title(self, position: int) -> bool:
+        """Return whether a title names a province, and a headed column lists provinces or larger areas without it."""
+        title_provinces = {
+            location.province
+            for text in self._cells.titles
+            if (location := area_in_title(text, self._provinces)) and location.province
+        }
+        if not title_provinces or not self._cells.columns[position].heading:
+            return False
+        if self.level_of(position) not in (*ABOVE_PROVINCE, LocationLevel.PROVINCE):
+            return False
+        texts = self._cells.distinct_texts(position)
+        if "จังหวัด" in texts:  # A row that is labelled just "province" stands for the one in the title.
+            return False
+        return title_provinces.isdisjoint(locate(text, (PROVINCE,), ()).province for text in texts)
 
     def field_of_numeric_column(self, column: SheetColumn, field: str, *, precedes_values: bool) -> str:
         """Decide whether the numbers below an area heading identify areas or are values."""
         position = column.at
         numbers = self._cells.numbers(column.at)
-        is_compared = not self.name_levels and any(map(self._is_national, self._cells.columns.values()))
-        if any(number != int(number) for number in numbers) or (
-            is_compared and not CODE_HEADING.search(column.heading)
-        ):
+        has_fractions = any(number != int(number) for number in numbers)
+        # In `Province | Whole country`, the first column holds the province's values and not its code.
+        is_compared_with_country = not self.name_levels and any(map(self._is_national, self._cells.columns.values()))
+        if has_fractions or (is_compared_with_country and not CODE_HEADING.search(column.heading)):
             return VALUE
         if field in (REGION, LOCAL_GOVERNMENT):
             fits = all(
@@ -163,7 +161,11 @@ class AreaColumns:
         return AREA_CODE if field == OF_PROVINCE and precedes_values and not self.name_levels else VALUE
 
     def check_codes(self, fields: dict[int, str]) -> dict[int, CodeEvidence]:
-        """Use a column of codes only if no name contradicts it. Return the evidence on each, used or not."""
+        """Compare the columns of area codes with the names beside them, and ignore in `fields` those that conflict.
+
+        Numbers under a heading that is not imported become codes if the names confirm them. Return the evidence on each
+        column that may hold codes, even if it is ignored.
+        """
         evidence_by_column: dict[int, CodeEvidence] = {}
         has_names = any(
             field in (*AREA_FIELDS, LOCAL_GOVERNMENT) and not self._cells.has_numbers(position)

@@ -168,9 +168,12 @@ class ColumnCells:
 
     def count_distinct_rows(self, columns: Sequence[int]) -> int:
         """Count the combinations of cells in some columns. An empty cell repeats the one above it."""
-        merged = (0 not in columns and isinstance(row[0], str) and bool(TOTAL.match(row[0])) for row in self.rows)
+        # A total's label in the first column can be merged over these columns, which then differ from the row above.
+        is_total_by_row = (
+            0 not in columns and isinstance(row[0], str) and bool(TOTAL.match(row[0])) for row in self.rows
+        )
         labels = (tuple(map(str, cells)) for cells in self.filled_down(columns))
-        return len(set(zip(merged, labels, strict=True)))  # A total can be merged over the labels.
+        return len(set(zip(is_total_by_row, labels, strict=True)))
 
 
 def _is_record(values: Sequence[Value]) -> bool:

@@ -115,14 +115,14 @@ class FieldFinder:
         )
         if field == ROW_NUMBER:
             numbers = self._cells.numbers(position)
-            is_alone = sum(other.field == ROW_NUMBER for other in self._cells.columns.values()) == 1
-            is_over_time = numbers[:1] != [Decimal(1)] and any(
-                earlier_field in PERIOD_FIELDS for earlier_field in earlier_fields.values()
-            )
-            if is_first or (precedes_values and is_alone and numbers == sorted(numbers) and not is_over_time):
+            is_only_numbering = sum(other.field == ROW_NUMBER for other in self._cells.columns.values()) == 1
+            follows_period = any(earlier_field in PERIOD_FIELDS for earlier_field in earlier_fields.values())
+            # After a period, rising numbers that do not begin with 1 may be a value that grows over time.
+            may_count_rows = numbers == sorted(numbers) and (numbers[:1] == [Decimal(1)] or not follows_period)
+            if is_first or (precedes_values and is_only_numbering and may_count_rows):
                 return ROW_NUMBER
-            is_order = _ROW_NUMBER_HEADING.fullmatch(plain_heading(column.heading))
-            return IGNORE if is_order and not self._is_rank(column, earlier_fields) else VALUE
+            is_headed_as_numbering = _ROW_NUMBER_HEADING.fullmatch(plain_heading(column.heading))
+            return IGNORE if is_headed_as_numbering and not self._is_rank(column, earlier_fields) else VALUE
         if len(column.levels) > 1 and field_of(plain_heading(column.levels[-1])) is None:
             return AREA_CODE if field in AREA_FIELDS and CODE_HEADING.search(column.heading) else VALUE
         if field in (*AREA_FIELDS, LOCAL_GOVERNMENT):
@@ -189,11 +189,11 @@ class FieldFinder:
                 precedes_values and not has_years and (not column.heading or _YEAR_HEADING.search(column.heading))
             )
             first_area_column = min(self._areas.name_levels, default=position)
-            is_grouping = position < first_area_column and any(
+            groups_areas = position < first_area_column and any(
                 self._cells.has_values(other) for other in self._cells.columns if other > first_area_column
             )
             # A number before the areas, such as a zone, is not a value.
-            is_value = column.heading and not is_grouping
+            is_value = column.heading and not groups_areas
             default_field = VALUE if is_value else IGNORE
             return YEAR if may_be_years and self._cells.most_cells_match(position, _is_period) else default_field
         if level := self._areas.level_of(position):

@@ -60,7 +60,7 @@ def find_footnotes(cells: ColumnCells, fields: dict[int, str]) -> list[int]:
 
 
 def _is_clearly_label(cells: ColumnCells, position: int, fields: Mapping[int, str]) -> bool:
-    """Return whether a column stays a label: it looks like categories, is empty, or is needed to tell rows apart."""
+    """Return whether a column is unheaded, indented or empty, looks like categories, or tells rows apart."""
     heading = cells.columns[position].heading
     if (
         not heading

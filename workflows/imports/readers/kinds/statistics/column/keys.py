@@ -83,12 +83,15 @@ def add_separating_columns(cells: ColumnCells, fields: dict[int, str], headings:
 def has_one_label_per_group(cells: ColumnCells, position: int, fields: Mapping[int, str]) -> bool:
     """Return whether a column has each label only in the first row of its group."""
     column = cells.values_of(position)
-    if None not in column or column[0] is None or any(cell == below is not None for cell, below in pairwise(column)):
+    if None not in column or column[0] is None:
+        return False
+    repeats_a_label = any(cell is not None and cell == below for cell, below in pairwise(column))
+    if repeats_a_label:
         return False
     keys = [other for other, field in fields.items() if field in KEY_FIELDS and other != position]
     as_typed = len(set(zip(cells.filled_down(keys), column, strict=True)))
     as_repeated = len(set(cells.filled_down([*keys, position])))
-    if as_repeated != as_typed:
+    if as_repeated != as_typed:  # The right reading of the empty cells tells more rows apart.
         return as_repeated > as_typed
     names = pairwise(cells.filled_down(series_label_columns(fields, position)))
     return all(

@@ -87,6 +87,7 @@ class ColumnMeanings:
         fields |= dict.fromkeys(self.english_columns.values(), IGNORE)
 
         value_headings = {position: headings[position] for position, field in fields.items() if field == VALUE}
+        # A heading that is empty or only a category, such as ชาย (male), equals its `part` and names no measure.
         headings_name_measures = all(heading.measure != heading.part for heading in value_headings.values())
         grouping_columns = self._ignore_area_levels(fields, headings_name_measures=headings_name_measures)
         if not headings_name_measures and MEASURE not in fields.values():
@@ -113,7 +114,10 @@ class ColumnMeanings:
         return grouping_columns
 
     def _find_measure_column(self, fields: dict[int, str], grouping_columns: set[int]) -> None:
-        """Let a column of labels with an unknown heading name the measures, or else the categories of the title's."""
+        """Find the column that names the measures among the labels with unknown headings.
+
+        If there is none, the title names the measure, and those labels may be its categories.
+        """
         candidates = [
             position
             for position, field in fields.items()
@@ -145,10 +149,10 @@ class ColumnMeanings:
 
     def _names_measures(self, position: int) -> bool:
         """Return whether a column of labels names measures, and not just the classes of the one in the title."""
-        is_mixed = any(
+        has_units_or_areas = any(
             split_unit(text)[1] or locate(text, (PROVINCE,), ()).is_certain for text in self._cells.samples[position]
         )
-        return is_mixed or not any(map(_BROKEN_DOWN.search, self._cells.titles))
+        return has_units_or_areas or not any(map(_BROKEN_DOWN.search, self._cells.titles))
 
 
 def _is_series_of_years(headings: Sequence[ValueHeading]) -> bool:
