@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 from sqlalchemy import event, update
 
-from saanphaen.engine import MigrationState
+from saanphaen.engine import MigrationState, TimeChoice
 from saanphaen.web.notifications.delivery.worker import Courier
 from saanphaen.workflows.notifications.channels import Channel
 from saanphaen.workflows.notifications.kinds import MessageKind
@@ -77,3 +77,17 @@ def test_a_migrated_case(waiting):
     with waiting.engine.reading() as read:
         assert read.migration_batches.count(batch.id) == {MigrationState.MOVED: CASES}
     assert len(statements) <= PER_ROUND + 24 * CASES
+
+
+def test_a_recounted_deadline_is_read_and_written_once_when_its_case_is_migrated(waiting):
+    files = {name: file.replace(b"working-days:1", b"working-days:3") for name, file in request_files("leave").items()}
+    deploy_unchecked(waiting.engine, files)
+    with waiting.engine.unit_of_work(waiting.holder(ADMIN).actor) as uow:
+        uow.migration_batches.begin(uow.migrations.between("leave", 1, 2).edited(times={"decide": TimeChoice.REBASE}))
+
+    with statements_of(waiting.engine) as statements:
+        waiting.engine.run_due()
+
+    assert sum(statement.startswith("UPDATE clock_clock SET element_id") for statement in statements) == CASES
+    assert sum(statement.startswith("UPDATE clock_clock") for statement in statements) < 2 * CASES
+    assert len(statements) <= PER_ROUND + 32 * CASES

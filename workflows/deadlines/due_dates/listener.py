@@ -60,25 +60,16 @@ _END: Final = Prepared(
     )
     .returning(_DEADLINE.id, HAS_NOTIFICATIONS.label("was_told"))
 )
-# Setting a due date again after it was removed restarts its deadline.
+# Setting a due date again after it was removed restarts its deadline. A date that is set counts as fixed, and code that
+# calculated it stores the period afterwards.
+_RESTARTED: Final = {"state": str(DeadlineState.RUNNING)} | dict.fromkeys(
+    ("paused_on", "period", "period_from", "ended_at")
+)
+_MOVED_COLUMNS: Final = ("assignee", "groups", "due", "laddered_since", "climbed", "next_rung", "next_at")
 _MOVE: Final = Prepared(
     update(TaskDeadline)
     .where(_DEADLINE.id == bindparam("key"))
-    .values(
-        state=str(DeadlineState.RUNNING),
-        paused_on=None,
-        assignee=bindparam("person"),  # A paused deadline has missed any changes to its task.
-        groups=bindparam("all_groups"),
-        due=bindparam("new_due"),
-        # A date that is set counts as fixed. Code that calculated it stores the period afterwards.
-        period=None,
-        period_from=None,
-        ended_at=None,
-        laddered_since=bindparam("since"),
-        climbed=bindparam("last"),
-        next_rung=bindparam("rung"),
-        next_at=bindparam("at"),
-    )
+    .values(**_RESTARTED, **{name: bindparam(f"new_{name}") for name in _MOVED_COLUMNS})
 )
 _SELECT_BY_TASK: Final = Prepared(
     select(
@@ -142,10 +133,10 @@ class DeadlineListener:
 
     def __call__(self, session: Session, event: object, now: dt.datetime) -> None:
         """Handle one event."""
-        if isinstance(event, engine.events.TaskDueChanged):
+        if isinstance(event, engine.events.TaskMigrated):
+            self._migrate(session, event, now)
+        elif isinstance(event, engine.events.TaskDueChanged):
             self.hear_many(session, [event], now)
-            if isinstance(event, engine.events.TaskMigrated):
-                self._update_step(session, event, now)
         elif isinstance(event, engine.events.TaskCompleted):
             self._complete(session, event, now)
         elif isinstance(event, engine.events.TaskCancelled):
@@ -188,26 +179,27 @@ class DeadlineListener:
             elif deadline is None:
                 self._open(session, event, now, started_by=DUE_DATE_ASSIGNED, rule=due.isoformat())
             else:
-                step = _step_of(event)
-                first_step = plan_first_step(step, deadline.ladder, due)
-                skipped_level = None
-                is_extension = deadline.state == DeadlineState.RUNNING and due > deadline.due
-                # Somebody who has just got more time needs no reminder whose day has already passed.
-                if is_extension and first_step and first_step.at == now and first_step.step.days <= 0:
-                    skipped_level = first_step.step.days
-                    first_step = plan_first_step(step, deadline.ladder, due, after_level=skipped_level)
-                updates.append({**_move_parameters(deadline.id, event, first_step, now), "last": skipped_level})
-                kind = DeadlineEventKind.RESUMED if deadline.state == DeadlineState.PAUSED else DeadlineEventKind.MOVED
-                actor_fields = {"actor": event.actor, "capacity": event.capacity}
-                reason_fields = {"reason": event.reason, "order_ref": event.order_ref}
-                history_rows.append(
-                    deadline_event_row(
-                        deadline.id, kind, now, **actor_fields, old_due=deadline.due, due=due, **reason_fields
-                    )
-                )
+                values, history_row = _plan_move(deadline._asdict(), event, due, plan_first_step, now)
+                updates.append({"key": deadline.id} | {f"new_{name}": value for name, value in values.items()})
+                history_rows.append(history_row)
         _MOVE.put(session.connection(), *updates)
         _INSERT_EVENT.put(session.connection(), *history_rows)
         settle_before_commit(session, (deadline._asdict() for deadline in deadlines.values()))
+
+    def _migrate(self, session: Session, event: engine.events.TaskMigrated, now: dt.datetime) -> None:
+        """Give a deadline its task's new due date and step, with one update if it has both before and after."""
+        deadline = _open_deadline(session, event)
+        moved: dict[str, object] = {}
+        if event.due_at != event.previous_due_at:
+            if deadline is None or event.due_at is None:
+                self.hear_many(session, [event], now)
+                deadline = _open_deadline(session, event)
+            else:
+                plan_first_step = partial(self._plan_first_step, session, now=now)
+                values, history_row = _plan_move(deadline, event, event.due_at, plan_first_step, now)
+                _INSERT_EVENT.put(session.connection(), history_row)
+                moved = {**_RESTARTED, **values}
+        self._update_step(session, event, deadline, now, moved=moved)
 
     def _open(
         self, session: Session, event: engine.events.TaskEvent, now: dt.datetime, *, started_by: str, rule: str
@@ -266,18 +258,27 @@ class DeadlineListener:
         _record_event(
             session, deadline["id"], event, DeadlineEventKind.BEGUN_AGAIN, now, old_due=deadline["due"], due=due
         )
-        self._update_step(session, event, now)
+        self._update_step(session, event, _open_deadline(session, event), now, moved={})
         settle_before_commit(session, [deadline])
 
     def _update_step(
-        self, session: Session, event: engine.events.TaskMigrated | engine.events.TaskCreated, now: dt.datetime
+        self,
+        session: Session,
+        event: engine.events.TaskMigrated | engine.events.TaskCreated,
+        deadline: Mapping[str, Any] | None,
+        now: dt.datetime,
+        *,
+        moved: Mapping[str, object],
     ) -> None:
-        """Update a deadline with its task's current step, and with that step's escalation policy."""
+        """Update a deadline with its task's current step, and with that step's escalation policy.
+
+        `moved` has the columns of a new due date, which are written in the same statement.
+        """
+        if deadline is None:
+            return
+        before = {**deadline, **moved}
         groups = event.candidate_groups
         diagram_policy = diagram_policy_of(event.properties)
-        before = _SELECT_OPEN_STEP.row(session.connection(), {"task": int(event.task_id)})
-        if before is None:
-            return
         basis = self._basis_of(event.process_id, event.element_id) or event.properties.get(BASIS) or event.name
         values: dict[str, object] = {
             "element_id": event.element_id,
@@ -292,14 +293,14 @@ class DeadlineListener:
         if event.counted_from is not None:
             values |= calculation_columns(_due_rule_text(event), event.counted_from)
         changed = {name for name, value in values.items() if before[name] != value}
-        if not changed:
+        if not changed and not moved:
             return
         if changed & _POLICY_COLUMNS and _has_other_levels(session, before, values):
             # A level that no worker fired is kept.
             overdue = before["next_at"] is not None and before["next_at"] <= now
             values |= {"next_at": now, "laddered_since": before["laddered_since"] if overdue else now}
-        session.connection().execute(_UPDATE_OPEN.values(values), {"task": int(event.task_id)})
-        if changed - _DESCRIPTIVE_COLUMNS:
+        session.connection().execute(_UPDATE_OPEN.values({**moved, **values}), {"task": int(event.task_id)})
+        if moved or changed - _DESCRIPTIVE_COLUMNS:
             settle_before_commit(session, [before])
 
     def _complete(self, session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
@@ -441,19 +442,38 @@ def role_of(groups: tuple[str, ...]) -> str:
     return groups[0].partition("@")[0] if groups else ""
 
 
-def _move_parameters(
-    deadline_id: int, event: engine.events.TaskDueChanged, first_step: PlannedStep | None, now: dt.datetime
-) -> dict[str, object]:
-    """Return the parameters that update a deadline after its due date has moved."""
-    return {
-        "key": deadline_id,
-        "new_due": event.due_at,
-        "person": event.assignee,
-        "all_groups": ",".join(event.candidate_groups),
-        "since": now,
-        "rung": first_step.step.days if first_step else None,
-        "at": first_step.at if first_step else None,
+def _open_deadline(session: Session, event: engine.events.TaskEvent) -> Mapping[str, Any] | None:
+    return _SELECT_OPEN_STEP.row(session.connection(), {"task": int(event.task_id)})
+
+
+def _plan_move(
+    deadline: Mapping[str, Any],
+    event: engine.events.TaskDueChanged,
+    due: dt.datetime,
+    plan_first_step: Callable[..., PlannedStep | None],
+    now: dt.datetime,
+) -> tuple[dict[str, object], Mapping[str, Any]]:
+    """Return the values of `_MOVED_COLUMNS` for a deadline whose due date has moved, and the row for its history."""
+    step = _step_of(event)
+    first_step = plan_first_step(step, deadline["ladder"], due)
+    skipped_level = None
+    is_extension = deadline["state"] == DeadlineState.RUNNING and due > deadline["due"]
+    # Somebody who has just got more time needs no reminder whose day has already passed.
+    if is_extension and first_step and first_step.at == now and first_step.step.days <= 0:
+        skipped_level = first_step.step.days
+        first_step = plan_first_step(step, deadline["ladder"], due, after_level=skipped_level)
+    values: dict[str, object] = {
+        "assignee": event.assignee,  # A paused deadline has missed any changes to its task.
+        "groups": ",".join(event.candidate_groups),
+        "due": due,
+        "laddered_since": now,
+        "climbed": skipped_level,
+        "next_rung": first_step.step.days if first_step else None,
+        "next_at": first_step.at if first_step else None,
     }
+    kind = DeadlineEventKind.RESUMED if deadline["state"] == DeadlineState.PAUSED else DeadlineEventKind.MOVED
+    facts = {"old_due": deadline["due"], "due": due, "reason": event.reason, "order_ref": event.order_ref}
+    return values, deadline_event_row(deadline["id"], kind, now, actor=event.actor, capacity=event.capacity, **facts)
 
 
 def _copy_task_change(session: Session, event: engine.events.TaskEvent) -> None:

@@ -123,7 +123,7 @@ class Clockwork:
     def name_in_calendars(self, task_id: str) -> str:
         """Return by what a person's own calendar knows the due date of a task."""
         with self.driver.engine.reading() as read:
-            return due_date_revisions(read.session, [task_id])[task_id].clock
+            return due_date_revisions(read.session, [task_id])[task_id].deadline_key
 
     def set_due(self, due: dt.datetime | None, *, reason: str = "", order_ref: str = "") -> None:
         task = self.driver.task("draft")
