@@ -5,7 +5,7 @@ import re
 import tempfile
 from types import SimpleNamespace
 
-from sqlalchemy import func, select, update
+from sqlalchemy import case, func, select, update
 
 from saanphaen.engine import Actor, MigrationState, TaskFilter
 from saanphaen.web.notifications.delivery.transports import Mail
@@ -58,8 +58,8 @@ def _start_cases(trial):
     for first in range(0, len(places), _CASES_PER_TRANSACTION):
         with trial.engine.unit_of_work(Actor(_PLANNER)) as uow:
             for place in places[first : first + _CASES_PER_TRANSACTION]:
-                case = start_case(uow, NewCase(_PROCESS, f"ตรวจฝายบ้าน{place}", _UNIT))
-                (asking,) = uow.tasks.open_in(case.id, limit=1)
+                request = start_case(uow, NewCase(_PROCESS, f"ตรวจฝายบ้าน{place}", _UNIT))
+                (asking,) = uow.tasks.open_in(request.id, limit=1)
                 uow.tasks.complete(asking.id, {"comment": place})
     trial.run_worker()
     return len(places)
@@ -164,7 +164,7 @@ def _become_late(trial, count):
     trial.advance_clock(morning - trial.engine.clock.now() - dt.timedelta(hours=12))
     trial.run_worker()
     with trial.engine.unit_of_work() as uow:  # One email for each case is enough, and each takes long.
-        uow.session.execute(update(Person).filter_by(id=_GOVERNOR).values(email="governor@demo.example"))
+        uow.session.execute(update(Person).values(email=case({_GOVERNOR: "governor@demo.example"}, value=Person.id)))
     courier = Courier(trial.engine, {Channel.EMAIL: Mail(trial.settings.with_demo_mailbox())}, lambda: trial.app)
     trial.advance_clock(dt.timedelta(hours=12))
     with trial.measure("Escalate all cases", through="worker"):
