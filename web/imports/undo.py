@@ -13,11 +13,12 @@ from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
-from saanphaen.web.core.composition import Reading, current_or_new_reading, directory, trying
+from saanphaen.web.core.composition import Reading, current_or_new_reading, directory, reading, trying
 from saanphaen.web.core.display.change_authors import describe_command_line_author
 from saanphaen.web.core.error_pages.field_errors import specific_error_message
 from saanphaen.web.core.error_pages.user_messages import user_message
 from saanphaen.web.core.forms.change_commands import (
+    prepare_change,
     presentation_of,
     register_change_command,
     register_value_kind,
@@ -68,10 +69,12 @@ class UndoForm(RecordWithdrawalForm):
 
 def confirmation_page(importer: Importer, import_id: int, form: UndoForm | None = None) -> str:
     """Render what an undo would change, or the work that prevents it."""
+    with reading() as read:
+        command = undo_command(importer.find(read, import_id))
+    prepare_change(command)
     # This transaction is rolled back, so nothing changes.
     with trying() as test_run:
         stored = importer.find(test_run, import_id)
-        command = undo_command(stored)
         context: dict[str, object] = {}
         preview = Preview()
         requires_approval = False

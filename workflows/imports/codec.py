@@ -12,7 +12,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import fields, is_dataclass
 from decimal import Decimal
 from functools import cache
-from typing import TYPE_CHECKING, Any, TypeVar, get_args, get_origin
+from typing import TYPE_CHECKING, Any, Final, TypeVar, get_args, get_origin
 
 from saanphaen.workflows.imports.readers.sheets import ThreeDecimals, Value
 
@@ -21,10 +21,12 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 
+_ENCODER: Final = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"))
+
 
 def dump(value: object) -> str:
     """Return dataclasses, collections and cells as JSON."""
-    return json.dumps(_to_json_value(value), ensure_ascii=False, separators=(",", ":"))
+    return _ENCODER.encode(_to_json_value(value))
 
 
 def parse(stored: str) -> Any:

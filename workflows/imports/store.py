@@ -9,7 +9,7 @@ from __future__ import annotations
 import datetime as dt
 import json
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import Select, func, select
@@ -51,6 +51,18 @@ class ParsedFile:
     recalled: RecalledChoices = field(default_factory=RecalledChoices)
     refusal: FileUnreadable | None = None
     """The error that explains why no table was recognised."""
+    encoded: tuple[OpenedFile, str] | None = field(default=None, repr=False, compare=False)
+    """Cells and their JSON. It is used only while they are still the `source`."""
+
+    def with_encoded_source(self) -> ParsedFile:
+        """Convert the cells to JSON now, because that is too slow for the transaction that stores a large file."""
+        return replace(self, encoded=(self.source, dump(self.source))) if self.source else self
+
+    def source_json(self) -> str | None:
+        """Return the cells as they are stored."""
+        if self.encoded is not None and self.encoded[0] is self.source:
+            return self.encoded[1]
+        return dump(self.source) if self.source else None
 
 
 def new_import(uow: UnitOfWork, kind: ImportKind, scope: str, name: str, parsed: ParsedFile) -> StoredImport:
@@ -203,7 +215,7 @@ def _select_imports(kind: str, scope: str, uploaded_by: str | None = None) -> Se
 def _write(stored: StoredImport, parsed: ParsedFile, now: dt.datetime) -> None:
     stored.content = parsed.content
     stored.interpretation = dump(parsed.interpretation)
-    stored.source = dump(parsed.source) if parsed.source else None
+    stored.source = parsed.source_json()
     stored.choices = dump(parsed.choices)
     stored.options = dump(parsed.options)
     stored.changed_at = now

@@ -57,6 +57,7 @@ def prepare(engine, request):
     with engine.reading() as read:
         changes.prepare(read, command, request)
     with engine.trying(SECOND) as test_run:
+        changes.check_ahead(test_run, command, request)
         changes.assess_ahead(test_run, command, request)
     return command
 

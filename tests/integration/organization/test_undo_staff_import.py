@@ -1,6 +1,7 @@
 """A staff import is undone with the approval that it needed, unless people have started to work."""
 
 import datetime as dt
+from unittest.mock import Mock
 
 import pytest
 from sqlalchemy import delete, select
@@ -35,6 +36,7 @@ from saanphaen.workflows.organization.models import (
     covers,
 )
 from saanphaen.workflows.organization.positions.appointments import ProposedAppointment, appoint_all, record_departure
+from saanphaen.workflows.organization.staffing import undo as staff_undo
 from saanphaen.workflows.organization.staffing.accounts import connect_accounts
 from tests.support.engine.bpmn import process
 from tests.support.imports.list_files import HEADS, workbook
@@ -240,3 +242,13 @@ def test_a_term_does_not_resume_after_a_departure_or_in_a_closed_office(engine, 
     with engine.unit_of_work() as uow:
         record_departure(uow.session, term(uow).person_id, at=uow.now, reason="ลาออก", actor=SYSTEM, now=uow.now)
     assert dependencies(engine, number) == [("edited", KONG)]
+
+
+def test_a_withdrawal_parses_the_record_of_its_import_once(engine, monkeypatch):
+    number = import_staff(engine)
+    monkeypatch.setattr(staff_undo, "load_undo_record", counted := Mock(wraps=staff_undo.load_undo_record))
+
+    with engine.unit_of_work(FIRST) as uow:
+        assert changes.submit(uow, staff_undo.UndoStaffImport(number)).waits
+
+    assert counted.call_count == 1

@@ -255,8 +255,9 @@ def prepare_change(command: ChangeCommand[Any], change_request: ChangeRequest | 
     with suppress(DomainError, EngineError):
         with reading() as read, read.acting_as(current_user.actor):
             changes.prepare(read, command, change_request)
-        with trying() as test_run:
-            changes.assess_ahead(test_run, command, change_request)
+        for step in (changes.check_ahead, changes.assess_ahead):
+            with trying() as test_run:
+                step(test_run, command, change_request)
 
 
 def submit_change_in(uow: UnitOfWork, command: ChangeCommand[Result]) -> changes.ChangeOutcome[Result]:

@@ -262,11 +262,17 @@ def prepare(read: UnitOfWork, command: ChangeCommand[Any], request: ChangeReques
         command.prepare(read)
 
 
+def check_ahead(test_run: UnitOfWork, command: ChangeCommand[Any], request: ChangeRequest | None = None) -> None:
+    """Check a bulk command before `assess_ahead`, which can then hold the lock for the dry run alone."""
+    lock_administration(test_run.session)
+    with as_requester(test_run, request):
+        command.check(test_run)
+
+
 def assess_ahead(test_run: UnitOfWork, command: ChangeCommand[Any], request: ChangeRequest | None = None) -> None:
     """Let a bulk command make its dry run ahead, as the author of `request` or else as the actor."""
     lock_administration(test_run.session)
     with as_requester(test_run, request):
-        command.check(test_run)
         command.assess(test_run)
 
 

@@ -25,7 +25,7 @@ from saanphaen.workflows.imports.undo import (
     require_unused,
 )
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference
-from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record
+from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record, require_undoable
 from saanphaen.workflows.organization.errors import OfficeRefused, PositionTaken
 from saanphaen.workflows.organization.models import Absence, Person, PositionAppointment, Unit
 from saanphaen.workflows.organization.positions.appointments import (
@@ -65,6 +65,8 @@ class UndoStaffImport(UndoImport):
     covers: ClassVar[tuple[str, ...]] = ("appoint", "dismiss", "acting_order", "account_access")
     is_bulk: ClassVar[bool] = True
 
+    # These are not stored with the command. A record is kept under the JSON that it was parsed from.
+    _records: dict[str | None, Any] = field(default_factory=dict, init=False, repr=False, compare=False)
     _dry_run: KeptDryRun = field(default_factory=KeptDryRun, init=False, repr=False, compare=False)
 
     @override
@@ -73,7 +75,7 @@ class UndoStaffImport(UndoImport):
         if uow.actor is not SYSTEM:
             rules = StaffingRules(uow)
             rules.require(rules.heads_unit(stored_import.scope))
-            record = load_undo_record(stored_import, StaffRecord)
+            record = self._record_of(stored_import)
             keys = [row.key for row in record.rows if row.table == PositionAppointment.__tablename__]
             positions = select(PositionAppointment.position).where(PositionAppointment.id.in_(keys)).distinct()
             rules.require(*map(rules.may_staff, uow.session.scalars(positions).all()))
@@ -89,14 +91,14 @@ class UndoStaffImport(UndoImport):
 
     @override
     def dependencies(self, uow: UnitOfWork, stored_import: StoredImport, /) -> Iterable[Dependency]:
-        record = load_undo_record(stored_import, StaffRecord)
+        record = self._record_of(stored_import)
         if not record.rows:
             raise NothingToUndo
         return staff_dependencies(uow, stored_import, record, written_rows(uow.session, record))
 
     @override
     def written_items(self, uow: UnitOfWork, stored_import: StoredImport, /) -> dict[str, str]:
-        terms = [row for row in _imported_rows(uow, stored_import) if isinstance(row, PositionAppointment)]
+        terms = [row for row in self._imported_rows(uow, stored_import) if isinstance(row, PositionAppointment)]
         names = {person.id: person.name for person in get_people(uow.session, {row.person_id for row in terms})}
         return {str(row.id): names[row.person_id] for row in terms}
 
@@ -107,7 +109,7 @@ class UndoStaffImport(UndoImport):
     @override
     def reverse(self, uow: UnitOfWork, stored_import: StoredImport, /) -> None:
         session = uow.session
-        rows = _imported_rows(uow, stored_import)
+        rows = self._imported_rows(uow, stored_import)
         enforce_two_person_rule(session, uow.actor, "appoint", "dismiss")
         for row, written in rows.items():
             if written.before:
@@ -136,9 +138,15 @@ class UndoStaffImport(UndoImport):
         if self.operator:
             record_import_operator(session, stored_import.scope, self.operator, actor=uow.actor, now=uow.now)
 
+    def _imported_rows(self, uow: UnitOfWork, stored_import: StoredImport) -> dict[RegisterRow, WrittenRow]:
+        return written_rows(uow.session, self._record_of(stored_import))
 
-def _imported_rows(uow: UnitOfWork, stored_import: StoredImport) -> dict[RegisterRow, WrittenRow]:
-    return written_rows(uow.session, load_undo_record(stored_import, StaffRecord))
+    def _record_of(self, stored_import: StoredImport) -> StaffRecord:
+        require_undoable(stored_import)
+        if stored_import.undo not in self._records:
+            self._records[stored_import.undo] = load_undo_record(stored_import, StaffRecord)
+        record: StaffRecord = self._records[stored_import.undo]
+        return record
 
 
 def _keys_with_changed(rows: Mapping[RegisterRow, WrittenRow], column: str) -> list[str]:

@@ -12,7 +12,7 @@ from typing_extensions import override
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
-from saanphaen.workflows.imports.store import find_import, require_ready
+from saanphaen.workflows.imports.store import find_import, require_preview, require_ready
 from saanphaen.workflows.organization.staffing.accounts import AccountUpdates, update_accounts
 from saanphaen.workflows.organization.staffing.judgement import StaffChange
 from saanphaen.workflows.organization.staffing.preview import KeptDryRun, StaffingCommand
@@ -94,7 +94,7 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
     def check(self, uow: UnitOfWork, /) -> None:
         rules = StaffingRules(uow)
         rules.require(rules.heads_unit(self.province))
-        self._lock_import(uow)
+        require_ready(self._lock_import(uow))
 
     @override
     def try_out(self, uow: UnitOfWork, apply: Callable[[UnitOfWork], object], /) -> StaffChange:
@@ -146,5 +146,5 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
         stored = find_import(uow.session, ImportKind.STAFF, self.province, self.list_id, lock=True)
         if stored is None or not stored.is_preview:
             raise ListChanged("Expected a list that waits to be imported, but it is imported or deleted.", gone=True)
-        require_ready(stored, self.revision)
+        require_preview(stored, self.revision)
         return stored
