@@ -288,11 +288,11 @@ def _count_unapplied_opinions(page: PlanPage, task: Task, number: int) -> int:
     )
 
 
-def _sendings_of_last_pass(sendings: Sequence[SendingView]) -> Sequence[SendingView]:
+def _sendings_of_last_pass(sendings: Sequence[SendingView]) -> list[SendingView]:
     """Return the submissions of an edition's last pass from its planners to the signer."""
     by_writers = _sendings_by_planners(sendings)
     start = next((index for index, sending in enumerate(sendings) if by_writers and sending is by_writers[-1]), 0)
-    last_pass = sendings[start:]
+    last_pass = list(sendings[start:])
     if (
         last_pass[1:]
         and last_pass[-1].missing
@@ -304,7 +304,7 @@ def _sendings_of_last_pass(sendings: Sequence[SendingView]) -> Sequence[SendingV
     return last_pass
 
 
-def _sendings_by_planners(sendings: list[SendingView]) -> list[SendingView]:
+def _sendings_by_planners(sendings: Sequence[SendingView]) -> list[SendingView]:
     """Return the submissions other than signatures and the secretary's explanations.
 
     Those at the committee step are kept if there are no others, because only its committee submits an action plan.

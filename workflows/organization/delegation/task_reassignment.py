@@ -7,12 +7,12 @@ lists. It takes a few tasks at a time from the queue of `pending_moves.py`.
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from contextlib import suppress
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import func, select, union_all
-from sqlalchemy.orm import Session
+from sqlalchemy.orm import InstrumentedAttribute, Session
 from typing_extensions import override
 
 from saanphaen.engine import InstanceNotActive, Prepared
@@ -46,7 +46,10 @@ if TYPE_CHECKING:
     from saanphaen.engine import Task, UnitOfWork
 
 BATCH_SIZE: Final = 50
-_QUEUE_COLUMNS: Final = {PositionAppointment: PendingMove.appointment_id, ActingOrder: PendingMove.order_id}
+_QUEUE_COLUMNS: Final[Mapping[type[PositionAppointment | ActingOrder], InstrumentedAttribute[Any]]] = {
+    PositionAppointment: PendingMove.appointment_id,
+    ActingOrder: PendingMove.order_id,
+}
 _IS_FOR_TERM: Final = PendingMove.absence_id.is_(None)
 _ENDS: Final = union_all(
     *(
