@@ -296,6 +296,32 @@ def test_an_end_that_is_withdrawn_midway_releases_no_further_task(busy):
     assert (busy.holders(), busy.count_moves()) == ({None: 2, busy.ann: 3}, [0, 0, 0, 1, 1])
 
 
+@pytest.mark.both_databases
+def test_a_second_worker_leaves_the_moved_tasks_of_a_leaver_for_the_successor(busy):
+    busy.leave(busy.ann, busy.bob, 5)
+    with busy.engine.unit_of_work() as uow:
+        facts = {"reason": "ย้าย", "actor": SYSTEM, "now": uow.now, "after": busy.appointments[busy.ann]}
+        appoint_successor(uow.session, STRATEGY, DEPUTY, start=uow.now + dt.timedelta(seconds=1), **facts)
+    busy.run_one_batch()
+    assert busy.holders() == {DEPUTY: 2, busy.bob: 3}
+
+    with busy.engine.unit_of_work() as uow:
+        while moved_tasks.AbsenceJob().run(uow):
+            pass
+    busy.wait()
+
+    assert (busy.holders(), busy.count_moves()) == ({DEPUTY: 5}, [2] * 5)
+
+
+def test_a_queued_task_that_was_purged_does_not_stop_the_queue(busy):
+    busy.begin_absence()
+    busy.run_one_batch()
+    with busy.engine.unit_of_work() as uow:
+        uow.session.scalars(select(PendingMove).order_by(PendingMove.id)).first().task_id = 10**9
+    busy.wait()
+    assert (busy.holders(), busy.count_moves()) == ({busy.bob: 4, busy.ann: 1}, [0, 1, 1, 1, 1])
+
+
 def test_a_substitute_loses_a_task_without_candidates_before_it_has_moved_back(office):
     named = office.start(process("p").start().user_task("t", assignee=office.ann, form="f"))
     office.leave(office.ann, office.bob, 3)

@@ -16,11 +16,11 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import func, or_, select, union_all
+from sqlalchemy import CompoundSelect, func, or_, select, union_all
 from sqlalchemy.orm import Session
 
 from saanphaen import engine
-from saanphaen.engine import Actor, InstanceNotActive, Prepared, TaskNotActive
+from saanphaen.engine import Actor, InstanceNotActive, Prepared, TaskNotActive, TaskNotFound
 from saanphaen.workflows.core.jobs.scheduled import ScheduledJob
 from saanphaen.workflows.organization.delegation.absences import (
     absence_at,
@@ -35,12 +35,14 @@ from saanphaen.workflows.organization.delegation.pending_moves import (
     take_moves,
 )
 from saanphaen.workflows.organization.models import (
+    END_NOT_PROCESSED,
     HANDOVER_PENDING,
     RETURN_PENDING,
     Absence,
     ActingOrder,
     MovedTask,
     PendingMove,
+    PositionAppointment,
     covers,
 )
 from saanphaen.workflows.organization.requests.exclusions import excluded_people
@@ -71,11 +73,13 @@ class AbsenceJob(ScheduledJob):
         """Process a batch of absences and of tasks whose gap has ended, and return their number."""
         is_due = or_(HANDOVER_PENDING & (Absence.valid_from <= uow.now), RETURN_PENDING & (Absence.valid_to <= uow.now))
         is_unfinished = Absence.id.in_(select(PendingMove.absence_id).where(PendingMove.queued_at <= uow.now))
+        # A leaver's tasks do not return before `TaskReassignmentJob` has offered them to the successor.
+        has_turn = covers(Absence, uow.now) | Absence.person_id.not_in(_select_unfinished_leavers(uow.now))
         allowance = MOVES_PER_TRANSACTION
         absence_count = 0
         for condition, move in ((is_due, move_tasks_of), (is_unfinished, _move_queued_tasks)):
-            query = select(Absence).where(condition).order_by(Absence.valid_from, Absence.id).limit(BATCH_SIZE)
-            for absence in uow.session.scalars(query.with_for_update(skip_locked=True)).all():
+            query = select(Absence).where(condition, has_turn).order_by(Absence.valid_from, Absence.id)
+            for absence in uow.session.scalars(query.limit(BATCH_SIZE).with_for_update(skip_locked=True)).all():
                 if allowance:
                     allowance -= move(uow, absence, allowance)
                     absence_count += 1
@@ -86,6 +90,15 @@ class AbsenceJob(ScheduledJob):
             place_task(uow, str(moved.task_id))
         uow.session.flush()
         return absence_count + len(moves)
+
+
+def _select_unfinished_leavers(now: dt.datetime) -> CompoundSelect[str]:
+    """Select the people with an ended appointment whose tasks have not all been reassigned."""
+    holders = select(PositionAppointment.person_id)
+    return union_all(
+        holders.where(END_NOT_PROCESSED, PositionAppointment.valid_to <= now),
+        holders.where(PositionAppointment.id.in_(select(PendingMove.appointment_id))),
+    )
 
 
 def follow_assignments(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001
@@ -163,10 +176,10 @@ def adopt_if_claimed_by_order(uow: UnitOfWork, task: Task, order: ActingOrder) -
 
 
 def hold_if_open(uow: UnitOfWork, task_id: str) -> Task | None:
-    """Lock and return a task. If it has ended, forget its move and return None."""
+    """Lock and return a task. If it has ended or was purged, forget its move and return None."""
     try:
         return uow.tasks.hold(task_id)
-    except TaskNotActive:
+    except (TaskNotActive, TaskNotFound):
         _forget_move(uow.session, task_id)
         return None
 
