@@ -72,11 +72,11 @@ class UnclaimedJobs:
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
 
-    def report(self, timeout: dt.timedelta) -> int:
-        """Create incidents for a batch of jobs left unfetched for the duration `timeout`, and return their number."""
+    def report(self, patience: dt.timedelta) -> int:
+        """Create incidents for a batch of jobs left unfetched for the duration `patience`, and return their number."""
         tx = self._tx
         incident_count = 0
-        overdue_jobs = (job for since, job in _waiting_jobs(tx.connection) if since + timeout <= tx.now)
+        overdue_jobs = (job for since, job in _waiting_jobs(tx.connection) if since + patience <= tx.now)
         for job in list(islice(overdue_jobs, _BATCH_SIZE)):
             instance = lock_instance_or_skip(tx, job["instance_id"])
             locked_job = (
@@ -84,11 +84,11 @@ class UnclaimedJobs:
                 if instance is None
                 else tx.connection.execute(_LOCK_UNREPORTED_JOB, {"key": job["id"]}).mappings().first()
             )
-            if instance is None or locked_job is None or _available_since(locked_job) + timeout > tx.now:
+            if instance is None or locked_job is None or _available_since(locked_job) + patience > tx.now:
                 continue
             message = (
                 f"Expected a handler or a worker for work of the type {job['type']!r}, but nobody has taken it for"
-                f" {timeout.total_seconds():g} seconds; start a worker that fetches this type, or retry in a program"
+                f" {patience.total_seconds():g} seconds; start a worker that fetches this type, or retry in a program"
                 " that has its handler."
             )
             open_incident(
