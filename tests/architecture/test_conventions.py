@@ -151,10 +151,10 @@ def test_every_why_not_function_says_whether_it_checks_permission(sources: dict[
     silent = [
         f"{path}: {node.name}"
         for path, text in sources.items()
-        if "def why_not_" in text
+        if "def why_not" in text
         for node in ast.walk(ast.parse(text))
         if isinstance(node, ast.FunctionDef)
-        and node.name.startswith("why_not_")
+        and node.name.startswith("why_not")
         and not re.search(r"(checks|does\snot\scheck)\spermission", ast.get_docstring(node) or "")
     ]
 

@@ -54,7 +54,7 @@ class ReportWithdrawals:
     def why_not(self, report: ProgressReport) -> DomainError | NotAuthorized | None:
         """Return why the user cannot withdraw a report that is in force. Planners always can.
 
-        Anybody else must hold the author's position in the office that still owns the project.
+        Anybody else must hold the author's position in the office that still owns the project. It checks permission.
         """
         access = self._access
         if access.may_write(self._unit):
