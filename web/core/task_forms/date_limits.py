@@ -98,24 +98,24 @@ def as_local_date(value: object) -> dt.date | None:
 def limit_violations(
     limits: Mapping[Limit, KnownDay | None], node_id: str, day: dt.date, *, label: str, days: Days
 ) -> Iterator[AnswerIssue]:
-    """Yield an issue for each limit that a day violates.
+    """Yield an issue for each limit that a day violates. `limits` gives each one's reference day, if it is known.
 
-    The strictest rejection is first, so its suggested day is valid.
+    An issue either rejects the day or asks the user to confirm it. The strictest rejection is first, so its suggested
+    day is valid.
     """
     violations = []
     for limit, reference in limits.items():
-        excess_days = (day - reference.day).days - limit.days if reference else 0
-        # A reference day near the ends of the date range is ignored, because adding the offset could overflow.
-        if (
-            reference
-            and dt.MINYEAR + _CENTURY < reference.day.year < dt.MAXYEAR - _CENTURY
-            and (excess_days < 0 if limit.side == EARLIEST else excess_days > 0)
-        ):
-            if excess_days < 0 and not limit.can_be_confirmed and days.may_be_from_paper(limit.day, day):
-                question = replace(limit, can_be_confirmed=True, message="")
-                violations.append((question, replace(reference, is_answered=True), excess_days))
-            else:
-                violations.append((limit, reference, excess_days))
+        if reference is None or _may_overflow(reference.day):
+            continue
+        excess_days = (day - reference.day).days - limit.days  # negative if the day is before the limit
+        is_too_early = limit.side == EARLIEST and excess_days < 0
+        is_too_late = limit.side == LATEST and excess_days > 0
+        if is_too_early and not limit.can_be_confirmed and days.may_be_from_paper(limit.day, day):
+            # A meeting on paper can precede the day on which its edition was entered, so ask instead of rejecting.
+            question = replace(limit, can_be_confirmed=True, message="")
+            violations.append((question, replace(reference, is_answered=True), excess_days))
+        elif is_too_early or is_too_late:
+            violations.append((limit, reference, excess_days))
     for limit, reference, excess_days in sorted(violations, key=lambda violation: _priority(*violation)):
         boundary = day - dt.timedelta(days=excess_days)
         message = (
@@ -130,12 +130,18 @@ def limit_violations(
         )
 
 
+def _may_overflow(reference_day: dt.date) -> bool:
+    """Return whether a day is so near the ends of the date range that an offset cannot be added to it."""
+    return not dt.MINYEAR + _CENTURY < reference_day.year < dt.MAXYEAR - _CENTURY
+
+
 def _priority(limit: Limit, reference: KnownDay, excess_days: int) -> tuple[bool, bool, int, bool]:
     """Sort rejections first, then questions at the field, then by the size of the excess, then custom messages."""
     return limit.can_be_confirmed, not _asks_at_field(limit, reference), -abs(excess_days), not reference.refusal
 
 
 def _asks_at_field(limit: Limit, reference: KnownDay) -> bool:
+    """Return whether the user confirms with a tick at the field, as for a decision dated before its request."""
     return limit.can_be_confirmed and limit.side == EARLIEST and reference.is_answered
 
 

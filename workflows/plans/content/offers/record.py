@@ -1,4 +1,15 @@
-"""Derives a proposal's positions, funding and disagreements from its events and the two sides' statements.
+"""Works out where a proposal stands: its answer, who funds it, and whether the two sides' plans disagree.
+
+An office proposes a project to its province, or a province to its cluster. Nothing here is stored. `Proposal` derives
+it from these records:
+
+- A revision is one sealed version of the project, stored as an `Offer`.
+- An event is one action. The sender's is a position (propose, revise or withdraw), and the receiver's is an answer.
+  An event's `reference` is its ID in exchanged files, and is empty if the event was only inferred from a partner's list
+  or edition. Its `basis` identifies what it responds to, and an answer's `target` is the receiver's project.
+- A relay is the event with which a province notes the cluster's answer to an office's project that it passed on. Its
+  `basis` is that project's uid, its `target` an `OfferState`, and its `target_name` a `Funding`.
+- A statement is what one side's plan requests for the project in each year.
 
 Only the order of events within each side matters, so two installations agree once they hold the same events. The
 holder is the plan that stores a proposal: the receiver's, or the sender's if the receiver uses another installation.
@@ -159,7 +170,10 @@ class Proposal:
 
     @cached_property
     def restated(self) -> dict[ProposalEvent, ProposalEvent]:
-        """The positions and answers that only repeat a file of version 1, each with the event inferred then."""
+        """The received events that only repeat an inferred one, each with the event that it repeats.
+
+        Version 1 of the exchange format has no events, so positions and answers are inferred from such a file.
+        """
         inferred: dict[tuple[object, ...], ProposalEvent] = {}
         restated = {}
         for event in self.events:
@@ -194,17 +208,17 @@ class Proposal:
     def _last_position(self) -> ProposalEvent | None:
         """The sender's latest position, unless the receiver knew it and then copied the project from an edition."""
         position = self.last(Side.SENDER, *POSITION_ACTIONS)
-        for event in self.events_of(Side.RECEIVER):
-            if (
-                position is None
-                or event.act != ProposalAction.ACCEPT
-                or self.revision_of(event).row.sent_by is not None
-            ):
-                continue
-            is_later = event.basis == position.reference if event.basis else event.offer_id > position.offer_id
-            if is_later:
+        if position is None:
+            return None
+        for copy in filter(self._is_copy_from_edition, self.events_of(Side.RECEIVER)):
+            knew_position = copy.basis == position.reference if copy.basis else copy.offer_id > position.offer_id
+            if knew_position:
                 return None
         return position
+
+    def _is_copy_from_edition(self, event: ProposalEvent) -> bool:
+        """Return whether the receiver accepted a revision that it took from an edition, and that nobody sent."""
+        return event.act == ProposalAction.ACCEPT and self.revision_of(event).row.sent_by is None
 
     @cached_property
     def current(self) -> OfferWithState:
@@ -331,13 +345,15 @@ class Proposal:
         """The one current answer, or the reason why there is none."""
         answer = self.current_answer
         is_withdrawn = self.position is Position.WITHDRAWN
-        if is_withdrawn and (self.acceptance or (answer and answer.act == ProposalAction.RETURN)):
-            answer = self.acceptance
+        is_returned = answer is not None and answer.act == ProposalAction.RETURN
+        if is_withdrawn and (self.acceptance or is_returned):
+            answer = self.acceptance  # A withdrawal ends a return, but an acceptance stands until the receiver answers.
         if answer and answer.act != ProposalAction.DEFER:
             return OfferState.GONE if answer is self.acceptance and self.is_removed else STATE_BY_ANSWER[answer.act]
         if is_withdrawn:
             return OfferState.WITHDRAWN
-        if answer and self.sender == self.holder.unit:
+        is_receiver_elsewhere = self.sender == self.holder.unit
+        if answer and is_receiver_elsewhere:  # Only a deferral is left.
             return OfferState.KEPT
         return self.current.state if self.current.state in {OfferState.LATE, OfferState.KEPT} else OfferState.OPEN
 

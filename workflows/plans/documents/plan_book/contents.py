@@ -1,7 +1,8 @@
 """Assembles the plan book from a layout: written chapters, generated chapters and the appended forms.
 
 A passage is a paragraph or table. A layout maps each key to its lines, each a list of parts, so `[0][0]` is a key's
-only value. Its texts have Thai `{fields}`, which a `FieldSubject` fills in.
+only value. Its texts have Thai `{fields}`, which a `FieldSubject` fills in. `page` is the layout's section about the
+book as a whole. The shipped layout is `rendering/book.txt`.
 """
 
 from __future__ import annotations
@@ -57,27 +58,15 @@ class _Chapter:
 
 
 def build_book(formatter: ContentFormatter, layout: Layout, forms: Forms) -> Book:
-    """Return the book of a plan whose forms are filled in."""
+    """Return the book of a plan whose forms are filled in: its cover, its chapters and the forms as appendices."""
     page = layout[layout_keys.BOOK]
     plan = FieldSubject(formatter)
     imprint = forms.imprint
     sections = [(section.uid, section.body.blocks) for section in _walk_sections(formatter, None)]
     chapters = _build_written_chapters(formatter, None, number_book(sections))
-    written_chapters = list(_walk(chapters))
-    for part, name, host_name in _generated_parts(formatter, page):
-        generated = _CHAPTER_BUILDERS[part](formatter, layout)
-        if generated.passages or generated.subchapters:
-            generated.name = fill_text(name, plan)
-            host_prefix = fill_text(host_name, plan)
-            host = next((chapter for chapter in written_chapters if is_host(chapter.name, host_prefix)), None)
-            (host.subchapters if host else chapters).append(generated)
-    if (
-        formatter.style.supports_rich_books or not formatter.style.supports_books
-    ):  # an older template cannot list captions
-        numbers = count(1)
-        for chapter in _walk(chapters):
-            if chapter.written is None:
-                chapter.passages = _with_captions(chapter, numbers, formatter.style)
+    _add_generated_chapters(chapters, plan, layout)
+    if _can_list_captions(formatter.style):
+        _caption_generated_tables(chapters, formatter.style)
     sheets = {layout_keys.SUMMARY: forms.summary, layout_keys.BRIEFS: forms.briefs}
     appendices = [(title, sheets[sheet_kind]) for sheet_kind, title in page[layout_keys.APPENDIX] if sheets[sheet_kind]]
     return Book(
@@ -97,6 +86,36 @@ def build_book(formatter: ContentFormatter, layout: Layout, forms: Forms) -> Boo
             for letter, (title, appendix_sheets) in zip(_APPENDIX_LETTERS, appendices, strict=False)
         ],
     )
+
+
+def _add_generated_chapters(chapters: list[_Chapter], plan: FieldSubject, layout: Layout) -> None:
+    """Add the chapters that are made from the plan's data, such as its table of needs, unless they are empty.
+
+    The layout names each one's host, which is the written chapter at whose end it goes. If the plan has no such
+    chapter, the generated one goes at the end of the book.
+    """
+    written_chapters = list(_walk(chapters))
+    for part, name, host_name in _generated_parts(plan.formatter, layout[layout_keys.BOOK]):
+        generated = _CHAPTER_BUILDERS[part](plan.formatter, layout)
+        if generated.passages or generated.subchapters:
+            generated.name = fill_text(name, plan)
+            host_prefix = fill_text(host_name, plan)
+            host = next((chapter for chapter in written_chapters if is_host(chapter.name, host_prefix)), None)
+            (host.subchapters if host else chapters).append(generated)
+
+
+def _can_list_captions(style: DocumentStyle) -> bool:
+    """Return whether the book's template can list captions, which an office's older template cannot."""
+    uses_builtin_template = not style.supports_books
+    return uses_builtin_template or style.supports_rich_books
+
+
+def _caption_generated_tables(chapters: Sequence[_Chapter], style: DocumentStyle) -> None:
+    """Give the tables of all generated chapters captions, numbered through the book."""
+    numbers = count(1)
+    for chapter in _walk(chapters):
+        if chapter.written is None:
+            chapter.passages = _with_captions(chapter, numbers, style)
 
 
 def is_host(chapter_name: str, prefix: str) -> bool:

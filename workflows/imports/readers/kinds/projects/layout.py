@@ -1,7 +1,8 @@
 """Identifies the columns of a table of projects, and reads the texts and the money of one row.
 
 `guesses` records each guess about the table and returns the user's choice instead, if there is one. A column's
-`levels` are its stacked headings. In a tick column, a check mark selects the heading as the row's value.
+`levels` are its stacked headings, and `at` is its index. In a tick column, a check mark selects the heading as the
+row's value.
 """
 
 from __future__ import annotations
@@ -32,10 +33,19 @@ from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetC
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
 from saanphaen.workflows.imports.readers.values.years import split_years
 
+# Matches a running number in its own cell, such as `2.1`, `(3)` or `โครงการที่ 4 (ต่อ)` (project 4, continued).
 _NUMBER: Final = re.compile(r"(?:โครงการที่ ?)?\(?(\d{1,6}(?:[.\-/]\d{1,4}){0,5})[.)]?(?: ?\(ต่อ\)|\*+)?")
+# Matches the running number that begins a name, as in `2. ขุดลอกคลอง` or `2.1 ขุดลอกคลอง`, but not in `5 ส`.
 _NUMBER_IN_NAME: Final = re.compile(r"(?:โครงการที่ ?)?(\d{1,4}(?:\.\d{1,3}){0,5})(?:[.)](?!\d)|(?<=\.\d) | (?=โครงการ))")
+# Matches a money cell that states no amount, such as `ไม่ใช้งบประมาณ` (needs no budget), `(บาท)` or `(งบ อบต.)`.
 _WITHOUT_BUDGET: Final = re.compile(r"\(?ไม่(?:ใช้|มี|ได้ใช้) ?งบ(?:ประมาณ|ฯ)?\)?|\(?บาท\)?|\((?:งบ|เงิน|อบ[ตจ]|อุดหนุน)\D*\)")
 _TICKABLE_FIELDS: Final = (headings.SOURCE, headings.ISSUE, headings.PROGRAMME, headings.OFFICE, headings.STRATEGY)
+
+
+def _first_column_by_field(columns: Sequence[SheetColumn]) -> dict[str, int]:
+    """Return the index of the leftmost column of each field that is read as a text, a running number or a year."""
+    fields = (*headings.LABELS, ROW_NUMBER, YEAR)
+    return {column.field: column.at for column in reversed(columns) if column.field and column.field in fields}
 
 
 class Layout:
@@ -51,24 +61,20 @@ class Layout:
         }
         """The year of each money column by its index, or None for a total or an amount without a year."""
         self._ticks = self._tick_columns()
-        marks = {column.at for columns in self._ticks.values() for column in columns}
-        figures = {*self.year_by_money_column, *self.money.ticks, *marks}
-        visible = [column for column in guesses.table.columns if not column.is_hidden and column.at not in figures]
-        fields = (*headings.LABELS, ROW_NUMBER, YEAR)
-        self.columns = {
-            column.field: column.at for column in reversed(visible) if column.field and column.field in fields
-        }
-        self._find_name(visible)
+        tick_indexes = {column.at for columns in self._ticks.values() for column in columns}
+        money_and_ticks = {*self.year_by_money_column, *self.money.ticks, *tick_indexes}
+        remaining = [
+            column for column in guesses.table.columns if not column.is_hidden and column.at not in money_and_ticks
+        ]
+        self.columns = _first_column_by_field(remaining)
+        """The index of the column for each field other than money, such as the name or the office."""
+        self._choose_name_column(remaining)
         self.name = self.columns.get(headings.NAME, -1)
-        self.province_column = self.columns.get(OF_PROVINCE)
-        if self.province_column is None:
-            self.province_column = column_of_provinces(
-                replace(guesses.table, columns=visible), [headings.OFFICE], PLACE
-            )
+        self.province_column = self._find_province_column(remaining)
         self.text_columns = {field: index for field, index in self.columns.items() if field in headings.TEXTS}
-        used = {index: field for field, index in self.columns.items() if field != headings.ACTIVITY}
-        self.used_columns = {*used, *figures, *(column.at for column in self.money.schedule)}
-        self._record_meanings(used, marks)
+        field_by_index = {index: field for field, index in self.columns.items() if field != headings.ACTIVITY}
+        self.used_columns = {*field_by_index, *money_and_ticks, *(column.at for column in self.money.schedule)}
+        self._record_meanings(field_by_index, tick_indexes)
 
     @property
     def has_names(self) -> bool:
@@ -76,8 +82,16 @@ class Layout:
         cells = self.guesses.sample(self.name)
         return self.name >= 0 and 2 * sum(read_number(cell) is not None for cell in cells) <= len(cells)
 
-    def _record_meanings(self, used: Mapping[int, str], marks: set[int]) -> None:
-        meanings = {ignored.at: IGNORE for ignored in self.money.ignored if ignored.at not in marks} | dict(used)
+    def _find_province_column(self, columns: Sequence[SheetColumn]) -> int | None:
+        """Return the column that says whose project a row is, by its heading or else by its cells."""
+        if OF_PROVINCE in self.columns:
+            return self.columns[OF_PROVINCE]
+        return column_of_provinces(replace(self.guesses.table, columns=columns), [headings.OFFICE], PLACE)
+
+    def _record_meanings(self, field_by_index: Mapping[int, str], tick_indexes: set[int]) -> None:
+        """Record what each column is finally read as, so that the preview shows it."""
+        meanings = {ignored.at: IGNORE for ignored in self.money.ignored if ignored.at not in tick_indexes}
+        meanings |= field_by_index
         for column in self.money_columns:
             year = self.year_by_money_column[column.at]
             undated = headings.TOTAL if column.field == headings.TOTAL else headings.MONEY
@@ -100,9 +114,10 @@ class Layout:
             )
         }
 
-    def _find_name(self, visible: Sequence[SheetColumn]) -> None:
-        names = [column for column in visible if column.field == headings.NAME]
-        detail = next((column for column in visible if column.field == headings.ACTIVITY), None)
+    def _choose_name_column(self, columns: Sequence[SheetColumn]) -> None:
+        """Correct which column names the projects, if the first one headed as a name groups them or is missing."""
+        names = [column for column in columns if column.field == headings.NAME]
+        detail = next((column for column in columns if column.field == headings.ACTIVITY), None)
         if len(names) > 1 and "สำคัญ" in names[0].heading:  # A flagship project is a set of those beside it.
             self.columns = {headings.SET: names[0].at, **self.columns, headings.NAME: names[1].at}
         elif detail and not names:
@@ -131,7 +146,9 @@ class Layout:
         """Return whether a few names repeat, while another column distinguishes the rows."""
         names = self.guesses.sample(name.at)
         details = self.guesses.sample(detail.at)
-        return 0 < 3 * len({*names}) <= 2 * min(len(names), len({*details})) and not name.is_chosen
+        # The different names are at most two thirds of the rows, and at most two thirds of the different details.
+        names_repeat = 0 < 3 * len({*names}) <= 2 * min(len(names), len({*details}))
+        return names_repeat and not name.is_chosen
 
     def number(self, cells: RowCells) -> str | None:
         """Return a row's running number, such as `2` or `2.1`. Without a column for it, it may begin the name."""
