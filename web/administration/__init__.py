@@ -13,6 +13,8 @@
 
 Elsewhere:
 
+- An audit report flags a decision in `audit/signatures.py`. How long an appointment or somebody's access to an account
+  counts as recent is in `workflows/organization/safeguards/account_status.py`.
 - The commands, such as backup and doctor, are in `web/cli/`, and the settings in `web/core/config/settings.py`.
 - People's accounts and the Getting started page are in `web/organization/`, and the audit log's hash chain is in
   `engine/audit/`.

@@ -16,6 +16,7 @@ Elsewhere:
 - The readers of budget files, progress sheets and spending reports are in `workflows/imports/readers/kinds/budget/`.
 - The projects of an action plan are plan content, in `workflows/plans/content/`. Its eligibility, readiness and
   envelope tables are the DMN files in `workflows/processes/definitions/`.
+- When a year's tasks open, and who gets them, is drawn in `workflows/processes/definitions/parts/follow-up-year.bpmn`.
 - Formatting baht is in `workflows/core/money.py`.
 """
 

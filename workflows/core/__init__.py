@@ -28,5 +28,8 @@
 Elsewhere:
 
 - Settings are in `web/core/config/settings.py`, and pages format dates with `web/core/text/formatting.py`.
+- Which funding sources count as a plan's own without a planner's confirmation is in
+  `workflows/plans/content/objects/funder_proposals.py`. The patterns in `typed_values/funding_sources.py` must not
+  change, because sealed editions depend on them.
 - Reading spreadsheets is in `workflows/imports/readers/`, and editing holidays in `workflows/deadlines/holidays/`.
 """

@@ -13,7 +13,8 @@
 Elsewhere:
 
 - Counting working days and the shipped holidays are in `workflows/core/calendar/`. The reader of holiday files is
-  `workflows/imports/readers/kinds/holidays/`.
+  `workflows/imports/readers/kinds/holidays/`. When administrators are warned that the known holidays run out is in
+  `workflows/core/calendar/gaps.py`.
 - A cycle's calendar is in `workflows/plans/schedule/`, and its usual dates are in `workflows/plans/rules/steps.py`.
 - The wording of reminders and overdue emails is in `web/notifications/messages/sentences.py` and
   `web/notifications/messages/escalation_texts.py`.

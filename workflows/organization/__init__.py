@@ -14,7 +14,8 @@
 - `delegation/`: absences, and passing on tasks when somebody is away or leaves
 - `directory/`, `people_search.py`, `search_index.py`: finding people, offices, position holders and vacancies
 - `approvals/`: two-person approval, in which one person requests a command and another confirms it
-- `safeguards/`: which actions need a second person, keeping one administrator, and who may not sign
+- `safeguards/`: which actions need a second person, keeping one administrator, who may not sign, and how long access
+  to another person's account counts as recent (`safeguards/account_status.py`)
 - `custom_cases.py`, `requests/`: starting and withdrawing a case of an office's own process, and who may read it
 - `instance_trees.py`: locking and cancelling a process instance with those that it called
 - `translations/`: the English names of steps, form fields, places and holidays

@@ -21,4 +21,6 @@
 Elsewhere:
 
 - The commands that change a contract are in `workflows/budget/contracts/`.
+- The dates on which the tasks for the bill, the act and the allotment open are timers in
+  `workflows/processes/definitions/parts/follow-up-year.bpmn`.
 """

@@ -1,7 +1,8 @@
 """Reads who pays from a funding source as people write it, such as "งบจังหวัด".
 
 A plan's amount stores its funder only where these patterns read its source as another one. They are therefore part of
-the file format: changing one would change what sealed editions mean.
+the file format: changing one would change what sealed editions mean. To recognise another spelling, change
+`workflows/plans/content/objects/funder_proposals.py` instead.
 """
 
 from __future__ import annotations

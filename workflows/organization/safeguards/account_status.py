@@ -1,4 +1,7 @@
-"""Holds queries for facts that only the host (the web application) knows, such as who can sign in."""
+"""Holds queries for facts that only the host (the web application) knows, such as who can sign in.
+
+It also says how long access to an account counts as recent, for two-person approval and for audit reports alike.
+"""
 
 from __future__ import annotations
 

@@ -2,7 +2,8 @@
 
 It is edited in a working copy and sealed in editions.
 
-- `objects/`: the kinds of object and their fields (`objects/kinds.py`), funders, and how objects are encoded and merged
+- `objects/`: the kinds of object and their fields (`objects/kinds.py`), which funder a funding source names
+  (`objects/funder_proposals.py`), and how objects are encoded and merged
 - `models.py`, `storage/`: the working copy with its change log and images, and sealing it into an edition
 - `commands.py`, `errors.py`: adding, changing, moving and removing an object
 - `editing/`: saving the editor's forms, comments, and several people writing at once

@@ -10,7 +10,8 @@
 - `posters.py`: a plan's poster, one-page summary and link preview
 - `annual_editions.py`: the hook through which the budget area prints an action plan
 - `print_orders.py`, `requested_forms.py`, `decision_books.py`, `rush.py`: when documents are ordered
-- `render_job.py`, `remaining_forms.py`, `book_jobs.py`, `print_data.py`: the background jobs that print them
+- `render_job.py`, `remaining_forms.py`, `book_jobs.py`, `print_data.py`: the background jobs that print them, and
+  how long the prints of a working copy are kept (`book_jobs.py`)
 - `signatures.py`: the online signatures that a document certifies
 - `queries.py`, `printed_files.py`, `print_records.py`: finding a printed document, and verifying it by its code or hash
 - `models.py`, `errors.py`: the tables and errors

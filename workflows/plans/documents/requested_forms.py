@@ -1,6 +1,7 @@
 """Orders and renders the forms of a working copy, which anyone who may read it can request.
 
-The same job serves an edition that was sealed without printing its forms. Its files are kept for a day.
+The same job serves an edition that was sealed without printing its forms. Its files are kept for
+`DRAFT_PRINT_RETENTION`, which `book_jobs.py` defines.
 """
 
 from __future__ import annotations
