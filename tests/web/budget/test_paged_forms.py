@@ -209,8 +209,11 @@ def test_a_change_offers_few_projects_and_finds_the_others(office, monkeypatch):
     searched = press(office, first, "seen", "enter", {"find": "006", "v:source": "a2", "v:budget_0": "1,100,000"})
     assert searched.status_code == 200
     assert (offered(searched, "source"), offered(searched, "target")) == (["a2", "a6"], ["new", "activity:a6"])
+    assert [found(page, "//details[@open]/@data-group") for page in (first, searched)] == [[], ["target"]]
 
     preview = press(office, searched, "seen", "enter", {"v:source": "a6", "v:reason": "ราคาสูงขึ้น"})
+    returned = press(office, preview, "shown", "effects_leave")
+    assert (offered(returned, "source"), found(returned, "//*[@name='find']/@value")) == (["a6"], ["006"])
     assert OpenForm(office.client, preview, "shown").send().status_code == 303
     assert ledger(office).activities[6].reserved == 100_000_00
 
