@@ -32,7 +32,6 @@ PUBLIC_MODULES = (
     "garbage_collection",
     "models",
     "pairing",
-    "preparation",
     "readers.budget_names",
     "readers.errors",
     "readers.findings",
