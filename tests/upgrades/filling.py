@@ -22,7 +22,7 @@ _TOLD: Final = {  # elsewhere a word that no part asks for
 }
 
 
-def fill(url: str, mark: str, said: Mapping[tuple[str, str], str] = MappingProxyType({})) -> list[Table]:
+def fill(url: str, mark: str, said: Mapping[tuple[str, str], str | None] = MappingProxyType({})) -> list[Table]:
     """Write two rows into every table: one with all that can be said, one with no more than must be.
 
     Args:

@@ -172,6 +172,8 @@ def test_whatever_people_have_written_survives_the_way_up_and_down(long_released
     upgrade_schema(url)
     # A downgrade removes forgotten events and invitees' contacts, so one new row of each table is of another kind.
     kept = {("proposal_event", "forgotten_in"): "", ("opinion_contact", "invitee_email"): ""}
+    # It also marks an absence or a term with queued tasks as unprocessed, so the new queued task names no old one.
+    kept |= {("org_pending_move", column): None for column in ("absence_id", "appointment_id", "order_id")}
     filling.fill(url, "new", _LATER_WORDS | kept)
     downgrade_schema(url, long_released.manifest["revision"])
 
