@@ -227,7 +227,7 @@ def _those_on_their_own_way(year: Year) -> None:
 def _to_the_announcement(year: Year, unit: str, *bodies: str, remark: str = "") -> None:
     for body in bodies:
         year.meets(body, {unit: {"decision": "agree"}})
-    said = {"decision": "approve_with_observations", "remarks": remark} if remark else {"decision": "approve"}
+    said = {"decision": "approve_with_observations", "observations": remark} if remark else {"decision": "approve"}
     year.meets("cabinet_resolution", {unit: said})
     year.nation("circulate", unit, **year.letter)
     year.unit(unit, "announce", announced_on=year.clerks.product.day(), url="https://example.go.th/plan", notified=True)
