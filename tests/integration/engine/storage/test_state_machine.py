@@ -138,8 +138,9 @@ class Office(RuleBasedStateMachine):
     def complete(self, which: int, more: Any, again: bool) -> None:
         if (task := self._pick(self.engine.tasks(limit=1_000), which)) is None:
             return
-        who, name = task.assignee or "ann", f"done-{next(self.numbers)}"
-        values = {"more": more, "by": who}
+        who = Actor(task.assignee or "ann", groups=task.candidate_groups)
+        name = f"done-{next(self.numbers)}"
+        values = {"more": more, "by": who.id}
         if task.instance_id in self.asleep:
             with pytest.raises(InstanceNotActive):
                 self.engine.complete(task.id, values, who)
@@ -150,7 +151,7 @@ class Office(RuleBasedStateMachine):
             assert self.engine.complete(task.id, values, who, idempotency_key=name) == done
             with pytest.raises(TaskNotActive) as told:
                 self.engine.complete(task.id, values, "bob")
-            assert (told.value.facts["by"], told.value.facts["at"]) == (who, self.clock.now())
+            assert (told.value.facts["by"], told.value.facts["at"]) == (who.id, self.clock.now())
             assert self._length(task.instance_id) == length
 
     # -- messages, signals, time --------------------------------------------------------------------------------------
