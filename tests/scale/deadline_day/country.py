@@ -25,7 +25,8 @@ from saanphaen.workflows.core.files.store import DirectoryStore
 from saanphaen.workflows.core.places.geography import clusters, provinces, regions
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from saanphaen.workflows.plans import commands
-from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
 from saanphaen.workflows.plans.rules.steps import usual_calendar
 from saanphaen.workflows.plans.schedule.cycles import NewCycle
@@ -175,7 +176,7 @@ def _prepare_plan(country: Country, unit: str) -> None:
 
 
 def write_content(engine: ProcessEngine, country: Country, unit: str) -> None:
-    """Write the benchmarks' plan with the unit's own places and IDs."""
+    """Write the benchmarks' plan with the unit's own places, budget and IDs."""
     province = next(code for code, one in provinces().items() if unit in (code, one.cluster))
     content_plans._places.cache_clear()
     own = patch.multiple(content_plans, UNIT=province, uid=lambda kind, index: derive_uid(unit, str(kind), index))
@@ -184,4 +185,6 @@ def write_content(engine: ProcessEngine, country: Country, unit: str) -> None:
             body = item.body
             if isinstance(body, Project):
                 body = replace(body, parties=tuple(replace(party, unit=unit) for party in body.parties))
+            elif isinstance(body, Activity) and unit in clusters():
+                body = replace(body, money=tuple(replace(amount, source=CLUSTER_SOURCE) for amount in body.money))
             copy.add(replace(item, body=body))
