@@ -11,7 +11,7 @@ PLANNER = "demo-th58-planner"
 
 
 def grow_forms_of_a_working_copy(trial):
-    papers = _write_plan(trial)
+    papers = _write_plan(trial, trial.size(50))  # The briefs of 1,500 such projects exceed the memory for printing.
     planner = trial.visitor(PLANNER)
     (form,) = (form for form in planner.get(papers).forms("csrf_token") if form.action.endswith("/papers/forms"))
     with trial.measure("Order a working copy's forms"):
@@ -25,7 +25,7 @@ def grow_forms_of_a_working_copy(trial):
 
 
 def grow_submission(trial):
-    papers = _write_plan(trial)
+    papers = _write_plan(trial, trial.size(150))
     planner = trial.visitor(PLANNER)
     (task,) = trial.engine.tasks(business_key=PLAN, element_id="draft")
     form = _completion_form(planner.get(f"/tasks/{task.id}"))
@@ -39,12 +39,12 @@ def grow_submission(trial):
     assert planner.get(f"{papers}/form-pdf").data.startswith(b"%PDF")
 
 
-def _write_plan(trial):
+def _write_plan(trial, projects):
     """Take a plan to its drafting step, fill its working copy, and return the address of its forms."""
     complete_step(trial.engine, PLAN, "close_collection", {"comment": "ปิดรับตามกำหนด"})
     complete_step(trial.engine, PLAN, "analysis", {"summary": "วิเคราะห์"})
     complete_step(trial.engine, PLAN, "survey", {"respondents": 10, "summary": "สำรวจ"})
-    write_content(trial.engine, Country("", trial.folder, 94, trial.size(150)), UNIT)
+    write_content(trial.engine, Country("", trial.folder, 94, projects), UNIT)
     with trial.engine.reading() as read:
         return f"/plans/{PLAN}/files/{content_file(read, PLAN, 1)[1].id}/papers"
 
