@@ -72,7 +72,8 @@ def list_clusters(
 def cluster_near_group(session: Session, round_: Round, group_id: int, *, lines: int) -> DuplicateCluster | None:
     """Return the largest cluster that has opinions in this group and also unsorted opinions."""
     group_labels = select(Opinion.alike).where(Opinion.group_id == group_id).correlate(None)
-    conditions = (Opinion.alike.in_(group_labels), UNSORTED | (Opinion.group_id == group_id))
+    # With IS TRUE, PostgreSQL reads the labels once. Otherwise, until it has statistics, it does so for each opinion.
+    conditions = (Opinion.alike.in_(group_labels).is_(True), UNSORTED | (Opinion.group_id == group_id))
     return next(iter(list_clusters(session, round_, *conditions, limit=1, lines=lines)), None)
 
 
