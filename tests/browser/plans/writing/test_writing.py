@@ -12,7 +12,7 @@ from playwright.sync_api import Page, expect
 from saanphaen.workflows.core.richtext.blocks import TEXT_KINDS
 from saanphaen.workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Need
 from saanphaen.workflows.plans.content.objects.values import Baseline, Direction, YearValue
-from tests.support.pages.browser import ConsoleErrors, assert_accessible, served, sign_in
+from tests.support.pages.browser import ConsoleErrors, assert_accessible, served, sign_in, wait_until
 from tests.support.plans.chapter_editor import paste
 from tests.support.plans.drafting import open_drafting
 from tests.support.plans.writing import (
@@ -64,8 +64,10 @@ def test_two_see_where_the_other_writes_and_what_a_comment_is_about(
         type_after(desk, 0, " ในปี 2568")
         expect(desk.locator("#blocks > .is-written-in")).to_contain_text("ชุมชน")
         expect(desk.locator("[data-writers]")).to_be_visible()
-        title = desk.locator("#outline a:has([data-writer]) > :first-child")
-        assert title.bounding_box()["width"] > 100, "the colleague's name leaves the title in the outline"
+        # The colleague's name leaves room for the title. Each save redraws the outline, so measure within the page.
+        wait_until(
+            desk, "() => document.querySelector('#outline a:has([data-writer]) > :first-child')?.offsetWidth > 100"
+        )
         select_before_caret(desk, "2568")
         desk.click("[data-to-comment]")
         expect(desk.locator("#quote")).to_have_value("2568")
