@@ -9,6 +9,7 @@ from __future__ import annotations
 import datetime as dt
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
+from copy import deepcopy
 from dataclasses import dataclass
 
 from sqlalchemy import select
@@ -190,7 +191,8 @@ class StaffMatcher:
                 and all(work_in(session, terms) == work for terms, work in match.work)
             ):
                 return match.proposal
-        self._matches.append(self._match(session, choice, may_staff, now))
+        # The match keeps a copy, because the caller may add answers to its own choice.
+        self._matches.append(self._match(session, deepcopy(choice), may_staff, now))
         return self._matches[-1].proposal
 
     def _match(self, session: Session, choice: StaffImportChoices, may_staff: MayStaff, now: dt.datetime) -> _Match:
