@@ -148,7 +148,6 @@ def test_a_plan_has_room_for_so_much(drafting: Product, tmp_path: Path) -> None:
     assert len(files_of(drafting)) == len(on_disk(tmp_path)) == 1
 
 
-@pytest.mark.filterwarnings("ignore:Unclosed file <tempfile.SpooledTemporaryFile:ResourceWarning")  # werkzeug's
 def test_an_upload_that_was_broken_off_changes_nothing(drafting: Product, tmp_path: Path) -> None:
     browser = as_(drafting, PLANNER)
     token = browser.get("/sign-in").text.split('name="csrf-token" content="')[1].split('"')[0]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from contextlib import suppress
-from itertools import chain
+from functools import cached_property
 from tempfile import SpooledTemporaryFile
 from typing import IO, Any, Final, TypeVar
 
@@ -128,9 +128,22 @@ class SanitizedRequest(Request):
 
     parameter_storage_class = SanitizedEntries
 
+    @cached_property
+    def _received_files(self) -> list[_ReceivedFile]:
+        return []
+
+    @override
+    def close(self) -> None:
+        """Close all temporary files, including that of an upload which was broken off."""
+        super().close()
+        for file in self._received_files:
+            file.close()
+
     @override
     def _get_file_stream(self, *_details: Any, **_named_details: Any) -> IO[bytes]:
-        return _ReceivedFile(max_size=_MAX_FILE_BYTES_IN_MEMORY)
+        file = _ReceivedFile(max_size=_MAX_FILE_BYTES_IN_MEMORY)
+        self._received_files.append(file)
+        return file
 
     @override
     def _load_form_data(self) -> None:
@@ -138,10 +151,10 @@ class SanitizedRequest(Request):
         if "form" in self.__dict__:
             return
         super()._load_form_data()
-        for file in chain.from_iterable(self.files.listvalues()):
-            if isinstance(file.stream, _ReceivedFile) and file.stream.failure is not None:
-                log_temporary_folder_failure(file.stream.failure)
-                raise StoreFull(NO_TEMPORARY_SPACE) from file.stream.failure
+        for file in self._received_files:
+            if file.failure is not None:
+                log_temporary_folder_failure(file.failure)
+                raise StoreFull(NO_TEMPORARY_SPACE) from file.failure
 
 
 def _remove_nul(entry: Any) -> Any:
