@@ -206,6 +206,7 @@ def test_sighup_replaces_the_processes_and_who_is_in_the_midst_of_a_request_is_a
     assert b"\r\nConnection: close\r\n" in found
     assert site.answers()
     assert site.log().count('"web_processes_replaced"') == 1
+    before.wait(TIMEOUT)  # The tests that follow expect one process.
 
 
 @pytest.mark.usefixtures("warm_starts")
