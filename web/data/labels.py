@@ -31,7 +31,7 @@ from saanphaen.workflows.data.states import Aggregation, Channel, Status
 
 STATUSES: Final[Mapping[str, object]] = {
     Status.FINAL: _l("Final figure"),
-    Status.PROVISIONAL: _l("Provisional figure"),
+    Status.PROVISIONAL: _l("Preliminary figure"),
     Status.ESTIMATE: _l("Estimate"),
 }
 MISSING_REASONS: Final[Mapping[str, object]] = {

@@ -167,7 +167,7 @@ def reads_working_copy(read: Reading, document: Document) -> bool:
 def _ensure_reads_copy(read: Reading, document: Document) -> None:
     POLICY.check_unit(read.session, "read_working_copy", current_user.actor, read.now, unit=document.unit)
     if are_drafts_hidden_from(current_user, document):
-        raise NotAuthorized("Expected a sealed edition, but this is the working copy.", act="read_working_copy")
+        raise NotAuthorized("Expected a frozen edition, but this is the working copy.", act="read_working_copy")
 
 
 def content_edit_url(plan: Content, uid: str, field: str = "") -> str:

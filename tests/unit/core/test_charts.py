@@ -116,9 +116,9 @@ def test_distances_are_proportional_to_time():
 def test_legend_and_table_explain_the_marks():
     figure = render(SAMPLES["targets"], "en")
 
-    assert [label for _symbol, label in figure.legend] == ["เชียงใหม่", "เป้าหมาย", "Provisional", "No data", "ใช้เกณฑ์ใหม่"]
+    assert [label for _symbol, label in figure.legend] == ["เชียงใหม่", "เป้าหมาย", "Preliminary", "No data", "ใช้เกณฑ์ใหม่"]
     assert [row.heading.text for row in figure.rows if row.heading.note] == ["2564"]
-    assert [row.heading.text for row in figure.rows if row.cells[0].note == "Provisional"] == ["2567"]
+    assert [row.heading.text for row in figure.rows if row.cells[0].note == "Preliminary"] == ["2567"]
 
 
 def test_a_seventh_line_is_only_in_the_table():

@@ -41,7 +41,7 @@ def command() -> None:
 @click.option(
     "--sealed-copy",
     type=click.Path(dir_okay=False, path_type=Path),
-    help="Write the document as it was sealed, without later additions, to this new file.",
+    help="Write the document as it was frozen, without later additions, to this new file.",
 )
 def verify(*, file: Path, as_json: bool, sealed_copy: Path | None) -> None:
     """Check FILE against our own and the registered certificates, without contacting any other service.

@@ -22,7 +22,7 @@ def holiday_calendar(session: Session, now: dt.datetime) -> Iterator[DoctorFindi
     date = last_day.isoformat()
     if runs_out_soon(last_day, today):
         message = _l(
-            "Holidays are known only until %(date)s, so later due dates are provisional. Ask an administrator to "
+            "Holidays are known only until %(date)s, so later due dates are tentative. Ask an administrator to "
             "enter the announced days on the Holidays page and to choose “Mark as announced”.",
             date=date,
         )

@@ -280,9 +280,9 @@ def reindex(*, language: str | None) -> None:
     with open_installation() as engine, engine.unit_of_work() as uow:
         count, broken = rebuild(uow.session)
     with use_language(language):
-        print_line(_("Searchable projects in sealed editions: %(count)s", count=count))
+        print_line(_("Searchable projects in frozen editions: %(count)s", count=count))
     if broken:
-        raise click.ClickException(f"Expected what was sealed, but these differ; restore a backup: {' '.join(broken)}")
+        raise click.ClickException(f"Expected what was frozen, but these differ; restore a backup: {' '.join(broken)}")
 
 
 def _load_edition(plan: str, edition: int | None) -> EditionContent:

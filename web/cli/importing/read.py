@@ -504,7 +504,7 @@ def show_indicators(lines: Sequence[IndicatorLine]) -> None:
     headings = [_("Row"), FIELDS_OF_PLANS["measure"], _("Unit of measure"), FIELDS_OF_PLANS["area"], *labels]
     print_table("", list(map(str, headings)), rows, right=labels)
     if any(figure.is_provisional for line in lines for figure in line.figures.values()):
-        print_line(_("* provisional"))
+        print_line(_("* preliminary"))
 
 
 def row_label(place: RowLocation) -> str:

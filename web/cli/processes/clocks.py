@@ -77,7 +77,7 @@ def explain(*, start: dt.date, number: int, unit: str, area: str, as_json: bool)
     if min(explanation.start, explanation.due).year < FIRST_YEAR:
         print_line(f"Not certain: the days off before {FIRST_YEAR} are not in the calendar as it is shipped.")
     if explanation.provisional:
-        print_line("Provisional: not all days off of that time are announced yet.")
+        print_line("Tentative: not all days off of that time are announced yet.")
 
 
 @contextmanager

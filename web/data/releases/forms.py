@@ -90,7 +90,7 @@ class TermsForm(EditForm[Sequence[Measure]]):
             hint = _("For example people, million baht or index. Counts of 1 to 4 people are then hidden.")
             self.change(f"unit{suffix}", hint=hint)
         self.add(f"hide_small{suffix}", Checkbox(_("Hide counts of 1 to 4 people"), **options))
-        self.add(f"provisional{suffix}", Checkbox(_("Include provisional figures and estimates"), **options))
+        self.add(f"provisional{suffix}", Checkbox(_("Include preliminary figures and estimates"), **options))
 
 
 class ReleaseForm(TermsForm):

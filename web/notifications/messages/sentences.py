@@ -392,7 +392,7 @@ def _incident(facts: Mapping[str, object], _unit: str) -> str:
     # A submitted edition is frozen ("sealed") with a hash, which its content no longer matches.
     if "seal" in facts:
         broken = _(
-            "The content of edition %(number)s is no longer the one that was sealed, so nobody can sign it. "
+            "The content of edition %(number)s is no longer the one that was frozen, so nobody can sign it. "
             "Find out who has changed the database, and restore it from a backup.",
             number=_text(facts, "edition"),
         )

@@ -71,7 +71,7 @@ class AnswerForm(ReasonForm):
     )
 
     def __init__(self, key: str, *, is_duplicate: bool, likely: str | None = None) -> None:
-        super().__init__(_("It is sealed with the edition under your name; all reviewers can read it."), instance=key)
+        super().__init__(_("It is frozen with the edition under your name; all reviewers can read it."), instance=key)
         if is_duplicate:
             self.initial["likeness"] = str(likely or next(iter(LIKENESSES)))
         self.change("reason", one_of=not is_duplicate)

@@ -115,7 +115,7 @@ class GridWidget:
         if default_answer := state.text(_REST):
             yield _("Answer for all empty cells"), default_answer
         if state.text(_PROVISIONAL):
-            yield _("These figures are provisional"), _("Yes")
+            yield _("These figures are preliminary"), _("Yes")
 
     def attached_grids(self) -> dict[str, LoadedGrid]:
         """Return the attachments that are this request's workbook, by their hash."""

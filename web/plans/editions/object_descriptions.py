@@ -299,7 +299,7 @@ def yearly_figures(body: Body) -> Iterator[tuple[str, Mapping[int, tuple[Decimal
 
 
 def _figure(value: Decimal, *, provisional: bool = False) -> str:
-    return _("%(value)s (provisional)", value=number(value)) if provisional else number(value)
+    return _("%(value)s (preliminary)", value=number(value)) if provisional else number(value)
 
 
 def _places(places: Iterable[Place | None]) -> str:

@@ -110,7 +110,7 @@ class ProjectSearchResults:
 
 @sealed.get("")
 @signed_in
-@describe_route(_l("Projects in sealed plans you can access"), expect.ANY_USER)
+@describe_route(_l("Projects in frozen plans you can access"), expect.ANY_USER)
 def index() -> str | Response:
     """List the matching projects with their totals, or export them. By default, an agency sees only its own."""
     with reading() as read:

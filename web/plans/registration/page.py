@@ -84,7 +84,7 @@ def describe_registration(read: Reading, command: RegisterPlan) -> CommandDescri
     result = next((registration for registration in current if command_of(registration.request) == command), None)
     return CommandDescription(
         facts=[*_letter_facts(read, command), *total_facts(command), *list_facts(command)],
-        effect=_("The plan is sealed, and its book and projects appear on the public site."),
+        effect=_("The plan is frozen, and its book and projects appear on the public site."),
         result_url=_plan_url(result) if result else "",
         form_url=url_for("registration.new"),
         warnings=() if result else attachment_concerns(read, command.book),

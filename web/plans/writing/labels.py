@@ -30,7 +30,7 @@ _LABELS: Final[Mapping[str, LazyString]] = {
     "horizon": _l("Time frame"),
     "unit": _l("Unit of measure"),
     "direction": _l("Desired direction"),
-    "baseline_provisional": _l("The baseline is provisional"),
+    "baseline_provisional": _l("The baseline is preliminary"),
     "source": _l("Source of the data"),
     "owner": _l("Office in charge"),
     "formula": _l("How it is computed"),

@@ -62,7 +62,7 @@ _MAX_LINKS: Final = 5
 _REMOVABLE: Final = ("task_claimed", Dependent.NEXT_TASK, Dependent.AGENDA, Dependent.PREPARED)
 REASONS: Final[Mapping[str, object]] = {
     FinalReason.SIGNED: _l("A signature, a publication or a transfer cannot be withdrawn."),
-    FinalReason.SEALED: _l("This step sealed an edition and sent it on. Changes go into a new edition."),
+    FinalReason.SEALED: _l("This step froze an edition and sent it on. Changes go into a new edition."),
     FinalReason.DECIDED: _l("This step recorded a decision. Only a correction or a new decision can change it."),
     FinalReason.RECORDED: _l("This step saved records. Correct or withdraw them on their own page."),
     Dependent.AGENDA: _l("The next step is on the agenda of a meeting. The secretary must remove it first."),

@@ -11,7 +11,7 @@ class ChartTexts:
     """The texts in one language."""
 
     no_data: str = "No data"
-    provisional: str = "Provisional"
+    provisional: str = "Preliminary"
     period: str = "Period"
     area: str = "Area"
     item: str = "Item"

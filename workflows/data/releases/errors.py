@@ -12,7 +12,7 @@ class NothingToRelease(DomainError):
 
     code = "data_release_empty"
     user_message = N_(
-        "No number would become public. Add values, include provisional figures, or undo the archiving of a measure."
+        "No number would become public. Add values, include preliminary figures, or undo the archiving of a measure."
     )
 
 

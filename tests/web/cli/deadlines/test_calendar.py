@@ -50,8 +50,8 @@ def test_a_day_that_was_awaited_is_no_longer_so_once_it_is_known(prepared: Comma
     before = prepared(*across).stdout
     prepared("calendar", "add", "--date", "2028-05-12", "--name", "วันพระราชพิธีพืชมงคลจรดพระนังคัล", "--note", "ประกาศ")
 
-    assert "Provisional" in before
-    assert "Provisional" not in prepared(*across).stdout
+    assert "Tentative" in before
+    assert "Tentative" not in prepared(*across).stdout
 
 
 @pytest.mark.parametrize(

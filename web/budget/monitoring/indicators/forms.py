@@ -56,7 +56,7 @@ class ActualForm(EditForm[IndicatorStatus]):
     year = Choice[int](_l("Year"), stored=False)
     number = IndicatorValue(_l("Actual value"), stored=False)
     source = Text(_l("Source"), limit=_MAX_SOURCE_LENGTH, stored=False)
-    provisional = Checkbox(_l("This value is provisional"), stored=False)
+    provisional = Checkbox(_l("This value is preliminary"), stored=False)
     checked = Parameter(str)  # The number that the user was asked to confirm.
 
     def __init__(self, read: Reading, year: BudgetYear, indicator: IndicatorStatus) -> None:

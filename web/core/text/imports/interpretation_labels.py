@@ -119,7 +119,7 @@ VALUES: Final[Mapping[Aspect, Labels]] = {
     },
     Aspect.VALUE_STATUS: {
         "final": _l("Final values"),
-        "provisional": _l("Provisional values"),
+        "provisional": _l("Preliminary values"),
         "estimate": _l("Estimates or forecasts"),
     },
     Aspect.EMPTY_CELLS: {"above": _l("Repeat the cell above"), "empty": _l("Leave empty")},

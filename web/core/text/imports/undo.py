@@ -18,7 +18,7 @@ _USES: Final = {
     Use.COMMENTED: _l("Open comments on: %(names)s. Resolve them first."),
     Use.OFFERED: _l("Already proposed: %(names)s. Withdraw the proposal or its answer first."),
     Use.CITED: _l("An answer to opinions refers to: %(names)s. Change that answer first."),
-    Use.SEALED: _l("Edition %(names)s contains the import and is sealed. Correct the items in the next edition."),
+    Use.SEALED: _l("Edition %(names)s contains the import and is frozen. Correct the items in the next edition."),
     Use.SIGNED_IN: _l("Already using an account: %(names)s. Correct the appointments individually."),
     Use.ACTED: _l("Already acted in the new position: %(names)s. Correct the appointments individually."),
     Use.HAS_TASKS: _l("Open tasks are with: %(names)s. Reassign them first."),

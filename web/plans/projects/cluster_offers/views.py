@@ -199,7 +199,7 @@ def send_offers(cycle: str, unit: str) -> Response:
             _("Projects that were offered after the closing, as an addendum: %(count)s", count=len(late_flags)), "done"
         )
     elif count := len(late_flags):
-        flash(_("Projects that were sealed and offered to the cluster: %(count)s", count=count), "done")
+        flash(_("Projects that were frozen and offered to the cluster: %(count)s", count=count), "done")
     else:
         # "due" is the warning style.
         flash(_("The cluster already has the current versions of these projects."), "due")

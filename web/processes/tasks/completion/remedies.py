@@ -102,4 +102,4 @@ def _advise_on_findings(error: DomainError, form: BoundForm | None) -> str:
         return str(_("A planner must fix each finding, or dismiss it with a reason where allowed."))
     if can_return_plan(form):
         return str(_("Return the plan to its writers."))
-    return str(_("This edition is sealed, so a planner must correct the plan and submit the next edition."))
+    return str(_("This edition is frozen, so a planner must correct the plan and submit the next edition."))

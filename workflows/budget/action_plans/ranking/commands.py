@@ -48,7 +48,7 @@ class RankingSealed(DomainError):
 
     code = "ranking_sealed"
     status = HTTPStatus.CONFLICT
-    user_message = N_("The resolution has sealed this list. You can change it if the plan is returned.")
+    user_message = N_("The resolution has frozen this list. You can change it if the plan is returned.")
 
 
 class RankInvalid(DomainError):
