@@ -18,10 +18,7 @@ release = metadata.version("saanphaen")
 
 extensions = [
     "myst_parser",
-    "sphinx.ext.autodoc",
-    "sphinx.ext.napoleon",
     "navigation",
-    "generated_reference",
     "thai_search",
 ]
 root_doc = "docs/index"
@@ -31,15 +28,6 @@ exclude_patterns = [".*", "build", "tests", "var", "**/node_modules"]  # large f
 
 myst_heading_anchors = 4
 smartquotes = False  # keeps `--flag` and quoted labels as written
-default_role = "literal"  # docstrings mark code with single backticks
-
-add_module_names = False
-autodoc_member_order = "bysource"
-autodoc_preserve_defaults = True
-autodoc_inherit_docstrings = False
-autoclass_content = "both"
-python_use_unqualified_type_names = True
-toc_object_entries_show_parents = "hide"
 
 html_theme = "furo"
 templates_path = ["_site"]

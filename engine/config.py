@@ -41,7 +41,7 @@ class EngineConfig:
     job_retries: int = 3  #: The number of attempts for a job, unless its diagram sets `retries`.
     retry_base: dt.timedelta = dt.timedelta(seconds=10)
     """The first retry delay. It grows fourfold per attempt, up to `retry_longest`."""
-    retry_longest: dt.timedelta = dt.timedelta(hours=1)
+    retry_longest: dt.timedelta = dt.timedelta(hours=1)  #: The longest delay between two attempts of a job.
     lock_duration: dt.timedelta = dt.timedelta(minutes=5)  #: The default lease on an external job.
     unserved_after: dt.timedelta | None = dt.timedelta(minutes=1)
     """How long external jobs may go unfetched before an incident is created. None disables the check."""
@@ -54,17 +54,16 @@ class EngineConfig:
     model_cache: int = 256  #: The number of parsed process versions to cache.
     attempts: int = 5  #: The number of attempts for a command that conflicts with another transaction.
     busy_timeout_ms: int = 10_000  #: How long SQLite waits for another writer.
-    pool_size: int = 5
+    pool_size: int = 5  #: The number of PostgreSQL connections to keep open.
     patience: dt.timedelta | None = None  #: The timeout for each PostgreSQL response, or None for no timeout.
     heartbeat: dt.timedelta = dt.timedelta(seconds=10)  #: The longest interval between a worker's polls.
     path_events: bool = True  #: Whether listeners receive an `ElementEntered` event for every element.
     element_instances: bool = False  #: Whether to record each visit to an element for `queries.element_instances`.
     outbox: frozenset[str] = frozenset()  #: The events, such as `TaskCreated`, that are also stored in the outbox.
-    # Limits that are checked when a process is deployed.
-    max_file_bytes: int = 25_000_000
-    max_elements: int = 20_000
-    max_depth: int = 200
-    max_name: int = 255
+    max_file_bytes: int = 25_000_000  #: The maximum size of a deployed file.
+    max_elements: int = 20_000  #: The maximum number of elements in a deployed file.
+    max_depth: int = 200  #: The maximum nesting depth of the XML in a deployed file.
+    max_name: int = 255  #: The maximum length of an ID or name in a deployed file.
     max_variables_bytes: int = 5_000_000  #: The maximum size of the variables passed to one command.
     strict_groups: bool = True
     """Whether an actor without groups is refused a task that has candidates. `Ports.authority` replaces this check."""

@@ -395,18 +395,18 @@ class Ports:
     The engine raises `AsyncCallback` for any function or method that it would have to await.
     """
 
-    clock: Clock | None = None
-    identity: IdentityProvider | None = None
-    authority: AuthorityPolicy | None = None
-    calendar: DueDateCalendar | None = None
-    working_days: WorkingCalendar | None = None
-    handlers: Mapping[str, TaskHandler] = field(default_factory=dict)
-    rules: Sequence[DefinitionRule] = ()
+    clock: Clock | None = None  #: The source of time. The default is the system's clock.
+    identity: IdentityProvider | None = None  #: Supplies the groups of each actor.
+    authority: AuthorityPolicy | None = None  #: Replaces the default permission checks.
+    calendar: DueDateCalendar | None = None  #: Turns the due date of a task into a time.
+    working_days: WorkingCalendar | None = None  #: Counts working days in FEEL expressions.
+    handlers: Mapping[str, TaskHandler] = field(default_factory=dict)  #: The service task handlers, by job type.
+    rules: Sequence[DefinitionRule] = ()  #: Further checks of each deployed process.
     messages: Collection[str] = ()
     """The names of messages sent by the application or by separately deployed processes."""
-    listeners: Sequence[EventListener] = ()
+    listeners: Sequence[EventListener] = ()  #: The functions that receive every event.
     duties: Sequence[Duty] = ()
-    reserved: Reserved | None = None
+    reserved: Reserved | None = None  #: Names the steps and variables of formal decisions, which repairs must respect.
     inverses: Mapping[str, Inverse] = field(default_factory=dict)
     """The function that undoes each handler, by job type."""
     change_rules: Sequence[ChangeRule] = ()

@@ -23,15 +23,6 @@ def test_every_table_is_current():
     assert list(pages.stale_pages(ROOT, pages.generated_blocks())) == [], "Run `make reference`."
 
 
-@pytest.mark.parametrize(
-    ("name", "entry"),
-    [("routes", "`/tasks`"), ("error-codes", "`task_not_found`"), ("what-may-change", "Required by law")],
-)
-def test_the_site_gets_its_long_tables(name, entry):
-    assert entry in pages.long_table(name)
-    assert f"<!-- generated: {name} -->" in (ROOT / f"docs/reference/{name}.md").read_text("utf-8")
-
-
 def test_a_stale_block_is_replaced_and_its_links_fit_the_page(tmp_path, page):
     page.write_text(f"Before\n{START}Old\n{END}After\n")
     stale = pages.stale_pages(tmp_path, {"roles": "[New](docs/audit.md#keys)"})

@@ -48,7 +48,7 @@ from tests.upgrades import (
     spending,
     story,
 )
-from tests.upgrades.promises import INTERFACE, PROMISES, offered
+from tests.upgrades.promises import INTERFACE, PROMISES, promised
 from tests.upgrades.records import UNITS
 
 _DEPLOYED: Final = (
@@ -80,7 +80,7 @@ def build(version: str) -> Path:
         _fill(unfinished, binaries, Path(place))
         interface = Path(place, "interface")
         json_output.record(unfinished, interface, Path(place, "commands"))
-        promises = json.dumps(offered(), ensure_ascii=False, indent=1, sort_keys=True)
+        promises = json.dumps(promised(), ensure_ascii=False, indent=1, sort_keys=True)
         (interface / PROMISES.name).write_text(promises + "\n", "utf-8")
         shutil.copytree(unfinished, folder)
         shutil.rmtree(INTERFACE)

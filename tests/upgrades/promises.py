@@ -21,6 +21,8 @@ from saanphaen.web import create_app
 from saanphaen.web.cli import cli
 from saanphaen.web.core.config.settings import PREFIX, Settings
 from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.web.release.reference.engine_api import shown_names
+from saanphaen.web.release.reference.members import public_members
 from saanphaen.workflows.install import open_engine
 from tests.upgrades.documented_imports import documented_imports
 from tests.upgrades.http_apis import broken_operations, operations
@@ -55,6 +57,22 @@ def offered() -> dict[str, Told]:
         opened.close()
 
 
+def promised() -> dict[str, Told]:
+    """Return what the present version offers, without the engine's names and members that its reference leaves out."""
+    present = offered()
+    described = {}
+    for shown in (shown for page in shown_names().values() for shown in page):
+        name = shown.name.replace("uow.", "UnitOfWork.")
+        described[name] = told = present["engine"][name]
+        if "calls" in told:
+            told["calls"] = {call: parameters for call, parameters in told["calls"].items() if call in shown.members}
+            hidden = public_members(shown.value).keys() - shown.members.keys()
+            told["has"] = [member for member in told["has"] if member not in hidden]
+            if hidden:  # A program does not create such a class, or does so only with the members that it is shown.
+                told["made"] = None
+    return present | {"engine": described}
+
+
 def imported(names: Iterable[str]) -> Told:
     """Describe the modules, classes and functions with these dotted names, and leave out those that do not exist."""
     found = {}
@@ -68,6 +86,7 @@ def imported(names: Iterable[str]) -> Told:
 
 def _names(opened: engine.ProcessEngine) -> Told:
     names = {name: _told(getattr(engine, name)) for name in engine.__all__}
+    names |= {f"events.{name}": _told(kind) for name, kind in inspect.getmembers(engine.events, inspect.isclass)}
     with opened.unit_of_work() as uow:  # whose services are classes of their own
         held = {name: type(getattr(uow, name)) for name in vars(type(uow)) if not name.startswith("_")}
     kinds = {name: kind for name, kind in held.items() if kind.__module__.startswith("saanphaen.engine.")}

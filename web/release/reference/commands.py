@@ -1,6 +1,9 @@
-"""Lists the commands, with the summaries from their help texts."""
+"""Lists the commands, with their summaries and their whole help texts."""
 
 from __future__ import annotations
+
+from collections.abc import Iterator
+from copy import copy
 
 import click
 
@@ -15,6 +18,21 @@ def markdown() -> str:
         for name, command in _subcommands(cli).items()
     )
     return table(("Command", "Purpose", "Subcommands"), rows)
+
+
+def help_texts() -> str:
+    """Return a section with the `--help` text of each command."""
+    return "\n".join(_help_texts(cli, "saanphaen"))
+
+
+def _help_texts(command: click.Command, name: str, parent: click.Context | None = None) -> Iterator[str]:
+    command = copy(command)
+    command.add_help_option = False  # Every command has it.
+    context = click.Context(command, parent, name, terminal_width=100, **command.context_settings)
+    level = "###" if parent and parent.parent else "##"
+    yield f"{level} {context.command_path}\n\n```text\n{command.get_help(context)}\n```\n"
+    for child_name, child in _subcommands(command).items():
+        yield from _help_texts(child, child_name, context)
 
 
 def _subcommands(parent: click.Command) -> dict[str, click.Command]:

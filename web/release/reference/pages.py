@@ -1,7 +1,6 @@
 """Puts generated tables into the manual.
 
-`make reference` writes the short tables between their markers, on whichever page has them, and they are committed.
-`make docs` adds the long ones to the built site only.
+`make reference` writes each table between its markers, on whichever page has them, and the result is committed.
 """
 
 from __future__ import annotations
@@ -13,23 +12,21 @@ from pathlib import Path
 from typing import Final
 
 from saanphaen.web.cli.language import use_language
-from saanphaen.web.release.reference import commands, error_codes, log_events, roles, routes, settings, what_may_change
+from saanphaen.web.release.reference import (
+    commands,
+    engine_api,
+    error_codes,
+    log_events,
+    roles,
+    routes,
+    settings,
+    what_may_change,
+)
 
 _BLOCK: Final = re.compile(
     r"^(<!-- make reference: (?P<name>.+) -->\n)(?:(?!<!--).*\n)*(?=<!-- end of generated text -->)", re.MULTILINE
 )
 _LINK: Final = re.compile(r"(?<=\]\()docs/[^)#]+")
-LONG_TABLES: Final = {
-    "error-codes": error_codes.markdown,
-    "routes": routes.markdown,
-    "what-may-change": what_may_change.markdown,
-}
-
-
-def long_table(page: str) -> str:
-    """Return the generated Markdown of a page in `docs/reference` that is named in `LONG_TABLES`."""
-    with use_language("en"):
-        return _with_links_from(Path("docs/reference"), LONG_TABLES[page]())
 
 
 def generated_blocks() -> dict[str, str]:
@@ -37,9 +34,14 @@ def generated_blocks() -> dict[str, str]:
     with use_language("en"):
         return {
             **{f"settings, {section}": text for section, text in settings.markdown_by_section().items()},
+            **{f"engine, {page}": text for page, text in engine_api.markdown_by_page().items()},
             "commands": commands.markdown(),
+            "options of commands": commands.help_texts(),
+            "error codes": error_codes.markdown(),
             "log events": log_events.markdown(),
             "roles": roles.markdown(),
+            "routes": routes.markdown(),
+            "what may change": what_may_change.markdown(),
         }
 
 

@@ -1,4 +1,4 @@
-"""Lists the routes of the access table, with their paths."""
+"""Lists the routes that need no sign-in, from the access table."""
 
 from __future__ import annotations
 
@@ -9,7 +9,6 @@ from flask import Flask
 from werkzeug.routing import Map
 
 from saanphaen.web import installed_areas
-from saanphaen.web.administration.access_table.labels import HEADINGS
 from saanphaen.web.core.http import preferences
 from saanphaen.web.core.permissions.access_expectations import described_routes
 from saanphaen.web.core.permissions.access_terms import ANONYMOUS, ExpectedResponse, Route
@@ -17,22 +16,21 @@ from saanphaen.web.release.reference.tables import code, table
 
 
 def markdown() -> str:
-    """Return a table for each heading of the access table."""
+    """Return the table of routes."""
     app = routing_app()
-    routes = list(described_routes(app))
-    parts = []
-    for heading, title in HEADINGS.items():
-        rows = sorted(row for route in routes if route.heading == heading for row in _rows(route, app.url_map))
-        parts += [f"## {title}", table(("Path", "Method", "Page or action", "Needs sign-in"), rows)]
-    return "\n\n".join(parts)
+    rows = (row for route in described_routes(app) if not _needs_sign_in(route) for row in _rows(route, app.url_map))
+    return table(("Path", "Method", "Page or action"), sorted(rows))
+
+
+def _needs_sign_in(route: Route) -> bool:
+    return all(line.answer(ANONYMOUS) is ExpectedResponse.SIGN_IN for line in route.lines)
 
 
 def _rows(route: Route, urls: Map) -> Iterator[tuple[str, ...]]:
-    needs_sign_in = all(line.answer(ANONYMOUS) is ExpectedResponse.SIGN_IN for line in route.lines)
     for rule in urls.iter_rules(route.endpoint):
         if route.method in (rule.methods or ()):
             path = re.sub(r"<(?:[^>]*:)?(\w+)>", r"{\1}", rule.rule)
-            yield code(path), route.method, str(route.description), "Yes" if needs_sign_in else "No"
+            yield code(path), route.method, str(route.description)
 
 
 def routing_app() -> Flask:
