@@ -131,11 +131,12 @@ def slow_steps(page):
     end_window_below(page, "[data-diagram]")
 
 
-def mailbox(page):
+def escalation_email(page):
     click(page, "Watch a deadline escalate")
     click(page, "Advance to the next escalation")
     page.mouse.move(0, 0)
-    end_window_below(page, ".demo-email")
+    page.set_viewport_size({"width": WIDTH, "height": 2 * HEIGHT})  # so that the top bar does not cover the email
+    return page.locator(".demo-email")
 
 
 def open_demo(browser, address, language):
@@ -178,7 +179,7 @@ def main():
         capture_for_guide(browser, address, ranking, report_progress, monitoring, change_process)
         submit_invitation(open_demo(browser, address, "en"))
         capture_for_guide(browser, address, sign)
-        for scene in (whole_process, deadline_impact, slow_steps, mailbox):
+        for scene in (whole_process, deadline_impact, slow_steps, escalation_email):
             capture(open_demo(browser, address, "en"), scene, ROOT / "docs" / "images" / f"{scene.__name__}.png")
 
 
