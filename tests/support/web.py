@@ -13,7 +13,6 @@ from typing import Any, cast
 
 from flask import Flask
 from flask.testing import FlaskClient
-from itsdangerous import URLSafeTimedSerializer
 from sqlalchemy.orm import Session
 from typing_extensions import override
 from werkzeug.datastructures import FileStorage, MultiDict
@@ -23,6 +22,7 @@ from saanphaen.engine import SYSTEM, BatchedMigrations, Ports, ProcessEngine, Ta
 from saanphaen.web import create_app
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.core.http.cookies import COOKIE_NAME
+from saanphaen.web.core.http.csrf_tokens import token_signer
 from saanphaen.web.core.users.current_user import Capacity
 from saanphaen.web.core.users.directory_port import (
     Colleague,
@@ -300,7 +300,7 @@ def _token_without_page(client: FlaskClient) -> str:
         return token_of(client)
     if session_data.pop("_flashes", None):
         cookie.value = cookie.decoded_value = signing.dumps(session_data)
-    return URLSafeTimedSerializer(app.secret_key, salt="wtf-csrf-token").dumps(session_data["csrf_token"])
+    return token_signer(app).dumps(session_data["csrf_token"])
 
 
 @dataclass

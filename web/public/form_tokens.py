@@ -14,6 +14,7 @@ from typing import Any, Final, NamedTuple
 from altcha import Challenge, Payload, Solution, create_challenge, verify_solution
 from itsdangerous import BadData, URLSafeSerializer
 
+from saanphaen.web.core.encryption import SIGN_WITH_SHA_256
 from saanphaen.workflows.participation.opinions.intake.rate_limits import Doubt
 
 _COST: Final = 1_000  # rounds of PBKDF2 for one try
@@ -74,4 +75,4 @@ class TicketIssuer:
 
     @property
     def _serializer(self) -> URLSafeSerializer:
-        return URLSafeSerializer(self.keyed_hash("ticket"))
+        return URLSafeSerializer(self.keyed_hash("ticket"), signer_kwargs=SIGN_WITH_SHA_256)

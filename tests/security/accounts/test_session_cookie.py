@@ -66,21 +66,14 @@ def test_cookies_are_signed_as_flask_signs_them_but_with_sha_256(office: Account
     assert flasks.loads(own.dumps(odd)) == odd
 
 
-def test_form_tokens_and_other_signed_texts_use_sha_256(office: Accounts) -> None:
+def test_form_tokens_use_sha_256_and_leave_the_default_of_a_host_program_alone(office: Accounts) -> None:
     app = office.another_process()
     with app.test_request_context():
         token, secret = csrf_token(), session["csrf_token"]
     sha_256 = {"digest_method": hashlib.sha256}
 
     assert URLSafeTimedSerializer(app.secret_key, "wtf-csrf-token", signer_kwargs=sha_256).loads(token) == secret
-    assert URLSafeSerializer("key").dumps(1) == URLSafeSerializer("key", signer_kwargs=sha_256).dumps(1)
-
-
-def test_a_page_makes_its_form_token_without_sha_1(office: Accounts, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.delattr("flask_wtf.csrf.hashlib")
-
-    assert office.another_process().test_client().get("/sign-out").status_code == 200
-    assert office.sign_in().client.get("/sign-out").status_code == 200
+    assert URLSafeSerializer("key").make_signer().digest_method().name == "sha1"
 
 
 # -- where signing in leads -------------------------------------------------------------------------------------------

@@ -14,6 +14,7 @@ from saanphaen.engine import NotAuthorized, UnitOfWork
 from saanphaen.web.api.common.limits import count_request
 from saanphaen.web.api.common.problems import ApiProblem
 from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.encryption import SIGN_WITH_SHA_256
 from saanphaen.workflows.administration.service_accounts.authentication import (
     TOKEN_PREFIX,
     Caller,
@@ -113,4 +114,6 @@ def _presented_hash() -> str:
 
 
 def _signer() -> URLSafeSerializer:
-    return URLSafeSerializer(composition().settings.secret_key, salt="api-access-token")
+    return URLSafeSerializer(
+        composition().settings.secret_key, salt="api-access-token", signer_kwargs=SIGN_WITH_SHA_256
+    )

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import secrets
 
-from flask import Flask, g, request, session
-from flask_wtf.csrf import CSRFError, CSRFProtect, generate_csrf, same_origin
+from flask import Flask, current_app, g, request, session
+from flask_wtf.csrf import CSRFError, CSRFProtect, same_origin
+from itsdangerous import BadData, URLSafeTimedSerializer
+
+from saanphaen.web.core.encryption import SIGN_WITH_SHA_256
 
 
 class FormTokens(CSRFProtect):  # type: ignore[misc]  # Flask-WTF has no types
-    """Replaces Flask-WTF's strict check, which needs the `Referer` that privacy settings and proxies remove."""
+    """Replaces Flask-WTF's check, which signs with SHA-1 and needs a `Referer` that privacy settings remove."""
 
     def init_app(self, app: Flask) -> None:
         """Install the check, and give templates this module's `csrf_token`."""
@@ -17,23 +20,39 @@ class FormTokens(CSRFProtect):  # type: ignore[misc]  # Flask-WTF has no types
         app.jinja_env.globals["csrf_token"] = csrf_token
         app.context_processor(lambda: {"csrf_token": csrf_token})
 
-    def protect(self, *arguments: object, **options: object) -> None:
-        """Refuse a request without the session's token, or from another site."""
-        try:
-            super().protect(*arguments, **options)
-        except CSRFError:
+    def protect(self, **_options: object) -> None:
+        """Refuse a change without the session's token, or from another site, unless its view is exempt."""
+        if request.method not in current_app.config["WTF_CSRF_METHODS"] or not request.endpoint or self._is_exempt():
+            return
+        if not is_token_of_session(self._get_csrf_token()):
             g.token_is_stale = is_same_origin()
-            raise
-        if g.get("csrf_valid") and request.is_secure and not is_same_origin():
-            g.csrf_valid = False
+            raise CSRFError("Expected the token of this session, but the request has another one or none.")
+        if request.is_secure and not is_same_origin():
             raise CSRFError("Expected a form from this site, but the browser reports another origin or none.")
+        g.csrf_valid = True
+
+
+def token_signer(app: Flask) -> URLSafeTimedSerializer:
+    """Return the signer of tokens. A token lasts as long as its session, because a page may stay open over lunch."""
+    return URLSafeTimedSerializer(app.config["SECRET_KEY"], salt="wtf-csrf-token", signer_kwargs=SIGN_WITH_SHA_256)
 
 
 def csrf_token() -> str:
-    """Return the session's signed token. Its random value is made here, because Flask-WTF would use SHA-1."""
+    """Return the session's signed token, which is the same throughout a request."""
     if "csrf_token" not in session:
         session["csrf_token"] = secrets.token_urlsafe(32)
-    return str(generate_csrf())
+    if "csrf_token" not in g:
+        g.csrf_token = token_signer(current_app).dumps(session["csrf_token"])
+    return str(g.csrf_token)
+
+
+def is_token_of_session(token: str | None) -> bool:
+    """Return whether `csrf_token` made a token for this session."""
+    try:
+        value = token_signer(current_app).loads(token or "")
+    except BadData:
+        return False
+    return secrets.compare_digest(value, session.get("csrf_token", ""))
 
 
 def has_stale_csrf_token() -> bool:

@@ -8,11 +8,9 @@ from dataclasses import dataclass
 from urllib.parse import quote
 
 from flask import g, request, session
-from flask_wtf.csrf import validate_csrf
 from werkzeug.exceptions import HTTPException
-from wtforms import ValidationError
 
-from saanphaen.web.core.http.csrf_tokens import has_stale_csrf_token, is_same_origin
+from saanphaen.web.core.http.csrf_tokens import has_stale_csrf_token, is_same_origin, is_token_of_session
 from saanphaen.web.core.http.oversized_forms import RecoveredForm
 from saanphaen.web.core.http.preferences import safe_local_url
 from saanphaen.web.core.http.public_site import is_public_site_request
@@ -187,7 +185,6 @@ def _has_token() -> bool:
     if "csrf_token" not in session:  # do not read the body of a client that has never loaded a page
         return False
     try:
-        validate_csrf(request.form.get("csrf_token"))
-    except (ValidationError, HTTPException):
+        return is_token_of_session(request.form.get("csrf_token"))
+    except HTTPException:
         return False
-    return True

@@ -12,6 +12,7 @@ from itsdangerous import BadData, URLSafeSerializer
 from werkzeug.datastructures import FileStorage
 
 from saanphaen.web.core.composition import composition
+from saanphaen.web.core.encryption import SIGN_WITH_SHA_256
 from saanphaen.web.core.http.uploads import receiving
 from saanphaen.web.core.record_forms.field_set import DisplayText, FormField
 from saanphaen.workflows.core.files.errors import FileGone
@@ -107,4 +108,5 @@ class Upload(FormField[Attachment | None]):
 
 def _signer(file: FileField) -> URLSafeSerializer:
     """Sign for one person and one class of field, because each class checks its uploads differently."""
-    return URLSafeSerializer(composition().settings.secret_key, salt=f"{type(file).__name__}:{current_user.person_id}")
+    salt = f"{type(file).__name__}:{current_user.person_id}"
+    return URLSafeSerializer(composition().settings.secret_key, salt=salt, signer_kwargs=SIGN_WITH_SHA_256)

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import MutableMapping
 from typing import Any
 
 from flask import Flask
 from flask.templating import Environment
-from itsdangerous import Signer
 from typing_extensions import override
 from werkzeug.middleware.proxy_fix import ProxyFix
 
@@ -42,15 +40,11 @@ class Application(Flask):
 
 def configured_application(settings: Settings) -> Flask:
     """Return an application that has its configuration but no routes yet."""
-    # Every signed token uses SHA-256 in place of SHA-1. Flask-WTF offers no other way to choose that for its own.
-    Signer.default_digest_method = staticmethod(hashlib.sha256)
     app = Application("saanphaen.web")
     app.config.update(
         SECRET_KEY=settings.secret_key,
         MAX_CONTENT_LENGTH=settings.upload_limit,
         MAX_FORM_MEMORY_SIZE=2 * 1024 * 1024,
-        WTF_CSRF_TIME_LIMIT=None,  # the token lives as long as the session: a page may stay open over lunch
-        WTF_CSRF_SSL_STRICT=False,  # `FormTokens` does that check
         BABEL_DEFAULT_LOCALE="th",
         BABEL_DEFAULT_TIMEZONE="Asia/Bangkok",
     )
