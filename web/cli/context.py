@@ -104,7 +104,7 @@ def switch_to_service_account(settings: Settings) -> str | None:
     return name if switch_to_account(service) else None
 
 
-def prepare_service(settings: Settings) -> None:
+def prepare_service(settings: Settings, *, is_worker: bool = False) -> None:
     """Prepare `serve` or `worker` by switching to the service account and configuring logging.
 
     Errors before logging starts are reported as for any other command.
@@ -112,9 +112,10 @@ def prepare_service(settings: Settings) -> None:
     Raises:
         SettingsFileError: The service may not read the settings file, or the program.
         DatabaseUnavailable: There is no installation, or the service may not use the database file.
+        SettingsError: A worker does not have the web server's secret key.
     """
     from saanphaen.web.administration.restores.unfinished import ensure_restore_finished
-    from saanphaen.web.cli.keys.replacement import move_to_current_keys
+    from saanphaen.web.cli.keys.replacement import ensure_key_is_in_use, move_to_current_keys
     from saanphaen.web.core.config.running_processes import register_running_process, unregister_running_process
     from saanphaen.web.core.runtime.logs import configure_logging, log
 
@@ -123,6 +124,8 @@ def prepare_service(settings: Settings) -> None:
     ensure_restore_finished(settings.database_url)
     adopt_data_folder(settings)
     if not settings.demo:  # A demo that was pointed at a real database must not record its own key there.
+        if is_worker:
+            ensure_key_is_in_use(settings)
         move_to_current_keys(settings)
     if settings.sign_in_providers:
         from saanphaen.web.cli.sign_in_upgrade import upgrade_sign_in

@@ -61,8 +61,8 @@ def command(*, with_parent: bool) -> None:
     from saanphaen.web.public.worker import Teller
 
     settings = read_settings()
-    prepare_service(settings)
-    # A random key is enough, because the worker uses the application only to render emails and signs nothing.
+    prepare_service(settings, is_worker=True)
+    # The application needs a key to render emails. Only a worker that no web server has joined yet can lack one.
     app_settings = settings.with_secret(settings.secret_key or secrets.token_urlsafe(48))
     scheduled_jobs = _scheduled_jobs(app_settings)
     # Block the signals before any thread starts. Threads inherit the mask, so only `sigwait` below receives them.

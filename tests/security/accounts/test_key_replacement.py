@@ -11,7 +11,7 @@ from sqlalchemy import select
 from saanphaen.web import create_app
 from saanphaen.web.cli.doctor.stored_data.encrypted_secrets import stored_secrets
 from saanphaen.web.cli.keys import encrypted_columns
-from saanphaen.web.cli.keys.replacement import move_to_current_keys
+from saanphaen.web.cli.keys.replacement import ensure_key_is_in_use, move_to_current_keys
 from saanphaen.web.core.composition import EXTENSION
 from saanphaen.web.core.display.people_directory import OrganizationDirectory
 from saanphaen.web.core.encryption import SealBroken, SecretCipher, form_cipher
@@ -219,6 +219,20 @@ def test_a_printed_link_survives_two_replacements_even_if_the_old_key_comes_late
 
         assert all(opens(product, link) for link in printed)
         assert links_of(product) == printed
+
+
+@pytest.mark.parametrize("key", [NEW, ""])
+def test_a_worker_without_the_web_server_s_key_neither_starts_nor_marks_the_links(sqlite_url, tmp_path, key):
+    with closing(open_invitations(sqlite_url, tmp_path)) as product:
+        restart(product)
+        command = Command(sqlite_url, tmp_path)
+        command.environment["SAANPHAEN_SECRET_KEY"] = key
+
+        refused = command("worker")
+
+        assert (refused.exit_code, "Expected the web server's SAANPHAEN_SECRET_KEY" in refused.output) == (1, True)
+        assert doctor(product) == {}
+        ensure_key_is_in_use(settings_of(product, secret_key=NEW, previous_key=OLD))
 
 
 def test_after_a_breach_the_old_key_gives_no_personal_link_or_password_link(sqlite_url, tmp_path):

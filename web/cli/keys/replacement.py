@@ -9,13 +9,27 @@ from typing import Final
 from sqlalchemy import Update, select, update
 
 from saanphaen.engine import ProcessEngine
-from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.config.settings import Settings, SettingsError
 from saanphaen.web.core.encryption import cipher_for_settings, encryption_keys
-from saanphaen.workflows.participation.invitations.link_keys import adopt_key, needs_adoption
+from saanphaen.workflows.participation.invitations.link_keys import adopt_key, is_other_key_in_use, needs_adoption
 from saanphaen.workflows.participation.opinions.contacts import hash_mailbox
 from saanphaen.workflows.participation.opinions.models import Contact
 
 _BATCH_SIZE: Final = 500
+
+
+def ensure_key_is_in_use(settings: Settings) -> None:
+    """Stop a worker whose emails would hold links that the web server cannot open.
+
+    Raises:
+        SettingsError: The web server or `db upgrade` has recorded a secret key that the settings do not have.
+    """
+    with closing(ProcessEngine.open(settings.database_url)) as engine, engine.reading() as read:
+        if is_other_key_in_use(read.session, encryption_keys(settings) if settings.secret_key else ()):
+            raise SettingsError(
+                "Expected the web server's SAANPHAEN_SECRET_KEY, but this worker has another key or none. Copy it from"
+                " the web server's settings. If you have replaced the key on purpose, run `saanphaen db upgrade` first."
+            )
 
 
 def move_to_current_keys(settings: Settings) -> int:

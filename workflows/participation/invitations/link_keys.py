@@ -35,6 +35,12 @@ def needs_adoption(session: Session, secret: str, earlier_secrets: Collection[st
     return session.scalar(select(LinkKey.fingerprint)) != _fingerprint(secret) or session.scalar(movable) is not None
 
 
+def is_other_key_in_use(session: Session, keys: Collection[str]) -> bool:
+    """Return whether a secret key is recorded that is none of these."""
+    recorded = session.scalar(select(LinkKey.fingerprint))
+    return recorded is not None and recorded not in map(_fingerprint, keys)
+
+
 def adopt_key(session: Session, secret: str, earlier_secrets: Collection[str]) -> int:
     """Record the secret key in use, move the links of the earlier keys to it, and return how many moved."""
     current = _fingerprint(secret)
