@@ -209,10 +209,10 @@ class RandomStaffing:
             assert not shut, f"A shut account opened: {shut}"
             outsiders = {
                 person
-                for person, position, _moment in after.held - before.held
+                for person, position, _moment in after.held ^ before.held
                 if any(other == person and _unit(held) != _unit(position) for other, held, _day in before.held)
             }
-            assert not outsiders - {requester}, f"Somebody from another unit was appointed: {outsiders}"
+            assert not outsiders - {requester}, f"The positions of somebody from another unit changed: {outsiders}"
         elif isinstance(command, people.RecordDeparture):
             self.dismissed.add(command.person)
         self.dismissed -= lifted

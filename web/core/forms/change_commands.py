@@ -50,7 +50,7 @@ ACTION_LABELS: Final[Mapping[str, LazyString]] = {
     "account_access": _l("Grant access to an account that is in use"),
     "unchecked_address": _l("Give a signer's or head's powers to an account with an unchecked address"),
     "reopen_account": _l("Reopen the account of somebody who has left or is leaving"),
-    "outside_staff": _l("Appoint somebody who has a position in another unit"),
+    "outside_staff": _l("Appoint or dismiss somebody who has a position in another unit"),
     "acting_order": _l("Let somebody act for another without an order of that person or their superior"),
     "reminders": _l("Remove reminders"),
     "days_off": _l("Change holidays of more than one province"),

@@ -60,7 +60,7 @@ ADMINISTRATOR_ACTIONS: Final = ("unchecked_address", "reopen_account", "outside_
 """The results of a staff change that an administrator must approve for anybody else, whatever the rule and settings.
 
 An account with an unchecked address gains a protected position, a shut account opens, or somebody from another unit
-gains an appointment.
+gains or loses an appointment.
 """
 
 _REQUIRED_BY_DEFAULT: Final = frozenset(action for action, is_required in TWO_PERSON_DEFAULTS.items() if is_required)

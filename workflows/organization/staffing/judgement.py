@@ -76,7 +76,7 @@ def judge(read: UnitOfWork, change: StaffChange) -> list[str]:
         reserved = {
             "unchecked_address": change.unchecked_signers,
             "reopen_account": reopened,
-            "outside_staff": _takes_on_outsiders(read, change),
+            "outside_staff": _concerns_outsiders(read, change),
         }
         actions += [action for action, applies in reserved.items() if applies]
     actions += _term_actions(read, rules, change)
@@ -146,14 +146,15 @@ def _reopened_accounts(read: UnitOfWork, change: StaffChange) -> Iterator[str]:
             yield row.id
 
 
-def _takes_on_outsiders(read: UnitOfWork, change: StaffChange) -> bool:
-    """Return whether somebody gains an appointment while they have a present or future one in another unit.
+def _concerns_outsiders(read: UnitOfWork, change: StaffChange) -> bool:
+    """Return whether somebody gains or loses an appointment while they have a present or future one in another unit.
 
     Acting orders do not count, because administrators decide which other units' roles may act for a position.
     """
+    lost_powers = [row for before, row in change.terms if before and _exceeds(before, row, since=read.now)]
     units = {
         row.person_id: managing_unit(row.position)
-        for row in change.new_powers
+        for row in (*change.new_powers, *lost_powers)
         if isinstance(row, PositionAppointment) and row.person_id != read.actor.id
     }
     held = select(PositionAppointment.person_id, PositionAppointment.position).where(

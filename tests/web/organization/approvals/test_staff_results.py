@@ -22,6 +22,7 @@ from saanphaen.workflows.organization.staffing.people import CorrectPerson, Reco
 from saanphaen.workflows.organization.staffing.preview import try_change
 from saanphaen.workflows.organization.staffing.term_commands import (
     CorrectTerm,
+    EndTerm,
     TransferPerson,
     UndoAppointment,
     UndoEnd,
@@ -141,6 +142,20 @@ def test_every_way_back_for_a_leaver_gets_the_same_verdict(lampang, by, days, wa
             lampang.approve("admin", number)
 
     assert lampang.rows(select(Person.id).where(Person.left_at.is_not(None))) == []
+
+
+def test_a_head_ends_the_appointment_of_somebody_from_another_unit_only_with_an_administrator(lampang):
+    lampang.user("shared", "province_strategy@TH-55")
+    term = lampang.give("shared", PLANNERS)
+    lampang.clock.advance(days=3)
+
+    assert lampang.ask("head", EndTerm(term_of(lampang, "planner"), "x")) is None
+    assert lampang.approvers(lampang.ask("head", CorrectTerm(term, TODAY, day(9), ""))) == {"admin"}
+    number = lampang.ask("head", EndTerm(term, "x"))
+    assert lampang.approvers(number) == {"admin"}
+    lampang.approve("admin", number)
+
+    assert lampang.rows(select(PositionAppointment.valid_to).filter_by(id=term)) == [(lampang.clock.now(),)]
 
 
 def test_a_head_does_not_make_an_administrator_s_departure_her_own_by_bringing_it_forward(lampang):
