@@ -34,6 +34,7 @@ _COLUMNS: Final = {
     "org_holding": _TERM,
     "org_acting_order": _TERM,
     "org_absence": _TERM,
+    "org_second_person_rule": "id acts",
     "invitation_link": "id purpose salt revoked_at code_offset earlier_key",
     "invitation_link_key": "fingerprint",
     "seal_certificate": "fingerprint unit pem subject valid_from valid_until registered_at replaced_at withdrawn_at",

@@ -22,6 +22,7 @@ class Carried(StrEnum):
     ADDRESSES = "removed calendar feeds and notification addresses"
     PERSONAL_LINKS = "revoked or reissued invitation and survey links"
     CERTIFICATES = "withdrawn seal certificates"
+    APPROVALS = "actions that need two-person approval again"
     PEOPLE = "anonymised staff"
     NAMES = "other erased names"
     OPINIONS = "withdrawn opinions"

@@ -1,4 +1,4 @@
-"""Carries over the tokens, links, feeds and certificates that were revoked after a backup."""
+"""Carries over the tokens, links, feeds, certificates and exemptions from approval that were revoked after a backup."""
 
 from __future__ import annotations
 
@@ -7,12 +7,14 @@ from collections import Counter
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from saanphaen.engine import UnitOfWork
+from saanphaen.engine import SYSTEM, UnitOfWork
+from saanphaen.web.administration.restores.accounts import REASON
 from saanphaen.web.administration.restores.decisions import Decisions, moment, row_values
 from saanphaen.web.administration.restores.report import Carried
 from saanphaen.web.organization.accounts.models import OneTimeLink
 from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
 from saanphaen.workflows.notifications.models import Address
+from saanphaen.workflows.organization.safeguards.two_person_rule import actions_needing_approval, save_rule
 from saanphaen.workflows.participation.invitations.models import PersonalLink
 from saanphaen.workflows.plans.seals.models import SealCertificate
 
@@ -27,6 +29,7 @@ def carry_revocations(uow: UnitOfWork, later: Decisions, *, is_complete: bool) -
             Carried.PERSONAL_LINKS: _revoke_personal_links(session, later, is_complete=is_complete),
             Carried.CERTIFICATES: _withdraw_certificates(session, later),
             Carried.ADDRESSES: _remove_addresses(session, later) if is_complete else 0,
+            Carried.APPROVALS: _require_approval_again(uow, later) if is_complete else 0,
         }
     )
 
@@ -85,6 +88,16 @@ def _withdraw_certificates(session: Session, later: Decisions) -> int:
             session.merge(SealCertificate(**row_values("seal_certificate", row)))
             count += 1
     return count
+
+
+def _require_approval_again(uow: UnitOfWork, later: Decisions) -> int:
+    """Add the actions that were added to the two-person rule. Those that were removed need approval as before."""
+    newest = max(later.rows("org_second_person_rule"), key=lambda row: row["id"], default={})
+    required = actions_needing_approval(uow.session, always_defaults=True)
+    added = set(newest.get("acts", "").split()) - required
+    if added:
+        save_rule(uow.session, required | added, reason=REASON, actor=SYSTEM, now=uow.now)
+    return len(added)
 
 
 def _remove_addresses(session: Session, later: Decisions) -> int:

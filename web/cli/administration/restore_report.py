@@ -17,7 +17,7 @@ from saanphaen.workflows.install import is_prepared, open_engine
 
 _NEVER_CARRIED: Final = (
     "Accounts, tokens, positions and links that were created after the backup are gone. Create them again.",
-    "Changes to the two-person rule, closed offices, and rejected or withdrawn requests for approval are undone.",
+    "Offices that were closed are open again, and requests for approval that were answered or withdrawn wait again.",
     "Deleted files, photographs and survey replies are back. Emails that were queued are sent again.",
 )
 _EXCHANGE_AGAIN: Final = (
@@ -27,6 +27,7 @@ _EXCHANGE_AGAIN: Final = (
 _UNKNOWN: Final = (
     "Revoke the service accounts that were revoked: `saanphaen service-accounts revoke`.",
     "Close the accounts that were closed, and record departures and ended positions again: `saanphaen users disable`.",
+    "Turn on again the rules of two-person approval that were turned on.",
     "Ask people to repeat changes to passwords, email addresses, second factors and linked work accounts.",
     "Calendar feeds, invitation and survey links and seal certificates are valid as they were. Revoke them again.",
     "Repeat every anonymisation (`saanphaen privacy anonymise`) and every withdrawal of an opinion.",

@@ -22,6 +22,7 @@ from saanphaen.workflows.notifications.models import Address
 from saanphaen.workflows.notifications.preference_commands import add_address
 from saanphaen.workflows.organization.models import Person, PositionAppointment
 from saanphaen.workflows.organization.positions.appointments import record_departure
+from saanphaen.workflows.organization.safeguards.two_person_rule import actions_needing_approval, save_rule
 from saanphaen.workflows.participation.invitations import links
 from saanphaen.workflows.participation.invitations.models import PersonalLink
 from saanphaen.workflows.plans.seals.models import SealCertificate
@@ -149,6 +150,21 @@ def test_what_was_taken_away_after_the_backup_stays_away(installation, secrets, 
     assert link_status(installation, secrets[1]) is LinkStatus.REPLACED
     assert ("revoked service accounts: 1" in told, "คำขอที่ 2" in told, "Suspended" in told) == (True, True, False)
     succeed(installation, "audit", "verify")
+
+
+def test_a_rule_of_two_person_approval_that_was_turned_on_stays_on(installation, secrets, tmp_path):
+    def require(*actions):
+        with working(installation) as uow:
+            save_rule(uow.session, actions, reason="x", actor=SYSTEM, now=uow.now)
+
+    require("cancel")
+    succeed(installation, "backup", tmp_path / "relaxed.backup")
+    require("appoint")
+
+    succeed(installation, "restore", tmp_path / "relaxed.backup", "--force")
+
+    with working(installation) as uow:
+        assert actions_needing_approval(uow.session) == {"appoint", "cancel"}
 
 
 @pytest.mark.both_databases
