@@ -353,7 +353,12 @@ def let_backups_fail(site):
     """Stop the database, fill the destination and kill a backup."""
     server = site.server
     weekly_job = server.cron_job("saanphaen-recovery", "pgbackrest")
-    server.run(weekly_job, "pg_ctlcluster 15/main stop")
+    marker = server.root / BACKUPS / "database-copied"
+    os.utime(marker, (0, 0))
+    server.run(weekly_job)
+    assert finding(server, "full_backup") == ""
+    os.utime(marker, (0, 0))
+    server.run("pg_ctlcluster 15/main stop")
     assert server.attempt(weekly_job).returncode != 0
     with site.keeping_every_good_copy():
         site.assert_morning_job_fails("")
@@ -367,13 +372,14 @@ def let_backups_fail(site):
         os.utime(server.root / BACKUPS / "file-store/updated", (0, 0))
         assert finding(server, "wal_archive").startswith("warning")
         assert finding(server, "file_store").startswith("warning")
+        assert finding(server, "full_backup").startswith("warning")
     server.run(
         "copies() { ls -d /mnt/pgbackrest/backup/saanphaen/*F/pg_data/base; }; before=$(copies)",
         f"setsid {weekly_job} &",
         'while [ "$(copies)" = "$before" ]; do kill -0 $!; sleep 0.02; done; kill -KILL -- -$!',
     )
     let_five_minutes_pass(site)
-    assert finding(server, "wal_archive") == ""
+    assert (finding(server, "wal_archive"), finding(server, "file_store")) == ("", "")
     assert {path.read_bytes()[:8] for path in site.nas.glob("pgbackrest/archive/**/*.gz")} == {b"Salted__"}  # encrypted
 
 

@@ -73,7 +73,7 @@ def upgrade(revision: str) -> None:
 @command.command(short_help="Downgrade the schema to a revision.")
 @click.argument("revision")
 @click.confirmation_option(
-    "--yes", prompt="What later revisions keep is deleted with them. Have you a backup, and is it meant so?"
+    "--yes", prompt="This deletes the data that later versions added. Do you have a backup, and want to continue?"
 )
 def downgrade(revision: str) -> None:
     """Downgrade the database schema to REVISION.

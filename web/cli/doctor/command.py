@@ -104,29 +104,29 @@ def _email_findings(settings: Settings, findings: Sequence[DoctorFinding], *, al
     ]
     if not settings.smtp_url:
         if always:
-            click.echo("No letter has left: no mail server is set, see SAANPHAEN_SMTP_URL.", err=True)
+            click.echo("No email was sent: no mail server is set, see SAANPHAEN_SMTP_URL.", err=True)
         return
     if not problems and not always:
         return
     try:
         receivers = read_receivers(settings)
         if not receivers:
-            click.echo(f"No letter has left. {NO_ADMINISTRATOR_EMAIL}", err=True)
+            click.echo(f"No email was sent. {NO_ADMINISTRATOR_EMAIL}", err=True)
             return
         refused = send_findings(settings, receivers, problems)
         for receiver, refusal in refused.items():
             why = f"the mail server says {refusal.answer}" if refusal.answer else "the address is not valid"
-            click.echo(f"No letter has left for {receiver}: {why}.", err=True)
+            click.echo(f"No email was sent to {receiver}: {why}.", err=True)
         if always:
             accepted = [address for address in receivers if address not in refused]
-            click.echo(f"A letter has left for {', '.join(accepted)}.", err=True)
+            click.echo(f"An email was sent to {', '.join(accepted)}.", err=True)
     except (DatabaseUnavailable, InvalidArgument, SQLAlchemyError):
-        click.echo("No letter has left: only the database knows the administrators.", err=True)
+        click.echo("No email was sent: only the database knows the administrators.", err=True)
     except MailUnavailable as error:
         explanation = DELIVERY_TROUBLES.get(error.reason, "") if error.answer else ""
         if error.reason == CERTIFICATE_REJECTED:
             explanation = describe_certificate_problem(error.answer)
-        click.echo(f"No letter has left: {error} {explanation}".rstrip(), err=True)
+        click.echo(f"No email was sent: {error} {explanation}".rstrip(), err=True)
 
 
 def _resolve_account(name: str) -> struct_passwd:

@@ -74,11 +74,11 @@ def test_administrators_whom_no_letter_reaches_are_told_while_all_is_well(health
         healthy.environment |= {"SAANPHAEN_SMTP_URL": clerk.url, "SAANPHAEN_MAIL_FROM": "a@b.go.th"}
         status, words = checks(healthy)["told"]
         assert (status, words[:41]) == ("warning", "No administrator has an email address, so")
-        assert "No letter has left. No administrator" in healthy("doctor", "--letter").stderr
+        assert "No email was sent. No administrator" in healthy("doctor", "--letter").stderr
         healthy.forge("UPDATE org_person SET email = 'it@example.go.th' WHERE name = 'นายสมมติ ใจดี'")
 
         assert checks(healthy)["told"] == ("good", "Administrators who receive problem reports by email: 1.")
-        assert "A letter has left for it@example.go.th." in healthy("doctor", "--letter").stderr
+        assert "An email was sent to it@example.go.th." in healthy("doctor", "--letter").stderr
 
         (letter,) = clerk.letters
     assert letter.receivers == ["it@example.go.th"]
