@@ -58,6 +58,7 @@ PUBLIC_MODULES = (
     "commands",
     "consultation.answer_notifications",
     "consultation.consultations",
+    "consultation.organization_parties",
     "consultation.parties",
     "content.annual.ranked_list",
     "content.annual.requests",

@@ -12,13 +12,13 @@ from saanphaen.workflows.participation.invitations.models import InviteeContact
 from saanphaen.workflows.participation.invitations.queries import InviteeRecords, find_by_code, is_link_valid
 from saanphaen.workflows.participation.opinions.contacts import store_invitee_contact
 from saanphaen.workflows.participation.opinions.rounds import round_of
-from saanphaen.workflows.plans.consultation.consultations import office_positions_by_name
+from saanphaen.workflows.plans.consultation.consultations import LINK_COMMENT_PREFIX, office_positions_by_name
 from saanphaen.workflows.plans.models import Opinion
 
 
 def comment_key_prefix(invitee: InviteeRecords) -> str:
     """Return the start of the idempotency key of each of an invitee's comments."""
-    return f"invitation/{invitee.invitation.id}/"
+    return f"{LINK_COMMENT_PREFIX}{invitee.invitation.id}/"
 
 
 def comments_of(session: Session, invitee: InviteeRecords) -> Sequence[Opinion]:

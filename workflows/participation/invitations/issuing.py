@@ -39,6 +39,7 @@ from saanphaen.workflows.participation.invitations.rules import (
 from saanphaen.workflows.participation.opinions.rounds import Round
 from saanphaen.workflows.participation.stakeholders.permissions import access_of
 from saanphaen.workflows.participation.stakeholders.queries import invitation_addresses
+from saanphaen.workflows.plans.consultation.organization_parties import KnownParties
 from saanphaen.workflows.plans.models import Invitation
 from saanphaen.workflows.plans.states import Presence, Sector
 
@@ -70,12 +71,20 @@ def issue_links(session: Session, round_: Round, now: dt.datetime) -> None:
 
 
 def add_invitee(uow: UnitOfWork, round_: Round, name: str, sector: str) -> int:
-    """Invite somebody after the letter was signed, and return the invitation's id. A walk-in keeps their arrival."""
+    """Invite somebody after the letter was signed, and return the invitation's id. A walk-in keeps their arrival.
+
+    An office with an inbox may then read the plan and is notified of its answers, like those on the signed list. It
+    comments through its link, because the process asked the offices for their opinions when the letter was signed.
+    """
     lock_meeting_for_staff(uow, round_)
     session = uow.session
     name = validate_uninvited_name(session, round_, name)
     sector = validate_choice(sector, Sector, "sector")
     invitation = Invitation(consultation_id=round_.id, name=name, sector=sector, invited_at=uow.now)
+    parties = KnownParties().of_consultation(session, round_.document.unit, uow.now)
+    namesakes = [party for party in parties if name_key(party.name) == name_key(name)]
+    if len(namesakes) == 1 and namesakes[0].unit:
+        invitation.unit, invitation.role = namesakes[0].unit, namesakes[0].role
     session.add(invitation)
     session.flush()
     issue_links(session, round_, uow.now)

@@ -1,7 +1,7 @@
 """Indexes and finds opinions. The index holds neither their senders nor phone and ID numbers.
 
-A partner is an organisation with limited access to a plan. It finds only opinions from the consultation's tasks and
-from the topics assigned to it, with names masked, and none that a moderator has decided not to show.
+A partner is an organisation with limited access to a plan. It finds only the opinions that the plan's page shows it and
+those of the topics assigned to it, with names masked, and none that a moderator has decided not to show.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from saanphaen.workflows.organization.directory.search_scope import unit_keyword
 from saanphaen.workflows.plans.access.edition_access import SPEAKER_NAME_READERS, Reader, reads_held_opinions
 from saanphaen.workflows.plans.access.partner_masking import compile_name_pattern, names_on_record
 from saanphaen.workflows.plans.models import Consultation, Document, Opinion, OpinionGroup
-from saanphaen.workflows.plans.queries.consultation_opinions import FROM_TASKS
+from saanphaen.workflows.plans.queries.consultation_opinions import AWAITS_RELEASE, FROM_TASKS
 from saanphaen.workflows.plans.search.scope import VisiblePlan
 from saanphaen.workflows.plans.states import OpinionState
 
@@ -91,14 +91,14 @@ def _find_as_partner(
 ) -> Iterator[OpinionSearchHit]:
     hits = find_entries(session, terms, "opinion", plans, limit=_MAX_MASKED)
     pattern_of = cache(lambda plan_id: compile_name_pattern(names_on_record(session, plan_id)))
-    for opinion, plan_id, is_from_task in _partner_opinions(session, [hit.record for hit in hits], groups):
-        profile = replace(STAFF if is_from_task else PUBLIC, known_names=pattern_of(plan_id))
+    for opinion, plan_id, is_on_plan_page in _partner_opinions(session, [hit.record for hit in hits], groups):
+        profile = replace(STAFF if is_on_plan_page else PUBLIC, known_names=pattern_of(plan_id))
         text = _joined(*opinion.outside_words)
         visible = " ".join(piece for piece, kind in profile.split_by_data_kind(text) if not kind)
         if translate:
             visible += f" {translate(visible)}"
         if terms.are_in(normalised(f"{visible} {unit_keywords(plans[plan_id].unit)}")):
-            yield OpinionSearchHit(opinion.id, profile.mask(text), is_assigned=not is_from_task)
+            yield OpinionSearchHit(opinion.id, profile.mask(text), is_assigned=not is_on_plan_page)
 
 
 def _partner_opinions(
@@ -113,11 +113,12 @@ def _partner_opinions(
 @cache
 def _partner_statement() -> Select[Opinion, int, bool]:
     topics = select(OpinionGroup.id).where(OpinionGroup.owner.in_(bindparam("groups", expanding=True)))
+    is_on_plan_page = FROM_TASKS & ~AWAITS_RELEASE
     return (
-        select(Opinion, Consultation.document_id, FROM_TASKS)
+        select(Opinion, Consultation.document_id, is_on_plan_page)
         .join(Consultation)
         .where(Opinion.id.in_(bindparam("ids", expanding=True)), Opinion.state == OpinionState.IN)
-        .where(FROM_TASKS | Opinion.group_id.in_(topics), Opinion.public_text.is_distinct_from(""))
+        .where(is_on_plan_page | Opinion.group_id.in_(topics), Opinion.public_text.is_distinct_from(""))
         .order_by(Opinion.id.desc())
     )
 

@@ -32,6 +32,8 @@ MEETING = "meeting"
 """The channel of opinions that were given at the meeting."""
 BEFORE = "before"
 """The channel of opinions that an invited office wrote in its task before the meeting."""
+LINK_COMMENT_PREFIX: Final = "invitation/"
+"""The start of the idempotency key (`Opinion.once`) of a comment that came through an invitee's personal link."""
 
 ACCEPTING_DISPOSITIONS = (Disposition.ACCEPTED, Disposition.PARTLY)
 """The answers for which the draft is amended."""

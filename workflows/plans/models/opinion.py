@@ -102,9 +102,10 @@ class Opinion(Base):
     @property
     def outside_words(self) -> tuple[str, str]:
         """The text and the subject for outside organisations, before masking. They follow the moderator's decision."""
-        if self.public_text == "":
-            return NOT_SHOWN, self.on_what if self.about else ""
-        return self.public_text or self.text, self.on_what
+        if self.public_text in {None, self.text}:
+            return self.text, self.on_what
+        # A moderator cannot edit a typed subject, which may repeat what was taken out of the text.
+        return self.public_text or NOT_SHOWN, self.on_what if self.about else ""
 
 
 class Effect(Base):

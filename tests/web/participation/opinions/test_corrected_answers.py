@@ -13,8 +13,9 @@ from saanphaen.web.core.composition import EXTENSION
 from saanphaen.web.notifications.delivery.channels import transports_of
 from saanphaen.web.notifications.delivery.worker import Courier
 from saanphaen.web.public.worker import Teller
+from saanphaen.workflows.install import search_indexer
 from saanphaen.workflows.notifications.channels import Channel
-from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.models import Person, Unit
 from saanphaen.workflows.participation.documents.opinion_answers import build_answers_annex
 from saanphaen.workflows.participation.invitations import issuing, replies
 from saanphaen.workflows.participation.invitations.queries import get_invitee
@@ -36,16 +37,24 @@ from saanphaen.workflows.participation.opinions.process.corrections import (
 from saanphaen.workflows.plans.editions.lifecycle import get_edition
 from saanphaen.workflows.plans.models import Invitation, Observation, Opinion, OpinionGroup
 from saanphaen.workflows.plans.models.opinion import NOT_SHOWN
+from saanphaen.workflows.plans.queries.consultation_opinions import NOT_RELEASED
 from saanphaen.workflows.plans.queries.remarks import remarks_of_unit
 from saanphaen.workflows.plans.states import Disposition
 from tests.support.budget.promises import BEFORE, promise, resolve, set_budget
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.invitations import links_of, planner
 from tests.support.participation.opinion_pages import DESK
-from tests.support.participation.opinions import enter_opinions, group_opinions, open_hearing, round_transaction
+from tests.support.participation.opinions import (
+    enter_opinions,
+    group_opinions,
+    open_hearing,
+    round_transaction,
+    write_draft,
+)
 from tests.support.participation.plan_page_crawl import pages_about
 from tests.support.participation.public_client import PAGES, post, public_page_text, rows, send_public_opinion
 from tests.support.plans.drafting import LAMPANG
+from tests.support.product import Product
 
 SITE = "https://plan.example.go.th"
 SMOKE, WRONG, RIGHT = "ควันจากการเผาไร่เข้าหมู่บ้าน", "ชลประทานจะสำรวจฝาย", "จังหวัดจะตั้งจุดเฝ้าระวังการเผา"
@@ -282,6 +291,48 @@ def test_no_outside_organisation_reads_a_text_that_is_not_shown(hearing):
     assert all(text in pages[f"/plans/{LAMPANG}?tab=all"] for text in ("ขอถนนลาดยาง", "ความเห็นของหอการค้าเอง"))
     assert "สมชายเผาไร่ทุกปี" in planner(hearing).get(f"/plans/{LAMPANG}?tab=all").text
     assert "สมชายเผาไร่ทุกปี" in public_page_text(hearing, link)
+
+
+def test_partners_read_a_comment_from_a_link_only_once_it_is_published(hearing):
+    link, _invitation = comment_as_invitee(hearing, "ขอฝาย")
+    assert post(hearing, link, {"subject": "เรื่องของสมชาย", "text": "สมชายเผาไร่ทุกปี", "comment": "1"}).status_code == 303
+    office = office_browser(hearing)
+
+    def readings():
+        search_indexer(hearing.engine, str).run_due()
+        pages = [page.text_content() for _address, page in pages_about(hearing, office, LAMPANG, open_only=False)]
+        pages.append(office.get("/search?q=เผาไร่").text)
+        return [text for text in (NOT_RELEASED, "สมชาย", "เผาไร่ทุกปี") if any(text in page for page in pages)]
+
+    assert readings() == [NOT_RELEASED]
+    with round_transaction(hearing) as (uow, round_):
+        releases = [
+            public_text.TextRelease(
+                opinion.id, public_text.text_version_of(opinion), opinion.text.removeprefix("สมชาย")
+            )
+            for opinion in uow.session.scalars(select(Opinion))
+        ]
+        public_text.release_texts(uow, round_, releases)
+    assert readings() == ["เผาไร่ทุกปี"]
+
+
+def test_an_office_that_is_invited_late_is_answered_in_its_inbox(sqlite_url, tmp_path):
+    with closing(Product(sqlite_url, tmp_path)) as product:
+        write_draft(product)
+        product.act(LAMPANG, "draft", {"edition": 1})
+        invited = [{"sector": "civil", "name": "กลุ่มเกษตรกรสมมติ"}]
+        meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited}
+        product.act(LAMPANG, "plan_meeting", meeting)
+        product.act(LAMPANG, "sign_invitation", {}, "sign")
+        with round_transaction(product) as (uow, round_):
+            issuing.add_invitee(uow, round_, uow.session.get_one(Unit, "TH-52-CHAMBER").name_th, "business")
+        post(product, links_of(product)[-1], {"text": SMOKE, "comment": "1"})
+        group_opinions(product, "ควัน", all_opinions(product), "noted", RIGHT)
+        publish(product)
+
+        office = office_browser(product)
+        assert RIGHT in office.get("/notifications").text
+        assert SMOKE in office.get(f"/plans/{LAMPANG}/spoken?round=1").text
 
 
 def test_only_a_confirmed_number_is_shown(hearing):

@@ -291,8 +291,9 @@ def discard_written_opinions(session: Session, variables: Mapping[str, object], 
     lock_round(session, round_)
     count = sum(bool(text(row, "text")) for row in rows(answers.get("opinions")))
     office = text(mapping(variables.get("participant")), "name")
+    # The office's comments through its personal link have an idempotency key, and stay.
     given = select(Opinion).filter_by(
-        consultation_id=round_.id, way=OpinionChannel.INVITED, channel=BEFORE, speaker=office
+        consultation_id=round_.id, way=OpinionChannel.INVITED, channel=BEFORE, speaker=office, once=None
     )
     opinions = session.scalars(given).all() if count else ()
     if len(opinions) != count or not all(map(_is_untouched, opinions)):
