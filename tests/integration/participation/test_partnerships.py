@@ -193,3 +193,26 @@ def test_the_planners_follow_up_for_an_office_whose_staff_have_no_account(office
         uow.session.execute(delete(Account).filter_by(person_id="agency"))
         recorded(uow, UNIT, pledge(uow, owner="TH-55-A1"))
     assert list(office.task("follow_commitment").candidate_groups) == ["province_strategy@TH-55"]
+
+
+@pytest.mark.parametrize("estimates", [(0, 80_000_00), (50_000_00, 80_000_00), (80_000_00, 50_000_00)])
+def test_help_in_kind_that_has_all_arrived_follows_a_corrected_estimate(office, estimates):
+    first, corrected = estimates
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        partnership = recorded(uow, office.unit, pledge(uow, in_kind=True, amount=first))
+        deliver(uow, partnership)
+        changed = pledge(uow, in_kind=True, amount=corrected, id=partnership.commitments[0].id)
+        commands.correct(uow, partnership.id, terms(uow, changed), proof(uow), "ประเมินมูลค่าใหม่")
+
+        (total,) = queries.totals_of(uow.session, queries.in_signed_agreement(office.unit))
+        assert (total.promised, total.delivered, total.fulfilled_count) == (corrected, corrected, 1)
+
+
+def test_a_signed_agreement_is_not_recorded_again_in_other_words(office):
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        recorded(uow, office.unit)
+        recorded(uow, office.unit, pledge(uow, partner="มูลนิธิสมมติ"))
+    with pytest.raises(errors.AgreementExists), office.engine.unit_of_work(office.actor("planner")) as uow:
+        recorded(uow, office.unit, pledge(uow, description="สมทบค่าอุปกรณ์"), is_public=False)
+
+    assert len(office.rows(Partnership)) == 2

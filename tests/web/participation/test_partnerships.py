@@ -91,7 +91,7 @@ def test_a_flood_and_an_offer_without_a_ticket_open_no_tasks(office):
 def test_the_public_sees_only_signed_public_commitments(office):
     with office.engine.unit_of_work() as uow:
         recorded(uow, "TH-55", pledge(uow, about="water", description="ค่าท่อ โทร 081-234-5678"))
-        recorded(uow, "TH-55", pledge(uow, about="water", description="secret"), is_public=False)
+        recorded(uow, "TH-55", pledge(uow, 31, about="water", description="secret"), is_public=False)
         proposed(uow, "TH-55", pledge(uow, about="water", description="secret"))
     visitor = office.app.test_client()
     for url in (PUBLIC, "/p/TH-55/support", f"/p/TH-55/delivery/2570/projects/{office.year.projects['water']}"):

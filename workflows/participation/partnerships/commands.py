@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import select, tuple_
 
 from saanphaen.engine import SYSTEM, NotAuthorized, UnitOfWork
 from saanphaen.workflows.budget.ledger.command_support import checked_text
@@ -21,6 +21,7 @@ from saanphaen.workflows.core.calendar.recorded_dates import (
 )
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
 from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.thai import comparison_key
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
 from saanphaen.workflows.participation.partnerships import offers, tasks
@@ -31,10 +32,10 @@ from saanphaen.workflows.participation.partnerships.command_support import (
     store_proof,
 )
 from saanphaen.workflows.participation.partnerships.errors import AgreementExists, HasDeliveries, PartnershipChanged
-from saanphaen.workflows.participation.partnerships.models import Offer, Partnership, ProofFile
+from saanphaen.workflows.participation.partnerships.models import Commitment, Offer, Partnership, ProofFile
 from saanphaen.workflows.participation.partnerships.permissions import access_of
 from saanphaen.workflows.participation.partnerships.process import AGREEMENT, CLOSE, REVISE, SETTLE, SIGN
-from saanphaen.workflows.participation.partnerships.queries import day_text, describe_terms
+from saanphaen.workflows.participation.partnerships.queries import day_text, describe_terms, in_signed_agreement
 from saanphaen.workflows.participation.partnerships.states import SIGNED_STATES, UNSIGNED_STATES, State
 from saanphaen.workflows.participation.partnerships.terms import AgreementTerms, write_terms
 
@@ -49,7 +50,7 @@ def create(
     If the same agreement is submitted again, return the existing one.
 
     Raises:
-        AgreementExists: An agreement has these terms and this date, but another proof or offer.
+        AgreementExists: The agreement is already recorded with another proof or offer, or in other words.
     """
     session = uow.session
     access_of(uow).require_write(unit)
@@ -63,6 +64,7 @@ def create(
     partnership = Partnership(unit=unit, state=State.ACTIVE if signature else State.PROPOSED)
     write_terms(uow, partnership, terms, {offer.about: offer.about_name} if offer else {})
     if signature:
+        _refuse_second_record(uow, partnership, signature)
         _write_signature(uow, partnership, signature)
     record_event(uow, partnership, "recorded" if signature else "proposed", *_history_lines(partnership))
     tasks.start_partnership(uow, partnership)
@@ -113,6 +115,7 @@ def sign(uow: UnitOfWork, partnership_id: int, signature: Proof) -> None:
         )
     if AGREEMENT.open_task(uow, partnership, SIGN) is None:
         raise PartnershipChanged
+    _refuse_second_record(uow, partnership, signature)
     _write_signature(uow, partnership, signature)
     record_event(uow, partnership, "signed", day_text(signature.day), partnership.reference)
     AGREEMENT.complete(uow, partnership, SIGN)
@@ -124,13 +127,11 @@ def correct(uow: UnitOfWork, partnership_id: int, terms: AgreementTerms, signatu
     partnership = _lock_for_editing(uow, partnership_id, State.ACTIVE)
     reason = checked_text(reason, "reason", required=True)
     before = _history_lines(partnership)
-    earlier_assignments = {
-        commitment: (commitment.due_on, commitment.owner_code) for commitment in partnership.commitments
-    }
+    earlier_assignments = {commitment: _assignment_of(commitment) for commitment in partnership.commitments}
     write_terms(uow, partnership, terms, {})
     _write_signature(uow, partnership, signature)
     for commitment, earlier in earlier_assignments.items():
-        if earlier != (commitment.due_on, commitment.owner_code):
+        if earlier != _assignment_of(commitment):
             tasks.COMMITMENT.stop(uow, commitment, tasks.TASK_OBSOLETE_REASON)
     after = _history_lines(partnership)
     old = [f"เดิม: {line}" for line in before if line not in after]
@@ -186,6 +187,11 @@ def withdraw(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
     tasks.update_tasks(uow, partnership)
 
 
+def _assignment_of(commitment: Commitment) -> tuple[object, ...]:
+    """Return the facts with which a commitment's task starts, and whose correction needs a new task."""
+    return commitment.due_on, commitment.owner_code, commitment.partner_code
+
+
 def _is_same_entry(uow: UnitOfWork, existing: Partnership, signature: Proof | None, offer_id: int | None) -> bool:
     """Return whether an agreement already has the proof and the offer that come with its terms."""
     session = uow.session
@@ -196,6 +202,23 @@ def _is_same_entry(uow: UnitOfWork, existing: Partnership, signature: Proof | No
     files = session.scalars(select(ProofFile.sha256).filter_by(partnership_id=existing.id, is_agreement=True))
     has_file = signature.file is None or signature.file.stored.sha256 in files
     return has_file and checked_text(signature.reference, "reference") == existing.reference
+
+
+def _refuse_second_record(uow: UnitOfWork, partnership: Partnership, signature: Proof) -> None:
+    """Refuse an agreement that a colleague has recorded in other words, because its money would count twice.
+
+    It has the same title and date of signature, and a commitment of the same partner that is due on the same day. Two
+    agreements that the committee approved separately are never the same.
+    """
+    promises = [(commitment.partner_code, commitment.due_on) for commitment in partnership.commitments]
+    titles = select(Partnership.title).filter_by(signed_on=signature.day).join(Commitment)
+    titles = titles.where(
+        in_signed_agreement(partnership.unit), tuple_(Commitment.partner_code, Commitment.due_on).in_(promises)
+    )
+    if partnership.decided_on:
+        titles = titles.where(Partnership.decided_on.is_(None))
+    if comparison_key(partnership.title) in map(comparison_key, uow.session.scalars(titles).all()):
+        raise AgreementExists(field="title")
 
 
 def _lock_for_editing(uow: UnitOfWork, partnership_id: int, *states: State) -> Partnership:

@@ -15,11 +15,11 @@ class PartnershipNotFound(DomainError):
 
 
 class AgreementExists(DomainError):
-    """An agreement with the same terms is recorded with another proof or for another offer."""
+    """An agreement with the same title, partner and date of signature is already recorded."""
 
     code = "agreement_exists"
     user_message = N_(
-        "An agreement with these terms is already recorded. "
+        "An agreement with this title and partner is already recorded. "
         "Edit it from the list of partnerships, or change the title if this is another agreement."
     )
 

@@ -136,8 +136,15 @@ def check_value(amount: int, *, in_kind: bool) -> None:
 
 
 def recalculate_delivered(commitment: Commitment) -> None:
-    """Calculate from the deliveries how much has been delivered, and when the commitment was fulfilled."""
+    """Calculate from the deliveries how much has been delivered, and when the commitment was fulfilled.
+
+    The delivery of all remaining help in kind has no value of its own, so it follows a corrected estimate.
+    """
     valid = [delivery for delivery in commitment.deliveries if not delivery.withdrawn]
+    value_of_parts = sum(delivery.amount for delivery in valid if not delivery.completes)
+    for delivery in valid:
+        if commitment.in_kind and delivery.completes:
+            delivery.amount = max(commitment.amount - value_of_parts, 0)
     commitment.delivered = sum(delivery.amount for delivery in valid)
     if commitment.delivered > commitment.amount:
         raise MoreThanPromised(field="amount")
