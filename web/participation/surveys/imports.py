@@ -49,7 +49,7 @@ class ColumnChoices(Action):
 
     title = Parameter(str)
     invited = Button()
-    with_known = Button()
+    repeats = Parameter(str)  # "skip" or "add"
     targets = ByKey("use-")
     options = ByKey("options-")
     survey_revision = Parameter(int)
@@ -114,7 +114,8 @@ class ReplyImporter(Importer):
         ]
         save_choices(stored, uses, title=choices.title or "", invited=choices.invited)
         if not choices.only_checks:
-            apply_replies(uow, stored, revision=choices.survey_revision, with_known=choices.with_known)
+            with_known = choices.repeats == "add" if choices.repeats else None
+            apply_replies(uow, stored, revision=choices.survey_revision, with_known=with_known)
 
     @override
     def result(self, _read: Reading, stored: StoredImport, /) -> ImportPage:

@@ -132,7 +132,9 @@ def save_question(
             if confirmed != version:
                 raise OptionsReworded(rewordings, version)
         former_scores = old_question.former_scores if new_question.kind is old_question.kind else ()
-        new_question = replace(new_question, heading=old_question.heading, former_scores=former_scores)
+        # A sheet for paper replies that was downloaded earlier still has the old wording as its heading.
+        heading = old_question.heading or (old_question.text if new_question.text != old_question.text else "")
+        new_question = replace(new_question, heading=heading, former_scores=former_scores)
     else:
         new_question = replace(new_question, key=survey.next_key)
     questions.insert(min(max(position - 1, 0), len(questions)), new_question)

@@ -94,6 +94,24 @@ class ColumnRepeated(DomainError):
     user_message = N_("Two columns are imported as the same thing. Change or skip one of them.")
 
 
+class RepeatsUndecided(DomainError):
+    """Expected a decision on the rows of a file that look like replies from an earlier import."""
+
+    code = "survey_repeats_undecided"
+    user_message = N_("Choose what to do with the rows that look like imported replies.")
+
+
+class ImportedMeanwhile(DomainError):
+    """Expected a file whose rows are in no survey, but another import has stored some since the upload."""
+
+    code = "survey_imported_meanwhile"
+    status = HTTPStatus.CONFLICT
+    user_message = N_(
+        "Since you uploaded this file, another import has created a survey with its replies. "
+        "Upload the file again to add only the new rows to that survey."
+    )
+
+
 class NoDraftPlan(DomainError):
     """Expected a development plan that the unit is writing."""
 

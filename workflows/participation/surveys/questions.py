@@ -42,7 +42,7 @@ class SurveyQuestion:
     kind: QuestionKind
     options: tuple[str, ...] = ()
     has_other: bool = False
-    heading: str = ""  # of the column from which it was last imported
+    heading: str = ""  # of the column from which it was last imported, or else its first wording if it was reworded
     scores: Scores = ()  # Only a rating has them. They are proposed if none are given.
     # The scores from which an earlier release showed another average. They stay until a planner confirms `scores`.
     former_scores: Scores = ()

@@ -51,7 +51,7 @@ def store_replies(
     shared = {"survey_id": survey.id, "invited": invited, "held": held, "import_id": import_id, "recorded_at": uow.now}
     rows = [
         shared
-        | {"key": reply.key, "district": reply.district, "sector": reply.sector, "choices": _encode_choices(reply)}
+        | {"key": reply.key, "district": reply.district, "sector": reply.sector, "choices": encode_choices(reply)}
         for reply in replies
     ]
     ids = {
@@ -124,7 +124,8 @@ def delete_replies(uow: UnitOfWork, condition: ColumnElement[bool]) -> None:
     uow.session.execute(delete(SurveyReply).where(condition))
 
 
-def _encode_choices(reply: NewReply) -> str:
+def encode_choices(reply: NewReply) -> str:
+    """Return the answered questions and chosen options as they are stored, such as "3 3.1 3.4"."""
     return " ".join(
         " ".join([str(key), *(f"{key}.{option}" for option in answer.options)]) for key, answer in reply.answers.items()
     )

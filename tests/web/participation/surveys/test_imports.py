@@ -1,6 +1,8 @@
 """Replies from Google Forms and from paper."""
 
 import io
+import random
+from dataclasses import replace
 from zipfile import ZipFile
 
 import pytest
@@ -9,8 +11,10 @@ from openpyxl.styles import Font
 
 from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.readers.kinds.participation.survey_replies.reader import read_replies
+from saanphaen.workflows.participation.surveys.commands import save_question
 from saanphaen.workflows.participation.surveys.imports.mapping import convert_replies, infer_question, suggest_uses
 from saanphaen.workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
+from saanphaen.workflows.participation.surveys.queries import get_survey
 from tests.support.imports.list_files import struck_out
 from tests.support.participation.surveys import HEADINGS, PROBLEMS, csv_file, form_rows, results_of, submit
 
@@ -181,8 +185,80 @@ def test_paper_replies_are_typed_as_numbers(office, planner):
     imported(planner, file, "1")
     stored = [(one.choices, one.district, one.sector, one.invited) for one in office.rows(SurveyReply)]
     assert stored == [("1 1.0 1.1 1.3 1.10 2 2.0 3 3.2 4 4.5", "5502", "citizen", True)] * 2
-    imported(planner, file, "1", with_known="1")
+    imported(planner, file, "1", repeats="add")
     assert results_of(office, invited=True).replies == 4
+
+
+def paper_rows(count, seed=1):
+    dice = random.Random(seed)
+    return [
+        [number, dice.randint(1, 5), dice.choice(("ถนน", "น้ำ", "ขยะ")), dice.choice(("ปัว", "เวียงสา"))]
+        for number in range(1, count + 1)
+    ]
+
+
+def paper_file(rows, rating="1. ความพอใจต่อถนน"):
+    return csv_file([["ลำดับ", rating, "2. ปัญหาสำคัญ", "อำเภอ"], *rows])
+
+
+def test_a_paper_file_that_repeats_an_import_in_part_is_asked_about(office, planner):
+    rows = paper_rows(40)
+    first = imported(planner, paper_file(rows))
+    corrected = [[*row[:1], row[1] % 5 + 1, *row[2:]] if row[0] == 7 else row for row in rows]
+    renumbered = [[row[0] - 1, *row[1:]] for row in rows[1:]]
+    for file in (paper_file(corrected), paper_file(renumbered), paper_file(rows, "1. ท่านพอใจถนนเพียงใด")):
+        assert submit(planner, upload(planner, file, "1").location).status_code == 422
+    assert results_of(office).replies == 40
+
+    others = [rows[0], *paper_rows(45, seed=2)[1:]]
+    url = upload(planner, paper_file(others[:40]), "1").location
+    assert submit(planner, url).status_code == 422
+    submit(planner, url, repeats="add")
+    longer = imported(planner, paper_file(others), "1")
+    assert results_of(office).replies == 85
+
+    for withdrawn in (longer, url, first):
+        planner.post(f"{withdrawn}/undo")
+    imported(planner, paper_file(corrected))
+    (survey,) = office.rows(Survey)
+    results = results_of(office, survey.id)
+    assert results.total(results.questions[0]).average * 40 == pytest.approx(sum(row[1] for row in corrected), abs=1)
+    assert results.replies == 40
+
+
+@pytest.mark.parametrize(
+    "file_of", [lambda count: csv_file(form_rows(count)), lambda count: paper_file(paper_rows(count))]
+)
+def test_two_uploads_of_one_list_make_one_survey(office, planner, file_of):
+    waiting = upload(planner, file_of(40)).location
+    imported(planner, file_of(30))
+
+    assert submit(planner, waiting).status_code == 409
+    imported(planner, file_of(40))
+    assert (len(office.rows(Survey)), results_of(office).replies) == (1, 40)
+
+
+def test_a_question_that_was_reworded_in_the_online_form_keeps_its_answers(office, planner):
+    rows = form_rows(60)
+    imported(planner, csv_file(rows[:41]))
+    rows[0][9] = "ท่านให้คะแนนเท่าใด"
+    added = ["ความพอใจต่อน้ำประปา", *[""] * 40, *[5] * 20]
+    imported(planner, csv_file([[*row, cell] for row, cell in zip(rows, added, strict=True)]))
+
+    results = results_of(office)
+    *_others, overall, _text, water = results.questions
+    assert (overall.text, results.total(overall).answered, results.total(water).answered) == ("คะแนนโดยรวม", 60, 20)
+
+
+def test_a_sheet_with_the_earlier_wording_of_a_question_is_still_matched(office, planner):
+    planner.post(SURVEYS)
+    (headings,) = load_workbook(io.BytesIO(planner.get("/surveys/1/form.xlsx").data)).active.values
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        question = get_survey(uow.session, 1).questions[0]
+        save_question(uow, 1, replace(question, text="เรื่องใดเดือดร้อนที่สุด"), position=1)
+    imported(planner, workbook([headings, [1, "1 3"]]), "1")
+
+    assert [reply.choices for reply in office.rows(SurveyReply)] == ["1 1.1 1.3"]
 
 
 def test_the_preview_can_be_corrected(office, planner):

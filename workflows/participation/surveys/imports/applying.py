@@ -1,13 +1,11 @@
 """Previews and applies an uploaded file of survey replies.
 
-A column's "use" says which question, or the district or sector, it is imported as. A row's key is a hash of its
-timestamp, a colon and a hash of its content, which is how imported and edited rows are recognised. Replies of `invited`
+A column's "use" says which question, or the district or sector, it is imported as. Replies of `invited`
 stakeholders are counted separately from those of the public.
 """
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Final
@@ -21,7 +19,9 @@ from saanphaen.workflows.imports.drafts import draft_of, update_draft
 from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.readers.kinds.participation.survey_replies.reader import ReplyFile, read_replies
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied, options_of
+from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.participation.surveys.commands import create_survey, lock_survey, set_questions
+from saanphaen.workflows.participation.surveys.errors import ImportedMeanwhile, RepeatsUndecided
 from saanphaen.workflows.participation.surveys.imports.mapping import (
     DISTRICT,
     SECTOR,
@@ -29,10 +29,12 @@ from saanphaen.workflows.participation.surveys.imports.mapping import (
     convert_replies,
     require_distinct,
     suggest_uses,
+    with_reworded_questions,
 )
+from saanphaen.workflows.participation.surveys.imports.repeats import compare, stored_keys_of, survey_with_rows
 from saanphaen.workflows.participation.surveys.models import Survey, SurveyReply
-from saanphaen.workflows.participation.surveys.queries import get_survey, surveys_of
-from saanphaen.workflows.participation.surveys.replies import NewReply, store_replies
+from saanphaen.workflows.participation.surveys.queries import get_survey
+from saanphaen.workflows.participation.surveys.replies import store_replies
 
 _SAMPLE: Final = 200
 
@@ -47,10 +49,7 @@ class ReplyRecord:
 
 
 class ReplyImportPreview:
-    """The replies in a stored file, divided into new, edited and already imported ones.
-
-    An unknown row counts as edited if a stored reply with its timestamp is missing from the file, and otherwise as new.
-    """
+    """The replies in a stored file, compared with those that the survey has."""
 
     def __init__(self, session: Session, stored: StoredImport) -> None:
         survey_id = options_of(stored)["survey"]
@@ -60,29 +59,23 @@ class ReplyImportPreview:
         questions = self.survey.questions if self.survey else []
         first_key = self.survey.next_key if self.survey else 1
         self.converted = convert_replies(self.file, stored.scope, questions, self.uses, first_key=first_key)
-        known_keys = set(session.scalars(select(SurveyReply.key).filter_by(survey_id=survey_id)))
-        missing = Counter(key.rpartition(":")[0] for key in known_keys.difference(self.file.keys))
-        self.new: list[NewReply] = []
-        # These share a timestamp with an imported row that the file now lacks.
-        self.edited: list[NewReply] = []
-        for reply in self.converted.replies:
-            if reply.key not in known_keys:
-                minute = reply.key.rpartition(":")[0]
-                (self.edited if minute and missing[minute] > 0 else self.new).append(reply)
-                missing[minute] -= 1
-        self.known_count = len(self.converted.replies) - len(self.new)
+        self.comparison = compare(session, self.survey, self.file, self.converted.replies)
+
+    @property
+    def known_count(self) -> int:
+        """The number of replies that repeat or edit imported ones."""
+        return len(self.converted.replies) - len(self.comparison.new)
+
+    @property
+    def doubtful_count(self) -> int:
+        """The number of rows that look like imported replies, but can come from other people."""
+        return len(self.comparison.edited) if self.file.has_timestamps else self.known_count
 
 
 def read_file(session: Session, content: bytes, unit: str, survey: Survey | None) -> ParsedFile:
-    """Read an upload.
-
-    If no survey is given, the import goes to the survey that already has some of its timestamped rows, or else to a new
-    survey.
-    """
+    """Read an upload. If no survey is given, it goes to the survey that has its earlier rows, or else to a new one."""
     file = read_replies(content)
-    if survey is None and file.has_timestamps:
-        sample = file.keys[:_SAMPLE] + file.keys[-_SAMPLE:]
-        survey = session.scalar(surveys_of(unit).join(SurveyReply).where(SurveyReply.key.in_(sample)).limit(1))
+    survey = survey or survey_with_rows(session, unit, file)
     earlier = select(SurveyReply.invited).where(SurveyReply.key.in_(file.keys[:_SAMPLE])).limit(1)
     draft = {
         "uses": _repeated_uses(session, file, survey) if survey else suggest_uses(file, unit, []),
@@ -98,21 +91,32 @@ def save_choices(stored: StoredImport, uses: Sequence[ColumnUse], *, title: str,
 
 
 def apply_replies(
-    uow: UnitOfWork, stored: StoredImport, *, revision: int | None = None, with_known: bool = False
+    uow: UnitOfWork, stored: StoredImport, *, revision: int | None = None, with_known: bool | None = None
 ) -> ReplyRecord:
-    """Import the new replies. `with_known` also adds rows that only look like earlier ones."""
+    """Import the new replies. `with_known` says whether the rows that look like earlier ones are added too.
+
+    Raises:
+        RepeatsUndecided: `with_known` is None, and the file may either correct an import or hold other replies.
+        ImportedMeanwhile: The file was to create a survey, but another import has since created one with its rows.
+    """
     if survey_id := options_of(stored)["survey"]:
         lock_survey(uow, survey_id, revision)
+    else:
+        uow.session.get_one(Unit, stored.scope, with_for_update={"key_share": True})
     preview = ReplyImportPreview(uow.session, stored)
+    comparison = preview.comparison
+    if preview.survey is None and survey_with_rows(uow.session, stored.scope, preview.file):
+        raise ImportedMeanwhile
+    if comparison.is_ambiguous and with_known is None:
+        raise RepeatsUndecided
     draft = draft_of(stored)
     questions = preview.converted.questions
-    replies = preview.new
+    replies = comparison.new
     if with_known and preview.file.has_timestamps:
-        replies += preview.edited
+        replies = [*replies, *comparison.edited]
     elif with_known:
-        new_keys = {reply.key for reply in replies}
         replies = [
-            reply if reply.key in new_keys else replace(reply, key=f"{reply.key}.{stored.id}")
+            replace(reply, key=f"{reply.key}.{stored.id}") if reply.key in comparison.stored_keys else reply
             for reply in preview.converted.replies
         ]
     survey = preview.survey or create_survey(uow, stored.scope, draft.get("title", ""), questions)
@@ -140,7 +144,10 @@ def _repeated_uses(session: Session, file: ReplyFile, survey: Survey) -> list[Co
     for options in session.scalars(query.order_by(StoredImport.id)):
         targets |= parse(options)["targets"]
     pairs = zip(file.columns, suggest_uses(file, survey.unit, survey.questions), strict=True)
-    return [
+    uses = [
         use if use.target.isdecimal() else replace(use, target=targets.get(column.heading, use.target))
         for column, use in pairs
     ]
+    stored_keys = stored_keys_of(session, survey)
+    is_imported = [key in stored_keys for key in file.keys]
+    return with_reworded_questions(file, uses, survey.questions, is_imported) if file.has_timestamps else uses

@@ -12,7 +12,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
-from itertools import pairwise
+from itertools import compress, pairwise
 from typing import Final
 
 from saanphaen.workflows.core.places.area_names import DISTRICT as DISTRICT_DIGITS
@@ -212,7 +212,7 @@ def suggest_uses(file: ReplyFile, unit: str, questions: Sequence[SurveyQuestion]
     """Return the likely use of each column: an existing question, a group of respondents, none, or a new question."""
     uses: list[ColumnUse] = []
     has_ticks = any(_holds_ticks(column.cells) and not all(column.cells) for column in file.columns)
-    has_answers = _has_answers(file)
+    has_answers = file.has_answers
     for column in file.columns:
         used_targets = {use.target for use in uses}
         free_questions = (question for question in questions if str(question.key) not in used_targets)
@@ -227,6 +227,28 @@ def suggest_uses(file: ReplyFile, unit: str, questions: Sequence[SurveyQuestion]
         else:
             uses.append(_use_as_new_question(column, file, has_ticks=has_ticks))
     return uses
+
+
+def with_reworded_questions(
+    file: ReplyFile, uses: Sequence[ColumnUse], questions: Sequence[SurveyQuestion], is_imported: Sequence[bool]
+) -> list[ColumnUse]:
+    """Give columns whose headings were reworded in the online form to the imported questions that lack a column.
+
+    A question that was added to the form differs from these, because it has no answers in the rows imported earlier.
+    """
+    reworded = [
+        index
+        for index, use in enumerate(uses)
+        if use.target in _KINDS and any(compress(file.columns[index].cells, is_imported))
+    ]
+    targets = {use.target for use in uses}
+    unmatched = [question for question in questions if question.heading and str(question.key) not in targets]
+    result = list(uses)
+    if len(reworded) == len(unmatched):
+        for index, question in zip(reworded, unmatched, strict=True):
+            column = _with_tick_answers(question, file.columns[index], file.has_answers)
+            result[index] = ColumnUse(str(question.key), _new_options(question, column))
+    return result
 
 
 def _question_with_heading(heading: str, questions: Iterable[SurveyQuestion]) -> SurveyQuestion | None:
@@ -265,7 +287,7 @@ def convert_replies(
     result = ConvertedReplies(list(questions))
     answers: list[dict[int, Answer]] = [{} for _key in file.keys]
     groups = {name: [""] * len(file.keys) for name in _GROUP_HEADINGS}
-    has_answers = _has_answers(file)
+    has_answers = file.has_answers
     for column, use in zip(file.columns, uses, strict=True):
         unmatched = Counter[str]()
         if use.target in groups:
@@ -284,10 +306,6 @@ def convert_replies(
     rows = zip(file.keys, answers, groups[DISTRICT], groups[SECTOR], strict=True)
     result.replies = [NewReply(*row) for row in rows if row[1]]
     return result
-
-
-def _has_answers(file: ReplyFile) -> list[bool]:
-    return [any(row) for row in zip(*(column.cells for column in file.columns), strict=True)]
 
 
 def _holds_ticks(cells: Sequence[str]) -> bool:

@@ -59,6 +59,11 @@ class ReplyFile:
     struck_and_skipped: str = ""
     struck_and_read: str = ""
 
+    @property
+    def has_answers(self) -> list[bool]:
+        """Whether each row holds anything besides its number, timestamp and personal details."""
+        return [any(row) for row in zip(*(column.cells for column in self.columns), strict=True)]
+
 
 def unnumbered(label: str) -> str:
     """Return a question or an option without its leading number."""
