@@ -8,14 +8,15 @@ import pytest
 from sqlalchemy import select
 
 from saanphaen.engine import Actor, NotAuthorized
-from saanphaen.workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, day_of
+from saanphaen.workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, day_of, withdraw_holiday
 from saanphaen.workflows.core.calendar.models import Holiday
 from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
-from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
+from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar, newest_revision
 from saanphaen.workflows.imports.models import ImportKind
 from saanphaen.workflows.imports.store import ParsedFile, add_import
 from saanphaen.workflows.imports.undo import ImportInUse
 from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
 from tests.support.engine.bpmn import process
 from tests.support.imports.undo import FIRST, approve, dependencies, undo
 from tests.support.product import Product
@@ -90,3 +91,31 @@ def test_a_corrected_holiday_is_named(product):
         changes.submit(uow, ChangeCalendar(CalendarChange(add=[replace(HOLIDAY, name="อื่น")], withdraw=old), "x"))
 
     assert dependencies(product.engine, number) == [("edited", HOLIDAY.name)]
+
+
+def test_a_waiting_change_outlives_other_changes_but_not_a_conflicting_one(product):
+    def request(change, reason):
+        with product.engine.unit_of_work(FIRST) as uow:
+            return changes.submit(uow, ChangeCalendar(change, reason, newest_revision(uow.session))).request
+
+    later = replace(HOLIDAY, date=dt.date(2026, 3, 5))
+    first, second, repeated = (
+        request(CalendarChange(add=[day]), reason) for day, reason in ((HOLIDAY, "ก"), (later, "ข"), (later, "ค"))
+    )
+    approve(product.engine, first)
+    approve(product.engine, second)
+
+    assert {HOLIDAY.date, later.date} <= {holiday.date for holiday in state(product)[0]}
+    with pytest.raises(RequestOutdated):
+        approve(product.engine, repeated)
+
+
+def test_withdrawing_the_date_of_an_awaited_holiday_awaits_it_again(product):
+    before = state(product)
+    awaited = next(holiday for holiday in before[0] if holiday.until and holiday.name == "วันพืชมงคล")
+    import_holidays(product, replace(HOLIDAY, date=awaited.until, name=awaited.name))
+    with product.engine.unit_of_work() as uow:
+        dated = uow.session.scalar(select(Holiday.id).filter_by(date=awaited.until, name=awaited.name, until=None))
+        withdraw_holiday(uow.session, dated, actor="system", note="ยังไม่ประกาศ", now=uow.now)
+
+    assert state(product) == before

@@ -186,6 +186,18 @@ def test_a_change_that_was_previewed_before_a_colleagues_is_previewed_again(draf
     assert again.send({"act": "confirm"}).status_code == 303
 
 
+def test_a_correction_that_changes_nothing_is_not_saved(drafting: Product) -> None:
+    browser = switched_browser(drafting, ADMIN)
+    address = re.findall(r"(/holidays/\d+)/withdraw", browser.get("/holidays?year=2570").text)[0]
+    form = OpenForm(browser, browser.get(address), "v:note")
+
+    explained = form.send({"act": "confirm", "v:note": "ตามมติใหม่"})
+    silent = form.send({"act": "confirm"})
+
+    assert (explained.status_code, "ตามมติใหม่" in explained.text) == (422, True)
+    assert (silent.location, browser.get(address).status_code) == ("/holidays", 200)
+
+
 def test_a_correction_of_a_holiday_that_a_colleague_replaced_keeps_what_was_typed(drafting: Product) -> None:
     browser = switched_browser(drafting, ADMIN)
     address = re.findall(r"(/holidays/\d+)/withdraw", browser.get("/holidays?year=2570").text)[0]

@@ -124,9 +124,12 @@ def withdraw(*, number: int, note: str, dry_run: bool) -> None:
 
     Identify the holiday by the number that `saanphaen calendar list` shows.
     """
-    from saanphaen.workflows.core.calendar import CalendarChange
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.workflows.core.calendar.commands import withdrawal_of
 
-    _apply_change(CalendarChange(withdraw=[number]), note, dry_run=dry_run)
+    with open_installation() as engine, engine.reading() as read:
+        change = withdrawal_of(read.session, number, read.now)
+    _apply_change(change, note, dry_run=dry_run)
 
 
 @command.command()
@@ -135,7 +138,7 @@ def withdraw(*, number: int, note: str, dry_run: bool) -> None:
 def announced(*, day: dt.date, note: str) -> None:
     """Mark the holiday list as complete up to a date.
 
-    Due dates before that date are no longer shown as provisional.
+    Due dates before that date are no longer shown as tentative.
     """
     from saanphaen.workflows.core.calendar import CalendarChange
 

@@ -12,9 +12,7 @@ from saanphaen.web.core.inputs import Code, Query
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import requires_role
-from saanphaen.web.core.record_forms import (
-    Form,
-)
+from saanphaen.web.core.record_forms import Form
 from saanphaen.web.core.text.formatting import short_date
 from saanphaen.web.deadlines.holidays.forms import HolidayForm, WithdrawalForm
 from saanphaen.web.deadlines.holidays.moved_due_dates import (
@@ -23,7 +21,7 @@ from saanphaen.web.deadlines.holidays.moved_due_dates import (
     preview_moved_due_dates,
 )
 from saanphaen.web.deadlines.holidays.views import blueprint
-from saanphaen.workflows.core.calendar import CalendarChange
+from saanphaen.workflows.core.calendar.commands import withdrawal_of
 from saanphaen.workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
 from saanphaen.workflows.core.calendar.queries import StoredHoliday, get_holiday
 from saanphaen.workflows.organization.roles import ADMINISTRATOR
@@ -82,9 +80,8 @@ def withdraw(holiday_id: int) -> str:
     """Preview the due dates that withdrawing a holiday would move, and ask for a reason."""
     with reading() as read:
         existing = get_holiday(read.session, holiday_id)
-        return _render_withdrawal_page(
-            existing, WithdrawalForm(), preview_moved_due_dates(read, CalendarChange(withdraw=[existing.id]))
-        )
+        change = withdrawal_of(read.session, holiday_id, read.now)
+        return _render_withdrawal_page(existing, WithdrawalForm(), preview_moved_due_dates(read, change))
 
 
 @blueprint.post("/<int:holiday_id>/withdraw")
@@ -92,9 +89,9 @@ def withdraw(holiday_id: int) -> str:
 @describe_route(_l("Cancel a holiday"), expect.RECORD_ADMINS.checked)
 def withdraw_submit(holiday_id: int) -> str | tuple[str, int] | Response:
     """Withdraw a holiday."""
-    change = CalendarChange(withdraw=[holiday_id])
     with reading() as read:
         existing = get_holiday(read.session, holiday_id)
+        change = withdrawal_of(read.session, holiday_id, read.now)
         form = WithdrawalForm()
         if not form.validate() or not form.is_confirmed:
             return _render_withdrawal_page(existing, form, preview_moved_due_dates(read, change)), form.status
@@ -120,6 +117,9 @@ def _submit(holiday_id: int | None) -> str | tuple[str, int] | Response:
         form = HolidayForm(existing)
         if not form.validate():
             return _render_edit_page(form, existing), form.status
+        if form.is_unchanged:
+            flash(_("Nothing was changed."), "due")
+            return redirect(url_for("holidays.index"), code=303)
         holiday = form.holiday()
         change = form.calendar_change()
         if not form.is_confirmed:

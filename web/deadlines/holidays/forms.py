@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping
+from dataclasses import asdict
 from typing import Final
 
 from flask_babel import gettext as _
@@ -22,6 +23,7 @@ from saanphaen.web.core.text.labels import HOLIDAY_KINDS
 from saanphaen.workflows.core.calendar import DEFAULT_HOURS, CalendarChange, HolidayKind, Hours, SeedHoliday
 from saanphaen.workflows.core.calendar.commands import announced_until_now
 from saanphaen.workflows.core.calendar.queries import StoredHoliday, holidays_between
+from saanphaen.workflows.core.errors import NothingToChange
 from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
 from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
@@ -84,6 +86,7 @@ class HolidayForm(PreviewedForm):
             if existing.kind is not HolidayKind.AWAITED:
                 initial |= {"kind": str(existing.kind), "date": existing.date, "announced_on": existing.announced_on}
         super().__init__(initial)
+        self._existing = existing
         self.replaced = [existing.id] if existing else []
         self.change("announced_on", stored_days=[existing.announced_on] if existing else [])
         self.change("area", choices=dict(served_area_choices()))
@@ -98,6 +101,12 @@ class HolidayForm(PreviewedForm):
             source=self.source or None,
             announced_on=self.announced_on,
         )
+
+    @property
+    def is_unchanged(self) -> bool:
+        """Whether the typed holiday equals the one that it would replace."""
+        typed = asdict(self.holiday())
+        return self._existing is not None and typed.items() <= asdict(self._existing).items()
 
     def calendar_change(self) -> CalendarChange:
         """Return the calendar change that adds the holiday and withdraws the one that it replaces."""
@@ -118,6 +127,8 @@ class HolidayForm(PreviewedForm):
     def check(self, read: Reading, /) -> None:
         if self.is_duplicate(read):
             self.add_error("name", _("This holiday is already in the calendar."))
+        elif self.is_unchanged and self.note:
+            self.add_error("note", _(NothingToChange.user_message))
 
 
 class WithdrawalForm(PreviewedForm):

@@ -48,7 +48,7 @@ class Calendar:
         return moment_of(day, self.hours_on(day).due_at)
 
     def may_gain_holidays(self, start: dt.date, end: dt.date) -> bool:
-        """Return whether holidays may still be announced in a period, which makes its due date provisional."""
+        """Return whether holidays may still be announced in a period, which makes its due date tentative."""
         first, last = sorted((start, end))
         return last > self.announced_until or any(day.first <= last and day.last >= first for day in self.awaited)
 

@@ -16,7 +16,9 @@ from sqlalchemy import func, insert, select, text, update
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
+from saanphaen.workflows.core.calendar.local_time import day_of
 from saanphaen.workflows.core.calendar.models import CalendarRevision, Holiday, WorkingHours
+from saanphaen.workflows.core.calendar.queries import StoredHoliday, get_holiday, holidays_between
 from saanphaen.workflows.core.calendar.reader import clear_cached_revision
 from saanphaen.workflows.core.calendar.shipped_holidays import (
     ANNOUNCED_UNTIL,
@@ -132,11 +134,40 @@ def withdraw_holiday(session: Session, holiday_id: int, *, actor: str, note: str
     Raises:
         HolidayNotFound: No holiday in force has this ID.
     """
-    change_calendar(session, CalendarChange(withdraw=[holiday_id]), actor=actor, note=note, now=now)
+    change_calendar(session, withdrawal_of(session, holiday_id, now), actor=actor, note=note, now=now)
+
+
+def withdrawal_of(session: Session, holiday_id: int, now: dt.datetime) -> CalendarChange:
+    """Return the change that withdraws a holiday.
+
+    If it alone gave an awaited holiday its date, that holiday is awaited again, unless its last possible day is over.
+
+    Raises:
+        HolidayNotFound: No holiday in force has this ID.
+    """
+    holiday = get_holiday(session, holiday_id)
+    entries = select(Holiday).where(Holiday.area == holiday.area, Holiday.until >= day_of(now))
+    awaited = [entry for entry in session.scalars(entries.order_by(Holiday.id)) if supplies_date_of(holiday, entry)]
+    if not awaited or (last := awaited[-1]).withdrawn_in is None or last.until is None:
+        return CalendarChange(withdraw=[holiday_id])
+    in_range = holidays_between(session, last.date, last.until, [last.area])
+    has_another_date = any(other.id != holiday_id and supplies_date_of(other, last) for other in in_range)
+    restored = SeedHoliday(
+        last.date, last.name, HolidayKind.AWAITED, area=last.area, source=last.source, until=last.until
+    )
+    return CalendarChange(withdraw=[holiday_id], add=[] if has_another_date else [restored])
+
+
+def still_applies(session: Session, change: CalendarChange) -> bool:
+    """Return whether the entries that a change withdraws are in force, and the holidays that it adds are not."""
+    for table, row_ids in ((Holiday, change.withdraw), (WorkingHours, change.withdraw_hours)):
+        if row_ids and session.scalar(select(table.id).where(table.id.in_(row_ids), table.withdrawn_in.is_not(None))):
+            return False
+    return not any(_is_known(session, holiday, except_ids=change.withdraw) for holiday in change.add)
 
 
 def announced_until_now(session: Session) -> dt.date:
-    """Return the date up to which holidays have been announced. Later due dates are provisional."""
+    """Return the date up to which holidays have been announced. Later due dates are tentative."""
     newest = session.scalar(select(CalendarRevision.announced_until).order_by(CalendarRevision.id.desc()).limit(1))
     return newest or ANNOUNCED_UNTIL
 
@@ -158,7 +189,7 @@ def find_settled_awaited_ids(session: Session, added: Sequence[SeedHoliday]) -> 
     return [row.id for row in rows if any(supplies_date_of(day, row) for day in days)]
 
 
-def supplies_date_of(holiday: Holiday | SeedHoliday, awaited: Holiday) -> bool:
+def supplies_date_of(holiday: Holiday | SeedHoliday | StoredHoliday, awaited: Holiday) -> bool:
     """Return whether a holiday supplies the date of an unannounced one."""
     return (
         awaited.until is not None
@@ -206,11 +237,12 @@ def _create_revision(session: Session, announced_until: dt.date, *, actor: str, 
     return revision.id
 
 
-def _is_known(session: Session, holiday: SeedHoliday) -> bool:
+def _is_known(session: Session, holiday: SeedHoliday, *, except_ids: Sequence[int] = ()) -> bool:
     query = select(Holiday.id).where(
         Holiday.date == holiday.date,
         Holiday.area == holiday.area,
         Holiday.name == holiday.name,
+        Holiday.id.not_in(except_ids),
         Holiday.withdrawn_in.is_(None),
     )
     return session.scalar(query) is not None

@@ -23,7 +23,7 @@ class CalendarRevision(Base, FromRequest):
     at: Mapped[Moment]
     by: Mapped[Txt]
     note: Mapped[Txt]
-    announced_until: Mapped[Day]  # later due dates are provisional
+    announced_until: Mapped[Day]  # later due dates are tentative
 
 
 class Holiday(Base):

@@ -16,7 +16,12 @@ from typing_extensions import override
 
 from saanphaen.engine import SYSTEM, Actor
 from saanphaen.workflows.core.calendar import day_of, read_calendar
-from saanphaen.workflows.core.calendar.commands import CalendarChange, announced_until_now, find_settled_awaited_ids
+from saanphaen.workflows.core.calendar.commands import (
+    CalendarChange,
+    announced_until_now,
+    find_settled_awaited_ids,
+    still_applies,
+)
 from saanphaen.workflows.core.calendar.models import Holiday, WorkingHours
 from saanphaen.workflows.core.calendar.queries import (
     StoredHoliday,
@@ -62,12 +67,15 @@ class ChangeCalendar(ChangeCommand[int]):
     @override
     def check(self, uow: UnitOfWork) -> None:
         ChangeCommand.check(self, uow)
-        if self.seen not in {None, newest_revision(uow.session)}:
+        if not still_applies(uow.session, self.change):
             raise RequestOutdated
         self._lock_stored_import(uow)
 
     @override
     def validate(self, uow: UnitOfWork) -> None:
+        # The preview must be current only when the change is requested. A waiting request outlives other changes.
+        if self.seen not in {None, newest_revision(uow.session)}:
+            raise RequestOutdated
         areas = {NATION, *regions(), *clusters(), *provinces()}
         hours = self.change.hours
         require_valid(
