@@ -11,6 +11,7 @@ from sqlalchemy import delete, select, update
 from saanphaen.engine import NotAuthorized
 from saanphaen.web.data.subscriptions.labels import failure_text
 from saanphaen.web.data.subscriptions.transport import CheckedTransport
+from saanphaen.workflows.data.decisions import undo_batches
 from saanphaen.workflows.data.imports.applying import apply_import
 from saanphaen.workflows.data.imports.jobs import prepare_small_import
 from saanphaen.workflows.data.imports.reading import DataOptions, DataReader
@@ -135,6 +136,34 @@ def test_the_same_figures_notify_nobody_again(s, decision):
     s.publish(SECOND)
     s.wait(days=7)
     assert (len(s.previews()), len(s.notices()), len(s.notices(read_at=None))) == (1, 2, 1)
+
+
+def test_a_figure_that_the_source_retracts_is_shown_once_and_stays(s):
+    s.subscribe(FIRST)
+    s.accept()
+    s.publish(FIRST.replace("130", "-"))
+    s.wait(days=7)
+
+    page = html.fromstring(s.product.browser(s.actor.id).get(f"/imports/{s.previews()[0]}").text)
+    assert "130" in page.xpath("string(//*[@data-kept])")
+    s.do(commands.decline, *s.previews())
+    s.publish(FIRST.replace("130", "-") + "\n")
+    s.wait(days=7)
+    assert (s.previews(), s.all(SeriesValue.number)) == ([], [120, 130])
+
+
+def test_figures_that_left_the_catalogue_are_offered_by_a_later_subscription(s):
+    s.subscribe(FIRST)
+    s.accept()
+    s.do(commands.unsubscribe)
+    s.subscribe(FIRST)
+    assert s.previews() == []
+    with s.engine.unit_of_work(s.actor) as uow:
+        undo_batches(uow.session, uow.session.scalars(select(Batch.id)).all(), actor=s.actor, now=uow.now)
+
+    s.wait(days=7)
+
+    assert len(s.previews()) == 1
 
 
 def test_an_unreadable_new_figure_is_shown(s):

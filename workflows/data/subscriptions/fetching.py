@@ -10,12 +10,13 @@ import hashlib
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from typing import Final
+from typing import Final, NamedTuple
 
 from saanphaen.engine import ProcessEngine, UnitOfWork
 from saanphaen.workflows.core.jobs.queue import Progress
 from saanphaen.workflows.data.imports.applying import WRITTEN_OUTCOMES, compare
 from saanphaen.workflows.data.imports.reading import DataOptions, read_file
+from saanphaen.workflows.data.observations import RecordingOutcome
 from saanphaen.workflows.data.states import Channel
 from saanphaen.workflows.data.subscriptions.ckan import Ckan, Transport
 from saanphaen.workflows.data.subscriptions.datasets import Dataset, Resource
@@ -52,6 +53,12 @@ class FetchedTable:
     fingerprint: str = ""
     """A hash of the changes that the owner has to review, or an empty string if there are none."""
     error: CatalogueFailed | None = None
+
+
+class _TableChanges(NamedTuple):
+    lines: list[str]  # one for each change, regardless of the file's format
+    rejected: int = 0  # cells that cannot be read
+    retracted: int = 0  # cells without a number, for which the catalogue has one
 
 
 def fetch_dataset(
@@ -108,11 +115,12 @@ def _match_known_tables(known: list[TableStatus], resources: Sequence[Resource])
         if status := pairs.get(table.resource):
             table.table_id = status.table.id
             table.is_ignored = status.state is TableState.IGNORED
-            table.sha256 = status.table.sha256
+            # An unchanged file that needed no review is compared again, because the catalogue may have lost its values.
+            table.sha256 = status.table.sha256 if status.table.fingerprint else ""
             table.answers = answers_of(status)
             if status.is_expired:
                 table.sha256 = ""
-                table.answers = replace(table.answers, rejected=0)
+                table.answers = replace(table.answers, rejected=0, retracted=0)
             if not table.is_ignored:
                 _forget_outdated_unit(table)
     return tables
@@ -147,7 +155,9 @@ def _read_table(read: UnitOfWork, catalogue: str, dataset: Dataset, table: Fetch
     if answers.choices and set(answers.headings) <= set(headings):
         with suppress(InvalidChoice):  # The preview then asks again.
             parsed = read_file(read.session, catalogue, content, options, answers.choices)
-    lines, rejected = _changes_to_review(read, catalogue, resource.name, parsed)
+    lines, rejected, retracted = _changes_to_review(read, catalogue, resource.name, parsed)
+    if not lines and retracted > answers.retracted:  # Only a person can remove a stored number, so one must hear of it.
+        lines = [f"{retracted} retracted"]
     if not lines and rejected > answers.rejected:  # New figures that cannot be read must not look like no change.
         lines = [f"{rejected} rejected"]
     table.parsed = replace(parsed, sha256=table.sha256)
@@ -159,22 +169,23 @@ def _read_table(read: UnitOfWork, catalogue: str, dataset: Dataset, table: Fetch
         default_measure=options.default_measure,
         published_unit=resource.unit,
         rejected=rejected,
+        retracted=retracted,
         unit_candidates=list(resource.unit_candidates),
     )
 
 
-def _changes_to_review(read: UnitOfWork, catalogue: str, name: str, parsed: ParsedFile) -> tuple[list[str], int]:
-    """Return a line for each change, regardless of the file's format, and the number of rejected cells."""
+def _changes_to_review(read: UnitOfWork, catalogue: str, name: str, parsed: ParsedFile) -> _TableChanges:
+    """Compare a parsed file with the catalogue."""
     # A doubt does not change how the file is read. Its owner is asked only if the file brings a change.
     if parsed.refusal or any(
         question.choice.aspect is not Aspect.DOUBT for question in parsed.interpretation.questions
     ):
         sheets = parsed.source.sheets if parsed.source else ()
-        return ["unread", *(ascii(row.values) for sheet in sheets for row in sheet.rows)], 0
+        return _TableChanges(["unread", *(ascii(row.values) for sheet in sheets for row in sheet.rows)])
     comparison = compare(read.session, catalogue, name, parsed.content, now=read.now)
     written = (change.observation for change in comparison.changes.items if change.outcome in WRITTEN_OUTCOMES)
     lines = [
         repr(observation._replace(number=None if observation.number is None else observation.number.normalize()))
         for observation in written
     ]
-    return lines, len(comparison.table.rejected)
+    return _TableChanges(lines, len(comparison.table.rejected), comparison.counts[RecordingOutcome.KEPT])
