@@ -76,3 +76,13 @@ class InvalidLink(DomainError):
 
     code = "data_link_invalid"
     user_message = N_("Enter a link that begins with https:// or http://.")
+
+
+class BaselineUnitDiffers(DomainError):
+    """Taking a value as a baseline would change the unit of an indicator's targets or actual values."""
+
+    code = "baseline_unit_differs"
+    user_message = N_(
+        "The indicator's figures are in %(old)s, but this value is in %(new)s. To use it, first change the "
+        "indicator's unit and convert its targets."
+    )

@@ -45,6 +45,20 @@ def test_linking_says_whether_the_baseline_changed(drafting, planner, uid):
         assert [set_baseline_from_catalogue(uow, PLAN_KEY, uid, value) for _time in range(2)] == [True, False]
 
 
+def test_a_value_in_another_unit_than_the_targets_is_taken_only_after_the_unit_is_changed(drafting, planner):
+    record(drafting, {"2025": 4321})
+    uid = add_content_object(drafting, Indicator(name=NAME, unit="พันคน", values=TARGETS))
+    (value,) = fetch_texts(planner, f"{DESK}/{uid}", OFFERED)
+
+    refused = OpenForm(planner, f"{DESK}/{uid}", containing="/baseline").send({"value": value})
+    assert (refused.status_code, "พันคน" in refused.text) == (422, True)
+    assert content_of(drafting).items[uid].body.baseline is None
+
+    save_object_form(planner, uid, {"unit": UNIT})
+    OpenForm(planner, f"{DESK}/{uid}", containing="/baseline").send({"value": value})
+    assert content_of(drafting).items[uid].body.baseline.value == 4321
+
+
 def test_unlinking_says_whether_there_was_a_link(drafting, uid):
     with drafting.engine.unit_of_work(drafting.holder(WRITERS).actor) as uow:
         assert [unlink(uow, PLAN_KEY, uid) for _time in range(2)] == [True, False]

@@ -14,6 +14,7 @@ from typing import Any
 from sqlalchemy import ColumnElement, Select, bindparam, select
 from sqlalchemy.orm import Session
 
+from saanphaen.engine import fold
 from saanphaen.workflows.core.places.geography import cluster_of
 from saanphaen.workflows.data.calculations.aggregation import aggregation_of
 from saanphaen.workflows.data.calculations.arithmetic import YearFigure
@@ -24,6 +25,7 @@ from saanphaen.workflows.data.models import Batch, Measure, Series, SeriesValue,
 from saanphaen.workflows.data.periods import YEARLY
 from saanphaen.workflows.data.states import Aggregation, Status
 from saanphaen.workflows.plans.content.objects.codec import clean_content_text
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
 from saanphaen.workflows.plans.content.objects.values import Citation, MeasureLink
 
 
@@ -49,6 +51,11 @@ class CatalogueValue:
     def unit(self) -> str:
         """The unit of the number."""
         return self.formula.result_unit(self.measure.unit) if self.formula else self.measure.unit
+
+    def has_other_unit_than(self, indicator: Indicator) -> bool:
+        """Return whether an indicator has targets or actual values in another unit than this value."""
+        has_figures = any(year.target is not None or year.actual is not None for year in indicator.values)
+        return has_figures and bool(self.unit and indicator.unit) and fold(self.unit) != fold(indicator.unit)
 
     @property
     def is_part_year(self) -> bool:

@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 from saanphaen.workflows.core.places.geography import NATION, clusters, regions
 from saanphaen.workflows.data.calculations.formulas import Formula
 from saanphaen.workflows.data.calculations.queries import formulas_for
-from saanphaen.workflows.data.errors import DataChanged, MeasureNotFound
+from saanphaen.workflows.data.errors import BaselineUnitDiffers, DataChanged, MeasureNotFound
 from saanphaen.workflows.data.models import Measure, Series, SeriesValue
 from saanphaen.workflows.data.permissions import access_of, readable_measure
 from saanphaen.workflows.data.queries.series import count_partial_dimensions
@@ -64,6 +64,7 @@ def set_baseline_from_catalogue(uow: UnitOfWork, plan_key: str, uid: str, value_
     Raises:
         MeasureNotFound: The value is not in a catalogue that both the plan and the actor may use.
         DataChanged: The value was revised or withdrawn after the writer saw it.
+        BaselineUnitDiffers: The indicator's targets are in another unit.
     """
     with edit_working_copy_or_share(uow, plan_key) as copy:
         copy.change(uid, _link_to_key(uow, copy, _indicator(copy, uid), value_key))
@@ -151,7 +152,10 @@ def _resolve_value_key(uow: UnitOfWork, unit: str, key: str) -> CatalogueValue:
 
 
 def _link_to_key(uow: UnitOfWork, copy: WorkingCopy, body: Indicator, key: str) -> Indicator:
-    return _cite_value(uow.session, copy.frame.unit, body, _resolve_value_key(uow, copy.frame.unit, key))
+    value = _resolve_value_key(uow, copy.frame.unit, key)
+    if value.has_other_unit_than(body):
+        raise BaselineUnitDiffers(old=body.unit, new=value.unit)
+    return _cite_value(uow.session, copy.frame.unit, body, value)
 
 
 def _cite_value(session: Session, unit: str, body: Indicator, value: CatalogueValue) -> Indicator:
