@@ -79,7 +79,7 @@ def formula_label(formula: Formula) -> str:
 
 
 def status_label(status: str) -> str:
-    """Return the label for a final, provisional or estimated number."""
+    """Return the label for a final, preliminary or estimated number."""
     return str(STATUSES[status])
 
 

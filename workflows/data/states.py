@@ -39,7 +39,7 @@ class Aggregation(StrEnum):
 
 
 class Status(StrEnum):
-    """Whether a number is final, provisional or an estimate."""
+    """Whether a number is final, preliminary or an estimate."""
 
     FINAL = "final"
     PROVISIONAL = "provisional"

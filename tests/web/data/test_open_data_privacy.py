@@ -2,17 +2,19 @@
 
 import csv
 import io
+from decimal import Decimal
 
 import pytest
 
 from saanphaen.workflows.data.decisions import SERIES_ENTRY
 from saanphaen.workflows.data.releases.errors import RowsAreIndividuals
-from saanphaen.workflows.data.releases.suppression import are_individuals
+from saanphaen.workflows.data.releases.suppression import are_individuals, citizen_numbers_among
 from tests.support.command import Command
 from tests.support.data.open_data import EMAIL, fetch, fields_of, release
 from tests.support.data.statistics import imported
 from tests.support.organization.demo_people import PLANNER
 from tests.support.plans.data_requests import texts_at_xpath
+from tests.support.plans.writing_pages import record
 from tests.support.product import Product
 
 PATIENTS = "ปี,ผู้ป่วยทั้งหมด (คน),ผู้ป่วยชาย (คน),ผู้ป่วยหญิง (คน)\n2566,43,40,3\n2567,52,45,7\n"
@@ -82,6 +84,25 @@ def test_a_table_of_named_people_is_refused(product):
     assert (refused.status_code, "รายบุคคล" in refused.text) == (422, True)
     with pytest.raises(RowsAreIndividuals):
         release(product)
+
+
+@pytest.mark.parametrize(
+    ("numbers", "unit", "expected"),
+    [
+        (["1234567890121", "1234567890122", "1234567890123", "500"], "ราย", ["1234567890121"]),
+        (["1234567890121", "500"], "บาท", ["1234567890121"]),
+        (["1234567890121", "1234567890122", "1234567890123"], "บาท", []),
+        (["1234567890121.5", "123456789012"], "ราย", []),
+    ],
+)
+def test_citizen_numbers_are_told_from_amounts(numbers, unit, expected):
+    assert citizen_numbers_among(map(Decimal, numbers), unit) == set(map(Decimal, expected))
+
+
+def test_a_value_that_is_a_citizen_number_is_hidden(product):
+    record(product, {"2023": 12000, "2024": 1234567890121})
+    release(product)
+    assert public_numbers(product, 1) == ["12000", ""]
 
 
 @pytest.mark.both_databases

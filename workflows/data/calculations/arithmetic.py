@@ -70,7 +70,7 @@ class YearFigure:
 
     @property
     def provisional(self) -> bool:
-        """Whether any input is provisional or an estimate."""
+        """Whether any input is preliminary or an estimate."""
         return any(value.provisional for value in self.inputs)
 
     @property

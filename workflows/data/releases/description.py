@@ -68,7 +68,7 @@ class ReleaseTerms:
     default_source: str = ""  # for values that were recorded without one
     # Whether to hide small counts that could identify people.
     hide_small: bool = False
-    provisional: bool = False  # whether provisional values and estimates are included
+    provisional: bool = False  # whether preliminary values and estimates are included
 
     @property
     def tags(self) -> list[str]:

@@ -1,8 +1,8 @@
 """Calculates what releasing a measure (a statistic) as open data would make public.
 
-The preview page and the release command both use this result. Personal data in texts is masked. Small counts of people
-can be hidden, together with the numbers from which they could be calculated. The terms are the settings that the
-measure's owner chooses for the release.
+The preview page and the release command both use this result. Personal data in texts is masked, and values that may be
+citizen numbers are hidden. Small counts of people can be hidden, together with the numbers from which they could be
+calculated. The terms are the settings that the measure's owner chooses for the release.
 """
 
 from __future__ import annotations
@@ -43,6 +43,7 @@ from saanphaen.workflows.data.releases.suppression import (
     SuppressionCell,
     are_individuals,
     cells_to_hide,
+    citizen_numbers_among,
     revealing_rates,
 )
 from saanphaen.workflows.data.series_breaks import breaks_of
@@ -66,7 +67,7 @@ class ReleasePreview:
 
     description: ReleaseDescription
     values: Sequence[PublicValue]
-    excluded_count: int  # the number of provisional values and estimates that are excluded
+    excluded_count: int  # the number of preliminary values and estimates that are excluded
     sha256: str
     # the titles of public measures of the same table that reveal hidden numbers
     revealed_by: Sequence[str] = ()
@@ -120,7 +121,7 @@ def preview_release(
         InvalidField: The terms are incomplete.
         NothingToRelease: No number would become public.
         ReleaseTooLarge: The measure has more than `MAX_VALUES` values.
-        RowsAreIndividuals: The labels name single people.
+        RowsAreIndividuals: The labels name single people, or the only numbers are citizen numbers.
     """
     terms.check()
     rows = session.execute(
@@ -130,9 +131,11 @@ def preview_release(
         raise ReleaseTooLarge(most=MAX_VALUES)
     series_by_id = {series.id: series for series in session.scalars(select(Series).filter_by(measure_id=measure.id))}
     _refuse_individuals(name or measure.name, [series_by_id[key] for key in {row.series_id for row in rows}])
-    # Excluded provisional values are protected too, because a released total may include them.
+    # Excluded preliminary values are protected too, because a released total may include them.
     hidden_by_measure = _values_to_hide(session, measure, hide_small=terms.hide_small)
     hidden = hidden_by_measure.pop(measure.id, set())
+    citizen_numbers = citizen_numbers_among((row.number for row in rows if row.number), unit or measure.unit)
+    hidden |= {(row.series_id, row.period) for row in rows if row.number in citizen_numbers}
     texts = [name or measure.name, measure.method, terms.notes, terms.keywords, terms.default_source]
     texts += {row.source for row in rows} | {
         label for series in series_by_id.values() for label in (series.place, *series.dimensions.values())
@@ -155,7 +158,7 @@ def preview_release(
             number, status = (None, HIDDEN) if (row.series_id, row.period) in hidden else (row.number, status)
             values.append(PublicValue(copies[row.series_id], row.period, number, status, source(row.source, row.url)))
     if measure.archived_at or all(value.number is None for value in values):
-        raise NothingToRelease
+        raise RowsAreIndividuals if citizen_numbers else NothingToRelease
     values.sort(key=lambda value: value.series.position)
     periods = {(value.period, value.series.period_kind) for value in values}
     released_series = {value.series for value in values}

@@ -16,6 +16,7 @@ from operator import itemgetter
 from typing import Final, NamedTuple, TypeAlias
 
 from saanphaen.workflows.core.names.name_titles import split_title
+from saanphaen.workflows.core.personal_data.citizen_numbers import find_citizen_numbers
 from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER, NUMBER_PLACEHOLDER, PUBLIC_OUTPUT
 from saanphaen.workflows.core.personal_data.patterns import NAME, NO_PERSON
 from saanphaen.workflows.data.periods import first_day, last_day, period_containing
@@ -23,6 +24,8 @@ from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
 
 MIN_PUBLIC_COUNT: Final = 5
 HIDDEN: Final = "hidden"
+_THIRTEEN_DIGITS: Final = range(10**12, 10**13)
+_BAHT: Final = re.compile("บาท|baht|thb", re.IGNORECASE)
 _SAMPLE_ROWS: Final = 24  # the number of rows in which to look for columns that add up
 _FEW_COLUMNS: Final = 10  # up to this number, every combination of columns is tried
 _STRIDES: Final = (1, 2, 3, 4)  # as in male, female, total, male, female, total
@@ -88,6 +91,18 @@ def _is_person(label: str) -> bool:
     title, name = split_title(_REMARK.sub("", label))
     is_full_name = _FULL_NAME.fullmatch(name) is not None
     return title in _CHILD_TITLES and is_full_name and not any(map(_GROUP_WORDS.match, name.split()))
+
+
+def citizen_numbers_among(numbers: Iterable[Decimal], unit: str) -> set[Decimal]:
+    """Return the values of a measure that may be citizen numbers: those with 13 digits and a valid check digit.
+
+    One in ten amounts of trillions of baht has such a digit by chance. Amounts are therefore exempt if most of those
+    with 13 digits lack it.
+    """
+    candidates = {number for number in numbers if int(number) in _THIRTEEN_DIGITS and number == int(number)}
+    valid = {number for number in candidates if any(find_citizen_numbers(str(int(number))))}
+    are_amounts = _BAHT.search(unit) and 2 * len(valid) < len(candidates)
+    return set() if are_amounts else valid
 
 
 def cells_to_hide(cells: Sequence[SuppressionCell], protected_columns: Collection[int] = (0,)) -> set[int]:
