@@ -3,12 +3,24 @@
 from __future__ import annotations
 
 import sqlalchemy as sa
-from alembic import op
+from alembic import context, op
+
+from saanphaen.engine import DatabaseUnavailable
 
 revision = "20270105_2140"
 down_revision = "20270105_2120"
 branch_labels = None
 depends_on = None
+
+_PLANS_WITH_FUNDERS = """
+SELECT plan_key FROM plan_document WHERE id IN (
+    SELECT document_id FROM content_object WHERE body LIKE :funder
+    UNION SELECT plan_edition.document_id FROM plan_edition
+    JOIN plan_file ON plan_file.edition_id = plan_edition.id JOIN content_file ON content_file.sha256 = plan_file.sha256
+    WHERE content_file.body LIKE :funder
+)
+ORDER BY 1
+"""
 
 
 def upgrade() -> None:
@@ -31,5 +43,14 @@ def upgrade() -> None:
 
 
 def downgrade() -> None:
+    """Refuse if a plan stores a funder, because earlier versions cannot open content with an unknown field."""
+    removes_all_tables = context.get_revision_argument() is None
+    plans = op.get_bind().scalars(sa.text(_PLANS_WITH_FUNDERS), {"funder": '%"funder":"%'}).all()
+    if plans and not removes_all_tables:
+        raise DatabaseUnavailable(
+            f"Earlier versions cannot open these plans, which state who pays for a funding source: {', '.join(plans)}."
+            " Nothing was changed. To return to such a version, restore the backup that you made before the upgrade.",
+            reason="newer",
+        )
     op.drop_table("content_pick")
     op.drop_table("content_funder_answer")

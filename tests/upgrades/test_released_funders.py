@@ -6,6 +6,7 @@ from contextlib import closing
 import pytest
 from sqlalchemy import make_url
 
+from saanphaen.engine import DatabaseUnavailable
 from saanphaen.workflows.plans.content.objects.funders import totals_by_funder
 from saanphaen.workflows.plans.content.objects.rows import file_of_items, read_file
 from saanphaen.workflows.plans.content.projects.project_index import index_rows
@@ -13,7 +14,7 @@ from saanphaen.workflows.plans.content.queries import working_copy
 from saanphaen.workflows.plans.content.storage.funder_answers import unconfirmed_sources
 from tests.upgrades.funding import PLAN
 from tests.upgrades.office import Office
-from tests.upgrades.schema import upgrade_database
+from tests.upgrades.schema import downgrade_schema, upgrade_database
 
 FILES = "SELECT sha256, body FROM content_file ORDER BY 1"
 EDITIONS = "SELECT id, hash FROM plan_edition WHERE state != 'draft' ORDER BY 1"
@@ -58,3 +59,5 @@ def test_the_upgrade_takes_an_unknown_source_out_of_a_drafts_own_budget(long_rel
         draft = working_copy(read, PLAN)
         sums = {source.text: source.satang for source in unconfirmed_sources(read.session, draft)}
     assert totals_by_funder(draft).by_funder["other"] == sums["JICA"] > 0
+    with pytest.raises(DatabaseUnavailable, match=PLAN):  # The release could not open that draft.
+        downgrade_schema(url, long_released.manifest["revision"])
