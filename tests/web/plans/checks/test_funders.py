@@ -2,13 +2,14 @@
 
 import pytest
 from lxml import html
+from sqlalchemy import delete
 
 from saanphaen.workflows.budget.action_plans.process.opening import open_action_plans
 from saanphaen.workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
 from saanphaen.workflows.install import units_for_cycle
 from saanphaen.workflows.plans.access.visibility import NATION, Visibility
 from saanphaen.workflows.plans.content.history.undo import undo
-from saanphaen.workflows.plans.content.models import FunderAnswer
+from saanphaen.workflows.plans.content.models import FunderAnswer, SealedPick
 from saanphaen.workflows.plans.content.objects.funders import totals_by_funder
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.tree import Item
@@ -21,6 +22,7 @@ from saanphaen.workflows.plans.content.storage.sealing import editions_with_cont
 from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
 from saanphaen.workflows.plans.editions.lifecycle import get_document, last_edition, seal_edition
 from saanphaen.workflows.plans.states import EditionState
+from tests.support.core.conversions import run_conversion
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans import registration
@@ -127,8 +129,8 @@ def test_a_registration_asks_who_pays_before_it_is_sent(drafting):
     assert "งบ CEO: จังหวัด" in planner.get(sent.location, follow_redirects=True).text
 
 
-@pytest.mark.parametrize("typed_by", [(), ("TH-52", "NU1")])
-def test_a_project_that_a_province_and_its_cluster_both_pick_counts_once(drafting, typed_by):
+@pytest.mark.parametrize(("typed_by", "is_upgraded"), [((), False), (("TH-52", "NU1"), False), ((), True)])
+def test_a_project_that_a_province_and_its_cluster_both_pick_counts_once(drafting, typed_by, is_upgraded):
     lampang = PlanDrafters(drafting, PLAN, "province_strategy")
     cluster = PlanDrafters(drafting, CLUSTER, "cluster_office")
     fire = lampang.write(FIRE, "5206", 8_000_000)
@@ -149,6 +151,10 @@ def test_a_project_that_a_province_and_its_cluster_both_pick_counts_once(draftin
             document = get_document(uow.session, key)
             seal_edition(uow.session, last_edition(uow.session, document), EditionState.SUBMITTED, now=uow.now)
             document.submitted_at = uow.now
+    if is_upgraded:
+        with drafting.engine.unit_of_work() as uow:
+            uow.session.execute(delete(SealedPick))
+        run_conversion(drafting.engine, "shared_picks")
     with drafting.engine.unit_of_work() as uow:
         rebuild(uow.session)
         scope = get_search_scope(uow.session, Visibility(NATION), NESDC, cycle=cycle)

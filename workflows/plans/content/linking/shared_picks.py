@@ -26,8 +26,12 @@ from saanphaen.workflows.plans.states import PlanLevel
 def seal_with_picks(session: Session, file: PlanFile) -> None:
     """Seal and index the content of a draft and, for an action plan, record what it has picked."""
     seal_and_index(session, file)
-    if not session.get_one(Document, file.document_id).is_action_plan:
-        return
+    if session.get_one(Document, file.document_id).is_action_plan:
+        record_picks(session, file)
+
+
+def record_picks(session: Session, file: PlanFile) -> None:
+    """Record what the sealed content of an action plan has picked from the development plan as it stands today."""
     action_plan = read_file(sealed_bytes(session, file.sha256))
     sources = source_contents(session, action_plan.frame)
     picks = {pick for source, _is_draft in sources for pick in picked_keys(action_plan, source)}
