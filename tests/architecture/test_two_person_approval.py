@@ -39,7 +39,7 @@ INDIRECTLY_GUARDED = {
 OVERWRITE_NOTHING = {
     "paper_correction": "It only adds a note.",
     "agency_objection_letter": "It adds an objection, and is refused while another one is open.",
-    "agency_objection_withdrawal": "It ends one open objection, and expires once that objection is settled.",
+    "agency_objection_withdrawal": "It ends one objection, and no other can be raised while it waits.",
     "change_decision": "It adds a decision to one task, and is refused once that task has ended.",
     "change_signed_order": "It adds a decision to one task, and is refused once that task has ended.",
     "cluster_letter": "It adds an input to one task, and is refused once that task has ended.",

@@ -29,6 +29,7 @@ from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.approvals.requests import AlreadyRequested
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.units import add_unit
 from tests.support.budget.action_plans import ActionOffice
@@ -210,13 +211,18 @@ def test_the_governors_objection_gives_the_agency_a_task(office):
     task = office.task("answer_objection")
     assert (task.candidate_groups, day_of(task.due_at)) == (("agency@TH-55-A1",), ago(-15))
     assert "ซ้ำกับฝายของจังหวัด" in agency.get(f"/tasks/{task.id}").text
-    withdrawal = {"agency_plan_id": plan.id, "outcome": "withdrawn", "reply": "ถอน", "letter": "นน 1", "dated": ADOPTED}
+    withdrawal = {"agency_plan_id": plan.id, "outcome": "withdrawn", "letter": "นน 1", "dated": ADOPTED}
+    withdrawal["reply"] = "ผู้ว่าฯ ขอถอน"
     with pytest.raises(EntryMissing):
         office.submit(RecordObjectionReply(**withdrawal))
     office.submit(RecordObjectionWithdrawal(**withdrawal, file=office.file()))
     office.do("agency", "answer_objection", "adjusted", comment="ย้ายพื้นที่แล้ว")
-    assert office.rows(ApprovalRequest)[-1].state == "outdated"
-    assert "ย้ายพื้นที่แล้ว" in governor.get(url).text
+    with pytest.raises(AlreadyRequested):
+        office.submit(RaiseObjection(agency_plan_id=plan.id, reason="ซ้ำซ้อน", due_on=ago(-5)), by="governor")
+    assert "ผู้ว่าฯ ขอถอน" not in governor.get(url).text
+    office.confirm(office.rows(ApprovalRequest)[-1].id)
+    page = governor.get(url).text
+    assert ("ย้ายพื้นที่แล้ว" in page, "ผู้ว่าฯ ขอถอน" in page) == (True, True)
     office.employ("outsider", "central_team@TH")
     assert "แผนเกษตร" not in office.browser("outsider").get(url).text
     with office.engine.unit_of_work(office.actor("admin")) as uow:

@@ -52,7 +52,9 @@ from saanphaen.workflows.budget.action_plans.ministries.objections import (
     plan_with_document,
     selectable_agencies,
     waiting_letters,
+    withdrawals_after_replies,
 )
+from saanphaen.workflows.organization.approvals.commands import command_of
 from saanphaen.workflows.organization.approvals.models import ApprovalFile
 from saanphaen.workflows.organization.approvals.queries import may_read
 from saanphaen.workflows.organization.models import Unit
@@ -99,6 +101,10 @@ def page(document_id: int) -> str:
                 objection.id: OBJECTION.open_task(read, objection, REPLY)
                 for objection in objections
                 if not objection.outcome
+            },
+            withdrawals={
+                objection_id: (withdrawal.id, command_of(withdrawal))
+                for objection_id, withdrawal in withdrawals_after_replies(session, objections).items()
             },
             waiting=waiting_letters(session, plan_ids) if reads_all else {},
             now=read.now,

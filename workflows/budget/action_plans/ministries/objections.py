@@ -24,9 +24,9 @@ from saanphaen.workflows.core.database.handler_context import ActorContext
 from saanphaen.workflows.core.errors import N_
 from saanphaen.workflows.core.form_values import text
 from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
-from saanphaen.workflows.organization.approvals.models import ApprovalRequest
-from saanphaen.workflows.organization.approvals.queries import waiting_request_ids
-from saanphaen.workflows.organization.approvals.requests import expire
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest, RequestState
+from saanphaen.workflows.organization.approvals.queries import waiting_request_about, waiting_request_ids
+from saanphaen.workflows.organization.approvals.requests import AlreadyRequested, expire
 from saanphaen.workflows.organization.assignees import AGENCY_OBJECTION
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
@@ -149,6 +149,9 @@ class RaiseObjection(_CommandWithFile):
         self.authorize(uow, document)
         if open_objection(uow.session, plan):
             raise ObjectionOpen
+        earlier = _latest_objection(uow.session, plan.id)
+        if earlier and (withdrawal := waiting_request_about(uow.session, _reply_subject(earlier))):
+            raise AlreadyRequested(request_id=withdrawal.id)
         if not self.reason.strip():
             raise EntryMissing(field="reason")
         dated = self.dated or day_of(uow.now)
@@ -213,13 +216,15 @@ class RecordObjectionReply(_CommandWithFile):
         for name, value in (("result", self.outcome in self.outcomes), ("reason", self.reply), ("letter", self.letter)):
             if not value:
                 raise EntryMissing(field=name)
-        objection = self._require_open_objection(uow)
+        objection = self._require_objection(uow)
         ensure_recorded_date(self.dated, day_of(uow.now), EventDay(objection.dated, _OBJECTION_DATE), field="dated")
         return ApprovalTarget(document.unit, _reply_subject(objection), get_unit(uow.session, plan.office).name_th)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
-        objection = self._require_open_objection(uow)
+        objection = self._require_objection(uow)
+        if objection.outcome:
+            return  # The agency's reply stays, and `withdrawals_after_replies` finds this request.
         if self.outcome == WITHDRAWN:
             OBJECTION.withdraw(uow, objection, self.letter)
         elif task := OBJECTION.open_task(uow, objection, REPLY):
@@ -234,7 +239,7 @@ class RecordObjectionReply(_CommandWithFile):
         objection.reply_request_id = request.id
         uow.session.flush()
 
-    def _require_open_objection(self, uow: UnitOfWork) -> Objection:
+    def _require_objection(self, uow: UnitOfWork) -> Objection:
         objection = open_objection(uow.session, uow.session.get_one(AgencyPlan, self.agency_plan_id))
         if objection is None:
             raise PlanMovedOn
@@ -245,7 +250,7 @@ class RecordObjectionReply(_CommandWithFile):
 class RecordObjectionWithdrawal(RecordObjectionReply):
     """Record that the governor has withdrawn an objection on paper. A second person compares it with the scan.
 
-    The agency can still reply while the request waits, and the request then expires.
+    The agency can still reply while the request waits. Its reply and the withdrawal are then both on record.
     """
 
     kind = "agency_objection_withdrawal"
@@ -258,6 +263,13 @@ class RecordObjectionWithdrawal(RecordObjectionReply):
         if self.file is None:
             raise EntryMissing(field="file")
         return target
+
+    @override
+    def _require_objection(self, uow: UnitOfWork) -> Objection:
+        objection = _latest_objection(uow.session, self.agency_plan_id)
+        if objection is None or objection.outcome == WITHDRAWN:
+            raise PlanMovedOn
+        return objection
 
 
 OBJECTION_COMMANDS: Final = (
@@ -280,11 +292,26 @@ def open_objection(session: Session, plan: AgencyPlan) -> Objection | None:
     return session.scalar(select(Objection).filter_by(agency_plan_id=plan.id, outcome=""))
 
 
+def _latest_objection(session: Session, agency_plan_id: int) -> Objection | None:
+    query = select(Objection).filter_by(agency_plan_id=agency_plan_id)
+    return session.scalar(query.order_by(Objection.id.desc()).limit(1))
+
+
+def withdrawals_after_replies(session: Session, objections: Sequence[Objection]) -> dict[int, ApprovalRequest]:
+    """Return, by objection id, the withdrawals that were confirmed after the agency had replied."""
+    ids = {_reply_subject(objection): objection.id for objection in objections if objection.outcome in REPLY.outcomes}
+    if not ids:
+        return {}
+    query = select(ApprovalRequest).filter_by(kind=RecordObjectionWithdrawal.kind, state=RequestState.APPROVED)
+    requests = session.scalars(query.where(ApprovalRequest.subject.in_(ids)).order_by(ApprovalRequest.id))
+    return {ids[request.subject]: request for request in requests}
+
+
 def letter_subjects(session: Session, agency_plan_ids: Collection[int]) -> dict[str, int]:
     """Map each subject under which an objection or its withdrawal can await confirmation to its agency plan."""
-    unanswered = select(Objection).filter_by(outcome="").where(Objection.agency_plan_id.in_(agency_plan_ids))
+    objections = select(Objection).where(Objection.agency_plan_id.in_(agency_plan_ids))
     plans_by_subject = {_objection_subject(plan_id): plan_id for plan_id in agency_plan_ids}
-    for objection in session.scalars(unanswered):
+    for objection in session.scalars(objections):
         plans_by_subject[_reply_subject(objection)] = objection.agency_plan_id
     return plans_by_subject
 
@@ -315,15 +342,17 @@ def _await_reply(_acting: ActorContext, objection: Objection, _event: engine.eve
 
 
 def _ensure_latest(acting: ActorContext, objection: Objection, _event: engine.events.TaskReopened) -> None:
-    """Refuse to take a reply back after the governor has objected to the same plan again."""
+    """Refuse to take a reply back after the governor has withdrawn the objection, or objected again."""
     later = select(Objection.id).filter_by(agency_plan_id=objection.agency_plan_id).where(Objection.id > objection.id)
-    if acting.session.scalar(later.limit(1)):
+    if acting.session.scalar(later.limit(1)) or withdrawals_after_replies(acting.session, [objection]):
         raise built_on(Dependent.RECORD)
 
 
 def _record_reply(acting: ActorContext, objection: Objection, event: engine.events.TaskCompleted) -> None:
     """Copy the reply from the completed task, unless a reply on paper has been recorded."""
-    expire(acting.session, _reply_subject(objection), acting.now)
+    waiting = waiting_request_about(acting.session, _reply_subject(objection))
+    if waiting and waiting.kind != RecordObjectionWithdrawal.kind:
+        expire(acting.session, waiting.subject, acting.now)
     if objection.reply_request_id is None:
         objection.outcome = event.outcome or "explained"
         objection.reply = text(event.variables, "comment")
@@ -337,8 +366,8 @@ def has_objections(session: Session, plan_ids: Collection[int]) -> bool:
 
 
 def _withdraw_if_unanswered(acting: ActorContext, objection: Objection, _event: engine.events.InstanceEvent) -> None:
-    expire(acting.session, _reply_subject(objection), acting.now)
     if not objection.outcome:
+        expire(acting.session, _reply_subject(objection), acting.now)
         objection.outcome = WITHDRAWN
         objection.replied_on = day_of(acting.now)
 
