@@ -8,6 +8,7 @@ import pytest
 
 from saanphaen.engine import NotAuthorized
 from saanphaen.workflows.budget.contracts.commands import record_contract
+from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
 from saanphaen.workflows.budget.ledger.errors import BudgetChanged
 from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
@@ -122,6 +123,29 @@ def test_a_row_counts_for_its_project_and_recalled_money_is_not_listed(office):
     with office.work() as uow:
         settle_year(uow, office.year.id, unknown_is_zero=True)
     assert listed(office, "2028-03-22") == [(9, "carried", "road", 4)]
+
+
+@pytest.mark.parametrize("is_reported", [False, True])
+def test_a_recall_from_a_shared_line_does_not_lapse_before_it_is_divided(office, is_reported):
+    paving, weir = (office.year.activities[uid] for uid in ("paving", "weir"))
+    allotted = NewLine("works", 10 * MILLION, shares={paving: 6 * MILLION, weir: 4 * MILLION})
+    office.go_to("2027-04-05")
+    with office.work() as uow:
+        for day, line in ((1, allotted), (2, NewLine("works", -MILLION, meaning="activity"))):
+            letter = NewStatement("allotment", dt.date(2027, 4, day), [line], is_partial=True)
+            record_statement(uow, office.year.id, letter)
+    if is_reported:
+        office.spend(paving=(0, 0), lights=(0, 0), weir=(0, 0))
+    with office.engine.reading() as read:
+        assert [group.total for group in lapsing_groups(read.session, office.unit, day_of(read.now))] == [11 * MILLION]
+    page = office.browser("governor").get(f"/budget/{office.year.id}/lapsing")
+    assert "1,000,000" in texts_at_xpath(page, "//*[@data-undivided]/b")[0]
+
+    office.go_to("2027-10-04")
+    with office.work() as uow:
+        settle_year(uow, office.year.id, unknown_is_zero=True)
+        total = load_year_position(uow.session, office.year.id).total
+    assert (total.returned, total.lapsed) == (MILLION, 11 * MILLION)
 
 
 def test_commitments_are_listed_although_nobody_has_recorded_the_year_end(office):

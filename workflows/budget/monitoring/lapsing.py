@@ -64,11 +64,12 @@ class LapsingGroup:
     last_day: dt.date
     days_left: int
     rows: list[LapsingRow]
+    undivided: int  # The part of the rows that is already recalled or used, on lines that several activities share.
 
     @property
     def total(self) -> int:
-        """The sum of the rows."""
-        return sum(row.lapsing.amount for row in self.rows)
+        """The money that will lapse."""
+        return sum(row.lapsing.amount for row in self.rows) - self.undivided
 
     @property
     def is_near(self) -> bool:
@@ -95,11 +96,11 @@ def lapsing_groups(session: Session, unit: str, today: dt.date) -> list[LapsingG
             rows[year_id, lapsing.risk, lapsing.last_day].append(
                 LapsingRow(lapsing, projects.get(lapsing.project_id or 0))
             )
-    groups = (
-        LapsingGroup(years[year_id], risk, last_day, (last_day - today).days, group_rows)
-        for (year_id, risk, last_day), group_rows in rows.items()
-    )
-    return sorted(groups, key=lambda group: (group.last_day, -group.total))
+    groups = []
+    for (year_id, risk, last_day), group_rows in rows.items():
+        undivided = _undivided(positions[year_id]) if risk == LapseRisk.UNCOMMITTED else 0
+        groups.append(LapsingGroup(years[year_id], risk, last_day, (last_day - today).days, group_rows, undivided))
+    return sorted((group for group in groups if group.total > 0), key=lambda group: (group.last_day, -group.total))
 
 
 def announce_last_days(uow: Context, unit: str) -> None:
@@ -148,6 +149,19 @@ def _listed_from(year: int) -> dt.date:
     return fiscal_month_end(year, 3) + dt.timedelta(days=1)
 
 
+def _uncommitted(money: BudgetPosition) -> int:
+    """The excess is added back, because one activity's lack does not use another's free money."""
+    return money.outstanding - (money.committed or 0) + money.excess
+
+
+def _undivided(position: YearPosition) -> int:
+    """Return the money that the projects seem to have free, although a shared line has recalled or used it."""
+    recalled, sharing_ids = position.shared_recalls
+    free = sum(map(_uncommitted, position.spending_positions_of(sharing_ids).values()))
+    # The money outside activities is negative for activities without a figure. For the others, it has an excess.
+    return max(0, -_uncommitted(position.outside_activities)) + min(recalled, position.unassigned.excess, free)
+
+
 def _risks_of(
     position: YearPosition, project_id: int | None, money: BudgetPosition, status: ReportedStatus | None, today: dt.date
 ) -> Iterator[LapsingAmount]:
@@ -159,9 +173,7 @@ def _risks_of(
         unpaid = sum(part.still_carried for part in parts.values()) if position.has_year_end else covered_commitments
         yield LapsingAmount(LapseRisk.CARRIED, position.carry_until, project_id, unpaid, money)
         return
-    # The excess is added back, because one activity's lack does not use another's free money.
-    uncommitted = money.outstanding - (money.committed or 0) + money.excess
-    yield LapsingAmount(LapseRisk.UNCOMMITTED, position.last_day, project_id, uncommitted, money)
+    yield LapsingAmount(LapseRisk.UNCOMMITTED, position.last_day, project_id, _uncommitted(money), money)
     if project_id and (late_work := list(_work_after_the_year(position, project_id, status))):
         amount = min(covered_commitments, sum(satang for _end, satang in late_work))
         yield LapsingAmount(LapseRisk.ENDS_LATE, position.last_day, project_id, amount, money, max(late_work)[0])

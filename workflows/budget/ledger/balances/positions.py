@@ -270,6 +270,12 @@ class YearPosition:
         allotments = {item.id: item for item, _lines in self.allotments if item.is_letter or item.id in ids}
         return {statement.id: statement for statement in statements if statement.id in ids} | allotments
 
+    @property
+    def shared_recalls(self) -> tuple[int, set[int]]:
+        """The recalled money that no planner has divided yet, and the ids of the activities that share its lines."""
+        recalls = [recall for recall in self.undivided_recalls if recall.previous]
+        return -sum(recall.remainder for recall in recalls), {key for recall in recalls for key in recall.previous}
+
     def may_be_recalled(self, activity_id: int | None) -> bool:
         """Return whether an allotment has fallen that may prove to be the money of an activity, or of the pool."""
         if activity_id is None:

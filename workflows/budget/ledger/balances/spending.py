@@ -111,13 +111,15 @@ def year_end_amounts(year: YearPosition, decision: YearEndDecision) -> dict[int 
     """Return what a decision carries over and lets lapse, by the keys of `year_end_positions`.
 
     Spending on shared or unassigned lines is withheld from the lapses of the activities without a figure, in their
-    order, so that the year's lapse is right even before those lines are divided.
+    order, so that the year's lapse is right even before those lines are divided. Likewise, a recall is withheld from
+    the lapses of the activities that share its line.
     """
     rule = YearEndRule(decision, year.last_day, year.carry_until)
     positions = year.year_end_positions
     outside = positions[None]
     outside_figure = SpendingFigure(min(decision.first_day, year.carry_until), outside.stated_committed, outside.paid)
     undivided = max(0, outside_figure.used + outside.returned - (outside.budget or 0))
+    recalled, sharing_ids = year.shared_recalls
     results: dict[int | None, YearEndAmounts] = {}
     for key, money in positions.items():
         if key in year.whole_projects:
@@ -132,6 +134,12 @@ def year_end_amounts(year: YearPosition, decision: YearEndDecision) -> dict[int 
         undivided -= withheld
         is_undecided = amounts.is_undecided and money.unpaid > withheld
         results[key] = amounts._replace(lapsed=amounts.lapsed - withheld, withheld=withheld, is_undecided=is_undecided)
+    recalled = min(recalled, undivided)
+    for key in year.spending_positions_of(sorted(sharing_ids)):
+        amounts = results[key]
+        withheld = min(recalled, amounts.lapsed - amounts.lapsed_contract)
+        recalled -= withheld
+        results[key] = amounts._replace(lapsed=amounts.lapsed - withheld, withheld=amounts.withheld + withheld)
     return results
 
 
