@@ -16,6 +16,7 @@ from saanphaen.workflows.budget.monitoring.releases.commands import publish_year
 from saanphaen.workflows.budget.monitoring.reports.recording import Spending
 from saanphaen.workflows.budget.monitoring.signals.commands import OWNERS, assign_signal_items, postpone_or_dismiss
 from saanphaen.workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
+from saanphaen.workflows.budget.monitoring.visits.models import Visit
 from saanphaen.workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
 from saanphaen.workflows.budget.project_changes.commands import send_change
 from saanphaen.workflows.budget.project_changes.proposals import ChangeRequest
@@ -156,6 +157,14 @@ def visit_with_follow_up(office):
     visit_id = run(office, record_visit, 1, 1, NewVisit(TODAY, "คณะติดตาม", "ทรุด"))
     run(office, assign_follow_up, 1, visit_id, "ซ่อม", LATER)
     yield visit_id
+
+
+@recipe("visit-follow-up")
+def follow_up_of_a_visit(office):
+    visit_id = run(office, record_visit, 1, 1, NewVisit(TODAY, "คณะติดตาม", "ทรุด"))
+    yield Scene(f"/budget/1/visits/{visit_id}")
+    run(office, assign_follow_up, 1, visit_id, "ซ่อม", LATER)
+    yield office.rows(Visit)[0].process_instance_id
 
 
 @recipe("warning-decision")

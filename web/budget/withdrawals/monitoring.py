@@ -27,8 +27,9 @@ from saanphaen.workflows.budget.monitoring.releases.queries import current_relea
 from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
 from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalDecision
 from saanphaen.workflows.budget.monitoring.signals.withdrawal import withdraw_decision
-from saanphaen.workflows.budget.monitoring.visits.commands import readable_visit, withdraw_visit
+from saanphaen.workflows.budget.monitoring.visits.commands import readable_visit, withdraw_follow_up, withdraw_visit
 from saanphaen.workflows.budget.monitoring.visits.models import Visit
+from saanphaen.workflows.budget.monitoring.visits.tasks import VISIT
 from saanphaen.workflows.budget.report_withdrawal import is_report_in_force, withdraw_report
 from saanphaen.workflows.core.calendar import day_of
 
@@ -65,6 +66,21 @@ def _visit(read: Reading, visit_id: int) -> Entry:
         done_url=url_for("budget.project", year_id=year_id, project_id=visit.project_id),
         withdraw=lambda uow, reason: withdraw_visit(uow, year_id, visit_id, reason),
         consequences=[_("Withdrawing deletes the photographs and cancels the follow-up task. This is final.")],
+    )
+
+
+def _follow_up(read: Reading, instance_id: int) -> Entry:
+    found = VISIT.find(read.session, str(instance_id)) or abort(404)
+    year_id, visit_id = found.year_id, found.id
+    site, visit = readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
+    return Entry(
+        action=_("Withdraw the follow-up task"),
+        name=f"{site.project.name} · {long_date(visit.visited_on)}",
+        url=url_for("visits.show", year_id=year_id, visit_id=visit_id),
+        done=_("The follow-up task is withdrawn."),
+        withdraw=lambda uow, reason: withdraw_follow_up(uow, year_id, visit_id, instance_id, reason),
+        consequences=[_("The visit and its photographs stay, and you can assign another task.")],
+        is_in_effect=bool(visit.follow_up),
     )
 
 
@@ -119,6 +135,7 @@ def _public_progress(read: Reading, year_id: int) -> Entry:
 MONITORING_ENTRIES: Final = (
     Withdrawable("report", _report),
     Withdrawable("visit", _visit),
+    Withdrawable("visit-follow-up", _follow_up),
     Withdrawable("warning-decision", _warning_decision),
     Withdrawable("evaluation", _evaluation),
     Withdrawable("public-progress", _public_progress),

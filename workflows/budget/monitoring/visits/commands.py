@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import NotAuthorized, UnitOfWork
 from saanphaen.workflows.budget.ledger.command_support import audit_columns, checked_text, lock_year, reschedule_checks
-from saanphaen.workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
 from saanphaen.workflows.budget.ledger.permissions import (
     BudgetAccess,
@@ -28,13 +28,14 @@ from saanphaen.workflows.budget.monitoring.reports.recording import may_report
 from saanphaen.workflows.budget.monitoring.reports.tasks import staffed_positions
 from saanphaen.workflows.budget.monitoring.signals.commands import is_planner_or_leader, require_date_within_next_year
 from saanphaen.workflows.budget.monitoring.visits.checks import project_checks
-from saanphaen.workflows.budget.monitoring.visits.errors import CheckNotOpen
+from saanphaen.workflows.budget.monitoring.visits.errors import CheckNotOpen, FollowUpAssigned, FollowUpDone
 from saanphaen.workflows.budget.monitoring.visits.models import Visit
 from saanphaen.workflows.budget.monitoring.visits.states import UsageVerdict
 from saanphaen.workflows.budget.monitoring.visits.tasks import VISIT
 from saanphaen.workflows.core.calendar.local_time import day_of
 from saanphaen.workflows.core.calendar.recorded_dates import EventDay, ensure_recorded_date
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
 from saanphaen.workflows.core.database.ids import is_valid_id
 from saanphaen.workflows.core.files.erasure import erase_files
 from saanphaen.workflows.organization.positions.capacities import split_capacity
@@ -157,11 +158,24 @@ def assign_follow_up(uow: UnitOfWork, year_id: int, visit_id: int, request: str,
         open_tasks = (uow.tasks.get(task.id) for task in VISIT.open_tasks(uow, visit))
         if visit.follow_up == request and any(task.variables.get("due") == due_on.isoformat() for task in open_tasks):
             return False
-        raise BudgetChanged
+        raise FollowUpAssigned
     position = staffed_positions(uow, [project.owner]).get(project.owner) or planner_of(year.unit)
     visit.follow_up = request
     VISIT.start(uow, visit, year.unit, project.name, {"position": position, "due": due_on.isoformat()})
     return True
+
+
+def withdraw_follow_up(uow: UnitOfWork, year_id: int, visit_id: int, instance_id: int, reason: str) -> None:
+    """Cancel the follow-up that runs as this instance, so that the visit can get another."""
+    uow.instances.hold(str(instance_id))  # Completing the task takes this lock first too.
+    _site, visit = editable_visit(uow, year_id, visit_id)
+    if not visit.follow_up or visit.process_instance_id != instance_id:
+        raise NothingToWithdraw
+    if visit.follow_up_result is not None:
+        raise FollowUpDone
+    VISIT.withdraw(uow, visit, reason)
+    visit.follow_up = ""
+    note_withdrawal(uow, "visit-follow-up", visit_id, reason)
 
 
 def earliest_visit_day(session: Session, project: YearProject, today: dt.date) -> EventDay:
