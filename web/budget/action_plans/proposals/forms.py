@@ -107,7 +107,7 @@ class ProposalForm(Form):
 
     @override
     def submission(self) -> Submission:
-        """Take over what the page showed."""
+        """Return the submitted values, and read the request that the page showed from its hidden field."""
         try:
             self.shown = from_plain(Request, orjson.loads(self.seen))
         except (orjson.JSONDecodeError, ContentRefused):

@@ -95,7 +95,11 @@ def _withdrawn_figures(notes: Sequence[ShownNote]) -> list[tuple[str, str]]:
 
 
 def _figures_by_report(reports: Sequence[ProgressReport], events: Sequence[SpendingEvent]) -> dict[int, SpendingEvent]:
-    """Give the figures of each day and source to its last report that has any, by report id."""
+    """Return the figures that the history shows beside each report, by report id.
+
+    The ledger has one figure for a day and source (a sheet or the office). If several reports of that day and source
+    state amounts, the figure appears beside the last one.
+    """
     last_reports = {
         (report.as_of, report.source == ReportSource.SHEET): report.id
         for report in reports

@@ -69,7 +69,10 @@ class _Share(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class _FormerSpending(ActivitySpending):
-    """The figure that counted after each day with news, ending with the current one."""
+    """An activity's spending as version 1.0.0 calculated it.
+
+    `history` has the figure that counted after each day with a sheet, a report or a contract change, oldest first.
+    """
 
     history: Sequence[_Figure] = ()
 
