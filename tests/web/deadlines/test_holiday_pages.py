@@ -13,9 +13,11 @@ from openpyxl import Workbook
 
 from saanphaen.engine import Task
 from saanphaen.web.core.composition import EXTENSION
-from saanphaen.workflows.core.calendar import BANGKOK, CalendarChange, day_of, moment_of
+from saanphaen.workflows.core.calendar import BANGKOK, CalendarChange, day_of, end_of, moment_of
 from saanphaen.workflows.core.files.store import DirectoryStore
 from saanphaen.workflows.core.files.virus_scan import ClamAv
+from saanphaen.workflows.core.places.calendar_areas import areas_of
+from saanphaen.workflows.deadlines.due_dates import find_deadline, upcoming_escalations
 from saanphaen.workflows.deadlines.recalculation import announce
 from saanphaen.workflows.plans.commands import reschedule_due_date
 from tests.support.deadlines.calendar_forms import a_day, hours, seen
@@ -328,6 +330,19 @@ def test_a_year_is_handed_out_as_a_file(drafting: Product) -> None:
 
     assert table.data.startswith(b"\xef\xbb\xbfdate,name")
     assert calendar.text.startswith("BEGIN:VCALENDAR")
+
+
+def test_a_reminder_that_falls_due_on_a_day_off_is_listed_for_the_next_working_day(drafting: Product) -> None:
+    task = ask(drafting)
+    drafting.clock.advance(days=5 - day_of(drafting.clock.now()).weekday())
+    monday = day_of(drafting.clock.now()) + dt.timedelta(days=2)
+
+    with drafting.engine.unit_of_work() as uow:
+        uow.tasks.set_due_of_many({task.id: end_of(monday + dt.timedelta(days=2))}, reason="เร่งรัด")
+    with drafting.engine.reading() as read:
+        upcoming = upcoming_escalations(read.session, find_deadline(read.session, task.id), areas_of)
+
+    assert (upcoming[0][0].days, day_of(upcoming[0][1])) == (-5, monday)
 
 
 def test_a_due_date_tells_its_sum(drafting: Product) -> None:

@@ -226,7 +226,7 @@ def upcoming_escalations(
     while (
         upcoming := next_step(policy.steps, due, days_off, last_fired_days=last_level, since=deadline.laddered_since)
     ) is not None:
-        planned.append((upcoming.step, upcoming.at))
+        planned.append((upcoming.step, days_off.awake(upcoming.at)))
         last_level = upcoming.step.days
     return planned
 
