@@ -15,8 +15,7 @@ from flask_babel import ngettext
 from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import reading, transact
-from saanphaen.web.core.forms.confirmations import confirm_outcome
-from saanphaen.web.core.inputs import Action, Code, Many, Parameter
+from saanphaen.web.core.inputs import Action, Code, Many
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -27,7 +26,6 @@ from saanphaen.web.plans.writing.offices import submit_assignment_form
 from saanphaen.web.plans.writing.removing import flash_removal_conflict, remove_if_unchanged
 from saanphaen.web.plans.writing.views import blueprint, part_page, visible_plan_key
 from saanphaen.workflows.plans.content import commands
-from saanphaen.workflows.plans.content.assignments import assign_parts
 from saanphaen.workflows.plans.content.editing import form_fields
 from saanphaen.workflows.plans.content.new_plan.copying import carry_over
 from saanphaen.workflows.plans.content.new_plan.default_chapters import begin_with_chapters
@@ -45,12 +43,11 @@ class StartAction(Action):
 
 
 class PartAction(Action):
-    """The part that a button acts on, with its new place or the position to which it is assigned."""
+    """The part that a button acts on, with its new place."""
 
     uid = Code()
     parent = Code()
     before = Code()
-    position = Parameter(str)
 
 
 class ReviewAction(Action):
@@ -148,18 +145,6 @@ def assign(cycle: str, unit: str) -> Response:
     uid = PartAction().uid
     if (form := submit_assignment_form(cycle, unit, uid)) is not None:
         return part_page(cycle, unit, uid, assignment=form, status=HTTPStatus(form.status))
-    return _redirect_to_part(cycle, unit, uid)
-
-
-@blueprint.post("/withdraw")
-@signed_in
-@describe_route(_l("Withdraw the assignment of a part of a plan"), expect.DRAFT_EDITORS)
-def withdraw_part(cycle: str, unit: str) -> Response:
-    """Withdraw the assignment of a part from an office."""
-    key = visible_plan_key(cycle, unit)
-    uid = PartAction().uid
-    was_assigned = transact(lambda uow: assign_parts.withdraw_assignment(uow, key, uid, position=PartAction().position))
-    confirm_outcome(was_assigned, _("The office no longer has this part. What it wrote stays."))
     return _redirect_to_part(cycle, unit, uid)
 
 

@@ -277,7 +277,6 @@ def test_an_older_form_does_not_replace_a_colleagues_assignment(drafting: Produc
         OpenForm(planner, page, "v:position").send(DUE | {"v:position": other, "instead_of": AGRI}).status_code == 303
     )
     assert recall.send({"reason": "มอบหมายผิด"}).status_code == 404
-    assert planner.post(f"{LAMPANG}/content/withdraw", {"uid": uid, "position": AGRI}).status_code == 409
     assert _recall_form(planner, page).action != recall.action
     with drafting.engine.reading() as read:
         assert read.session.scalars(select(ContentAssignment.position)).all() == [other]

@@ -290,7 +290,6 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
         ("arrange", {"uid": own, "parent": other}),
         ("remove", {"uid": own, "revision": "2"}),
         ("seen", {"uid": other}),
-        ("withdraw", {"uid": own}),
         ("begin", {}),
     ):
         refused = office.post(f"{DESK}/{act}", form)
@@ -303,7 +302,8 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
     assert "ข้าวและลำไย" in office.get(f"{DESK}/{own}").text
     assert all(one in planner.get(f"{DESK}/{own}").text for one in ("หน่วยงานส่งแล้ว", "ตัวเลขปี 2568 ยังไม่มา"))
     assert (give(assignment_form(own)), give(assignment_form(need)), len(tasks())) == (303, 303, 2)
-    planner.post(f"{DESK}/withdraw", {"uid": own})
+    (link,) = html.fromstring(planner.get(f"{DESK}/{own}").text).xpath("//@href[contains(., '/part_assignment/')]")
+    planner.post(link, {"reason": "จะเขียนเอง"})
     planner.post(f"{DESK}/remove", {"uid": need, "revision": "1"})
     assert (tasks(), office.get(DESK).status_code, texts_of(drafting, own)) == ([], 403, ["ข้าวและลำไย"])
 

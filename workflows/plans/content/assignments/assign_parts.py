@@ -100,20 +100,18 @@ def assign(
     return True
 
 
-def withdraw_assignment(
-    uow: UnitOfWork, plan_key: str, uid: str, *, position: str | None = None, instance_id: str = "", reason: str = ""
-) -> bool:
+def withdraw_assignment(uow: UnitOfWork, plan_key: str, uid: str, *, instance_id: str = "", reason: str = "") -> bool:
     """Withdraw a part from its office. The office's edits are kept.
 
     Return whether the part was assigned.
 
     Raises:
         NotAuthorized: The actor is not one of the plan's writers.
-        StaleRevision: The part is assigned to an office other than `position`, or in a case other than `instance_id`.
+        StaleRevision: The part is assigned in a case other than `instance_id`.
     """
     with edit_working_copy(uow, plan_key) as copy:
         if assignment := assigned_parts(uow, copy.document).get(uid):
-            if (position and position != assignment.position) or instance_id not in {"", assignment.instance_id}:
+            if instance_id not in {"", assignment.instance_id}:
                 raise StaleRevision(uid, theirs=copy.find(uid), yours=None)
             note = _note_recall(uow, copy, assignment, reason)
             if assignment.task and assignment.task.process_id == PART_OF_A_PLAN:

@@ -102,7 +102,6 @@ ROUTES = {
     "writing.save": OwnVersion("base", "test_two_writers_merge_by_paragraph_and_see_both_versions_of_the_same"),
     "writing.seen": NoOverwrite("It marks parts as reviewed, and changes none of their values."),
     "writing.settle": CHANGES_STATE,
-    "writing.withdraw_part": OwnVersion("position", "test_an_older_form_does_not_replace_a_colleagues_assignment"),
     "writing.undo": OwnVersion("answer", "test_own_changes_are_undone_and_never_silently_over_a_later_one"),
     "writing.upload_image": ADDS,
 }
