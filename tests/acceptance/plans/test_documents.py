@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+from unittest.mock import Mock
 
 import pytest
 from sqlalchemy import select, text
@@ -129,6 +130,40 @@ def test_during_a_rush_the_worker_prints_only_what_a_decision_waits_for(story: S
 
     story.clock.advance(seconds=1)
     assert poll() == set(Format)
+
+
+def test_a_rush_that_never_ends_puts_the_briefs_off_for_a_quarter_of_an_hour(story: Story, monkeypatch) -> None:
+    def poll_after_a_summary(**later: int) -> set[str]:
+        story.clock.advance(**later)
+        with story.engine.unit_of_work() as uow:
+            uow.session.scalars(select(Printing)).one().changed_at = uow.now
+        (renderer := RemainingFormRenderer(story.engine, site=""))(story.clock.now())
+        renderer.wait(60)
+        with story.engine.reading() as read:
+            return set(read.session.scalars(select(GeneratedDocument.format)))
+
+    monkeypatch.setattr(print_data, "render_forms", lambda form, *_given: form.encode())
+    sent_on(story)
+    FormRenderer(story.engine, site="").print_due()
+
+    assert poll_after_a_summary(minutes=14) == {Format.SUMMARY}
+    assert poll_after_a_summary(minutes=1) == {Format.SUMMARY, Format.PDF}
+
+
+@pytest.mark.parametrize(("failures", "error", "stored"), [(2, "", len(Format)), (3, PrintProblem.MACHINE, 1)])
+def test_the_worker_tries_failed_briefs_three_times(story: Story, monkeypatch, failures, error, stored) -> None:
+    failure = NotPrinted(PrintProblem.MACHINE, "No space left on device")
+    monkeypatch.setattr(print_data, "render_forms", Mock(side_effect=[b"1", *[failure] * failures, b"2", b"3", b"4"]))
+    sent_on(story)
+    FormRenderer(story.engine, site="").print_due()
+
+    for _hour in range(4):
+        RemainingFormRenderer(story.engine, site="").print_due()
+        story.clock.advance(hours=1)
+
+    with story.engine.reading() as read:
+        job = RemainingFormRenderer.find(read.session, str(read.session.scalar(select(Printing.file_id))))
+        assert (job.error, len(read.session.scalars(select(GeneratedDocument)).all())) == (error, stored)
 
 
 def test_the_briefs_fall_back_to_the_built_in_template_and_say_so(story: Story, monkeypatch) -> None:

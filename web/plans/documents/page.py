@@ -6,7 +6,7 @@ When an edition (a version of a plan) is submitted, a print job generates the of
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 import orjson
@@ -33,6 +33,7 @@ from saanphaen.workflows.plans.documents.models import (
 )
 from saanphaen.workflows.plans.documents.print_data import file_name
 from saanphaen.workflows.plans.documents.print_orders import PRINTINGS, SETTLED, list_generated_documents
+from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer
 from saanphaen.workflows.plans.documents.requested_forms import is_outdated
 from saanphaen.workflows.plans.editions.lifecycle import find_document, find_edition, has_content
 from saanphaen.workflows.plans.editions.required_files import ACTION_PLAN_RESOLUTION_STEP, UNIT_DECISION_STEPS
@@ -93,6 +94,7 @@ class GeneratedDocuments:
     file_id: int
     printing: Printing | None
     generated_documents: Sequence[GeneratedDocument]
+    remaining_forms_failure: str = ""  # why the files that follow the summary could not be printed
     formats = FORMATS
     book_formats = tuple(BookFormat)
 
@@ -141,9 +143,10 @@ def load_generated_documents(session: Session, cycle: str, unit: str, file_id: i
     """Return the generated documents of a content file."""
     printing = next(iter(PRINTINGS.of(session, file_id)), None)
     is_ready = printing is not None and printing.state == PrintState.READY
-    return GeneratedDocuments(
-        cycle, unit, file_id, printing, list_generated_documents(session, file_id) if is_ready else ()
-    )
+    stored = list_generated_documents(session, file_id) if is_ready else ()
+    documents = GeneratedDocuments(cycle, unit, file_id, printing, stored)
+    job = RemainingFormRenderer.find(session, str(file_id)) if documents.lacks_remaining_forms else None
+    return replace(documents, remaining_forms_failure=_describe_failure(job.error)) if job and job.error else documents
 
 
 @dataclass(frozen=True, slots=True)
@@ -176,7 +179,7 @@ def troubles_of(job: RenderingJob | None) -> list[tuple[str, str]]:
     ]
 
 
-def describe_remaining_forms_failure(error: str) -> str:
+def _describe_failure(error: str) -> str:
     """Return why the remaining forms failed. Their job stores a `PrintProblem` or an exception's class."""
     if error in {PrintProblem.TIME, PrintProblem.MEMORY, PrintProblem.SEAL}:
         return str(_PROBLEM_MESSAGES[error])

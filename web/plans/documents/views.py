@@ -28,7 +28,6 @@ from saanphaen.web.plans.attachments.first_pages import no_first_page, send_firs
 from saanphaen.web.plans.attachments.read_permissions import readable_content, readable_contents
 from saanphaen.web.plans.documents.page import (
     GeneratedDocuments,
-    describe_remaining_forms_failure,
     load_generated_documents,
     load_requested_forms,
     troubles_of,
@@ -344,11 +343,9 @@ def _page(cycle: str, unit: str, file_id: int, waiver: ReasonForm) -> str:
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
         documents = load_generated_documents(read.session, cycle, unit, file_id)
-        job = RemainingFormRenderer.find(read.session, str(file_id)) if documents.lacks_remaining_forms else None
         return render_template(
             "documents/show.html",
             edition_documents=documents,
-            remaining_forms_failure=describe_remaining_forms_failure(job.error) if job and job.error else "",
             book=find_book_job(read.session, file),
             requested=None if documents.state else load_requested_forms(read.session, document, file),
             content=file,

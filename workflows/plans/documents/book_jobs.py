@@ -33,7 +33,7 @@ from saanphaen.workflows.plans.documents.models import BookPrinting, EarlierBook
 from saanphaen.workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript, printed_styles
 from saanphaen.workflows.plans.documents.render_job import DocumentRenderer
 from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
-from saanphaen.workflows.plans.documents.rush import is_rush
+from saanphaen.workflows.plans.documents.rush import is_put_off
 from saanphaen.workflows.plans.documents.signatures import build_seal_statement, online_signature
 from saanphaen.workflows.plans.editions.lifecycle import includes_planner_group
 from saanphaen.workflows.plans.models import Document, Edition, PlanFile
@@ -207,7 +207,7 @@ class BookRenderer(DocumentRenderer):
 
     @override
     def _worker_may_start(self) -> ColumnElement[bool]:
-        return BookPrinting.of_draft | ~is_rush(self._engine.clock)
+        return BookPrinting.of_draft | ~is_put_off(self._engine.clock, BookPrinting.due_at)
 
     @override
     def _render_and_store(self, lease: Lease, failed: FailureCallback) -> None:

@@ -100,7 +100,7 @@ class Printing(RenderingJob):
     """The job that renders the summary form of one sealed content file as PDF."""
 
     __tablename__ = "paper_printing"
-    __table_args__ = (Index("ix_paper_printing_changed_at", "changed_at"),)  # for `is_rush`
+    __table_args__ = (Index("ix_paper_printing_changed_at", "changed_at"),)  # for `is_put_off`
 
     file_id: Mapped[Ref] = mapped_column(ForeignKey("plan_file.id"), primary_key=True, autoincrement=False)
     # The start of the content hash, which identifies the document's verification page.

@@ -8,13 +8,14 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
+from types import MappingProxyType
 from typing import TYPE_CHECKING
 
 from sqlalchemy import ColumnElement
 from typing_extensions import override
 
-from saanphaen.engine import EngineError
-from saanphaen.workflows.core.jobs.leases import Lease, Save
+from saanphaen.workflows.core.jobs.backoff import DEFAULT_BACKOFF
+from saanphaen.workflows.core.jobs.leases import MAX_ATTEMPTS, Lease, Save
 from saanphaen.workflows.core.jobs.models import QueuedJob
 from saanphaen.workflows.core.jobs.queue import Progress, QueueRunner
 from saanphaen.workflows.plans.content.errors import SealBroken
@@ -24,7 +25,7 @@ from saanphaen.workflows.plans.documents.models import Printing
 from saanphaen.workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript, printed_styles
 from saanphaen.workflows.plans.documents.print_orders import list_generated_documents, retry_printing
 from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
-from saanphaen.workflows.plans.documents.rush import is_rush
+from saanphaen.workflows.plans.documents.rush import is_put_off
 from saanphaen.workflows.plans.models import PlanFile
 from saanphaen.workflows.plans.signing.document_evidence import attest_printed_documents
 
@@ -52,7 +53,7 @@ class RemainingFormRenderer(QueueRunner[RemainingFormsOrder]):
 
     kind = "editable_forms"
     payload_type = RemainingFormsOrder
-    retry_on = (EngineError,)  # The plan's instance may be locked when the audit entry is due.
+    on_claim = MappingProxyType({"error": ""})
     failure_event = "printing_failed"
     offline_event = "printing_without_database"
 
@@ -76,7 +77,7 @@ class RemainingFormRenderer(QueueRunner[RemainingFormsOrder]):
 
     @override
     def _worker_may_start(self) -> ColumnElement[bool]:
-        return ~is_rush(self._engine.clock)
+        return ~is_put_off(self._engine.clock, QueuedJob.due_at)
 
     @override
     def run(self, payload: RemainingFormsOrder, progress: Progress, /) -> Save:
@@ -107,13 +108,15 @@ class RemainingFormRenderer(QueueRunner[RemainingFormsOrder]):
 
     @override
     def _fail(self, lease: Lease, error: Exception) -> None:
-        """Store a known `PrintProblem` in place of the exception's class, so that the page can name the cause."""
-        if isinstance(error, NotPrinted):
-            self._finish(lease, error=error.trouble)
-        elif isinstance(error, SealBroken):
+        """Store the cause for the page, and try again later, because nobody is watching this job."""
+        if isinstance(error, SealBroken):
             self._finish(lease, error=PrintProblem.SEAL)
+            return
+        cause = error.trouble if isinstance(error, NotPrinted) else type(error).__name__
+        if lease.attempt < MAX_ATTEMPTS:
+            self._release(lease, DEFAULT_BACKOFF.after(lease.attempt), error=cause)
         else:
-            super()._fail(lease, error)
+            self._finish(lease, error=cause)
 
 
 def retry_forms(uow: UnitOfWork, file: PlanFile) -> None:

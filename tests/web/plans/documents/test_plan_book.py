@@ -94,6 +94,7 @@ def test_a_book_is_made_when_asked_for_and_that_of_a_draft_is_not_the_editions(
         broken.setattr(print_data, "render_forms", Mock(side_effect=NotPrinted(PrintProblem.MEMORY, "")))
         planner.post(papers, {})
     assert "(RAM)" in planner.get(papers).text.partition('data-remaining-forms="failed"')[2].partition("</p>")[0]
+    assert 'data-remaining-forms="failed"' in planner.get(f"/plans/{PLAN}?tab=documents").text
     planner.post(papers, {})
     with engine.unit_of_work() as uow:
         texts = dict.fromkeys(("unit", "source", "note", "actor", "capacity"), "")
