@@ -23,7 +23,7 @@ LAST = "//section[@aria-labelledby='decisions-title']/ol/li[last()]"
 LAMPANG = "TH-52"
 PLANNER = f"province_strategy@{LAMPANG}"
 SIGN = {"v:outcome": "sign", "v:document_number": "ลป 0017.2/77", "v:comment": "รายงานจะส่งตามไป"}
-AFTER = "เพิ่มหลังลงนาม"
+AFTER = "เพิ่มหลังส่งแผน"
 
 
 def audit_texts(story: ReviewStory, *parts: str) -> list[str]:

@@ -49,7 +49,8 @@ class EditionPanel:
     """The record that the edition's signature was skipped."""
     correction_request: tuple[str, dt.date | None] | None
     """The body that returned the plan, and the deadline if it set one."""
-    signed_at: dt.datetime | None
+    submitted_at: dt.datetime | None
+    """When the edition last left the unit, with a signature or with a skipped one."""
     ended_at: dt.datetime | None
     has_later_decision: bool
     """Whether a decision was made on the edition after the task ended."""
@@ -91,7 +92,7 @@ def build_edition_panel(page: PlanPage, task: Task, number: int) -> EditionPanel
         unconsulted_sectors=find_unconsulted_sectors(page.consultations, number) if signs_submission else {},
         signature_skip=_signature_skip(edition_decisions) if is_outside_plan and not signs_submission else None,
         correction_request=_returning_body_and_deadline(page, task, decisions),
-        signed_at=_last_signed_at(edition_decisions),
+        submitted_at=_last_submitted_at(edition_decisions),
         ended_at=ended_at,
         has_later_decision=any(
             decision.edition == number and not was_known(decision.at) for decision in page.decisions
@@ -121,10 +122,9 @@ def _signature_skip(edition_decisions: Sequence[DecisionView]) -> DecisionView |
     return latest if latest is not None and latest.outcome == DecisionOutcome.SKIPPED else None
 
 
-def _last_signed_at(edition_decisions: Sequence[DecisionView]) -> dt.datetime | None:
-    """Return when an edition last passed its signer. A skipped signature counts too."""
+def _last_submitted_at(edition_decisions: Sequence[DecisionView]) -> dt.datetime | None:
     for decision in reversed(edition_decisions):
-        if decision.body in SIGNERS and decision.outcome != DecisionOutcome.RETURN:
+        if decision.body in SIGNERS and decision.outcome in (DecisionOutcome.SIGN, DecisionOutcome.SKIPPED):
             return decision.at
     return None
 

@@ -21,7 +21,7 @@ from saanphaen.workflows.plans.access.visibility import NATION, Visibility
 from saanphaen.workflows.plans.documents.official_letters.printing import list_plan_letters
 from saanphaen.workflows.plans.models import Decision, Document, PlanStep
 from saanphaen.workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply
-from saanphaen.workflows.plans.states import CycleKind
+from saanphaen.workflows.plans.states import CycleKind, FileRole
 from tests.support.administration.audit import behind_the_back
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.plans.paper_records import ADOPTED, AGENCY, NAMES, LoneOffice, ago, decided
@@ -165,13 +165,30 @@ def test_a_return_by_letter_shows_the_date_of_the_decision(nan):
     assert LETTER in read(new_browser(nan.app), "/p/TH-55")
 
 
+def skip(nan, element):
+    nan.employ("second", "system_admin@TH")
+    run = nan.task(element).instance_id
+    tokens = tuple(one.id for one in nan.engine.tokens(run) if one.element_id == element)
+    repair = RepairPlan(run, (RepairStep(RepairAct.LEAVE_OUT, tokens, basis="ระเบียบ"),))
+    with nan.engine.unit_of_work(nan.actor("second")) as uow:
+        uow.repairs.approve(repair, reason="ไม่มีหนังสือ", asked_by="admin")
+
+
+def test_no_page_speaks_of_a_signature_that_was_skipped(nan):
+    nan.start_after("committee")
+    skip(nan, "sign_submission")
+    nan.clock.advance(minutes=5)
+    nan.upload("later.pdf", FileRole.MINUTES, to_edition=False)
+    planner = nan.browser("planner")
+
+    assert "แผนฉบับลงนาม" not in read(planner, f"/plans/{nan.key}") + read(planner, "/tasks")
+    documents = read(planner, f"/plans/{nan.key}?tab=documents")
+    assert ("เพิ่มหลังส่งแผน" in documents, "หลังลงนาม" in documents) == (True, False)
+
+
 def test_skipping_the_letter_does_not_read_as_approval(nan):
     nan.start_after("submission")
-    nan.employ("second", "system_admin@TH")
-    run = nan.task("record_letter").instance_id
-    step = RepairStep(RepairAct.LEAVE_OUT, tuple(one.id for one in nan.engine.tokens(run)), basis="ระเบียบ")
-    with nan.engine.unit_of_work(nan.actor("second")) as uow:
-        uow.repairs.approve(RepairPlan(run, (step,)), reason="ไม่มีหนังสือ", asked_by="admin")
+    skip(nan, "record_letter")
     planner = nan.browser("planner")
 
     assert "ข้ามขั้นตอนการพิจารณา รอประกาศใช้" in read(planner, f"/plans/{nan.key}")

@@ -72,7 +72,7 @@ class DossierFile:
     name: str
     sha256: str
     is_pdf: bool
-    uploaded_after_signature: bool
+    uploaded_after_submission: bool
     superseded_by: tuple[Upload, ...]
 
 
@@ -325,7 +325,7 @@ def _describe_file(file: PlanFile, document: Document, superseded_by: tuple[Uplo
         name=file.name,
         sha256=file.sha256,
         is_pdf=file.media_type == "application/pdf",
-        uploaded_after_signature=late,
+        uploaded_after_submission=late,
         superseded_by=superseded_by,
     )
 
