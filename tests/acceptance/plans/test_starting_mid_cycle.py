@@ -101,6 +101,10 @@ def test_bad_dates_and_missing_evidence_are_refused_at_their_field(nan):
         (changed(good, "consultation", done_on=ago(99)), ("date_out_of_order", "consultation_date")),
         (changed(good, "consultation", file=None), ("evidence_missing", "consultation_file")),
         (changed(good, "analysis", file=None, reference=""), ("paper_incomplete", "analysis_reference")),
+        (
+            changed(nan.earlier_work("submission"), "submission", reference="ที่"),
+            ("paper_incomplete", "submission_reference"),
+        ),
         (without(good, "consultation"), ("stage_missing", "consultation_date")),
         (replace(good, stages=()), ("stage_missing", "work_plan_date")),
     ]:

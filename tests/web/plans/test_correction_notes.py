@@ -137,7 +137,7 @@ def test_the_signer_and_the_letter_get_a_note_on_the_resolution(office):
     assert NOTE in page.partition("resolution-correction")[2]
     office.do("governor", "sign_submission", "sign", comment="ส่งแบบภายหลัง")
     letter = letters_of_all(office.engine)["submission"]
-    assert letter.index(NOTE) < letter.index("จึงเรียนมา")
+    assert letter.index("บันทึกงานที่ดำเนินการก่อนเริ่มใช้ระบบ") < letter.index(NOTE) < letter.index("จึงเรียนมา")
 
 
 def test_a_note_reaches_the_planner_the_slip_and_only_later_letters(database_url, tmp_path):

@@ -19,7 +19,7 @@ from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.web.plans.paper_records.letter_fields import plan_url
 from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.approvals.models import RequestState
-from saanphaen.workflows.organization.approvals.queries import latest_request_about
+from saanphaen.workflows.organization.approvals.queries import latest_request_about, may_read, waiting_request_about
 from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 from saanphaen.workflows.plans.editions.lifecycle import find_document, includes_planner_group
 from saanphaen.workflows.plans.models import Cycle, Document
@@ -86,7 +86,9 @@ def _choose_link(read: Reading, task: Task, document: Document) -> tuple[str, st
     option = find_paper_option(read, task, document, groups)
     if option is not None and option.refusal is None:
         return _("Record the letter"), plan_url("paper_records.record", key, task.id), task_request_subject(task.id)
-    if task.element_id in LETTER_TASKS or not includes_planner_group(groups, document.level, document.unit):
+    if task.element_id in LETTER_TASKS:
+        return _waiting_record_link(read, task, document)
+    if not includes_planner_group(groups, document.level, document.unit):
         return None
     if task.element_id == _CLOSE_COLLECTION_STEP and not document.is_action_plan:
         return _("Record an agency's reply from paper"), plan_url("paper_records.index", key), ""
@@ -94,3 +96,11 @@ def _choose_link(read: Reading, task: Task, document: Document) -> tuple[str, st
         return None
     title = _("Already done? Record the work done before adoption")
     return title, plan_url("paper_records.earlier_work", key), before_adoption.earlier_work_subject(document)
+
+
+def _waiting_record_link(read: Reading, task: Task, document: Document) -> tuple[str, str, str] | None:
+    """Return the link to a colleague's waiting record, so that a signer does not decide twice on one letter."""
+    waiting = waiting_request_about(read.session, task_request_subject(task.id))
+    if waiting is None or not may_read(current_user.actor.groups, document.unit):
+        return None
+    return _("See the record that is waiting for confirmation"), url_for("confirmations.show", number=waiting.id), ""

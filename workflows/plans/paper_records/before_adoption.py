@@ -22,6 +22,7 @@ from saanphaen.engine import Task
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.recorded_dates import EventDay, ensure_recorded_date
 from saanphaen.workflows.core.errors import N_
+from saanphaen.workflows.core.letter_numbers import is_blank_letter_number
 from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
 from saanphaen.workflows.organization.bodies import DecisionOutcome
@@ -204,7 +205,8 @@ class RecordEarlierWork(Command):
                 raise NotBeforeAdoption(field=f"{done_stage.stage}_date", limit=adoption_date)
             if done_stage.file is None and done_stage.stage in STAGES_REQUIRING_FILE:
                 raise EvidenceMissing(field=f"{done_stage.stage}_file")
-            if not done_stage.reference.strip() and (done_stage.file is None or done_stage.stage == "submission"):
+            lacks_number = done_stage.stage == "submission" and is_blank_letter_number(done_stage.reference)
+            if lacks_number or (done_stage.file is None and not done_stage.reference.strip()):
                 raise PaperIncomplete(field=f"{done_stage.stage}_reference")
             dates[done_stage.stage] = done_stage.done_on
 

@@ -254,5 +254,18 @@ def test_earlier_work_is_recorded_and_confirmed(nan):
     sent = send_drawn_form(planner, form, "/before-adoption", **evidence, draft_file=(A_PDF, "ร่างแผน.pdf"))
 
     assert (sent.location, nan.open()) == (last_request(nan), open_before)
+    waits = "แผนจะดำเนินการต่อเมื่อเจ้าหน้าที่อีกคนยืนยัน"
+    assert waits in planner.get(f"/plans/{nan.key}").text
     nan.confirm(nan.rows(ApprovalRequest)[-1].id)
-    assert nan.open() == ["plan_meeting"]
+    assert (nan.open(), waits in planner.get(f"/plans/{nan.key}").text) == (["plan_meeting"], False)
+
+
+def test_the_signers_task_leads_to_a_signature_on_paper_that_awaits_confirmation(nan):
+    nan.start_after("committee")
+    nan.allow_wet_signatures()
+    governor, task = nan.browser("governor"), f"/tasks/{nan.task('sign_submission').id}"
+    assert read(governor, task).xpath("//a[@data-from-paper]/@href") == []
+
+    nan.submit(nan.signature(), by="secretary")
+
+    assert read(governor, task).xpath("//a[@data-from-paper]/@href") == [last_request(nan)]

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.entry_notes.models import EntryNote
 from saanphaen.workflows.core.personal_data.masking import PLAN_TEXT
+from saanphaen.workflows.organization.approvals.queries import get_request
 from saanphaen.workflows.organization.bodies import DecisionOutcome
 from saanphaen.workflows.plans.documents.official_letters.context import (
     LetterContext,
@@ -16,7 +17,8 @@ from saanphaen.workflows.plans.documents.official_letters.context import (
 )
 from saanphaen.workflows.plans.documents.official_letters.decision_facts import find_cited_decision
 from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
-from saanphaen.workflows.plans.rules.correction_notes import corrections_for, original_of_decision
+from saanphaen.workflows.plans.models import PaperRecordKind
+from saanphaen.workflows.plans.rules.correction_notes import OriginalKind, corrections_for, original_of_decision
 from saanphaen.workflows.plans.signing.document_evidence import EDITION_DECIDED, LETTER_NOTES
 
 if TYPE_CHECKING:
@@ -28,11 +30,11 @@ _KINDS: Final = frozenset({LetterKind.SUBMISSION, LetterKind.UNCHANGED})
 def resolution_notes(read: UnitOfWork, letter: LetterContext) -> tuple[str, ...]:
     """Return a paragraph for each note. A signed letter leaves out the corrections that followed its signature."""
     if letter.kind is LetterKind.RESOLUTION:
-        return tuple(map(_describe_correction, slip_corrections(read, letter)))
+        return tuple(_describe_correction(read, note) for note in slip_corrections(read, letter))
     if letter.kind not in _KINDS or (decision := find_cited_decision(read, letter)) is None:
         return ()
     corrections = corrections_for(read.session, *original_of_decision(read.session, decision))
-    paragraphs = [_describe_correction(note) for note in corrections if note.at <= letter.at]
+    paragraphs = [_describe_correction(read, note) for note in corrections if note.at <= letter.at]
     enclosed = letter_edition_number(read, letter) if letter.kind is LetterKind.SUBMISSION else None
     if enclosed and decision.edition_number and enclosed != decision.edition_number:
         # "The committee's resolution concerns edition 2, whereas the enclosed plan is edition 3."
@@ -61,8 +63,16 @@ def _predates_notes(read: UnitOfWork, letter: LetterContext) -> bool:
     )
 
 
-def _describe_correction(note: EntryNote) -> str:
-    """Say when the record of the resolution was corrected, with the note's text and any correct letter number."""
+def _describe_correction(read: UnitOfWork, note: EntryNote) -> str:
+    """Say when the record of the resolution was corrected, with the note's text and any correct letter number.
+
+    One record holds all the work done before adoption, so its note may concern another stage than the resolution.
+    """
+    is_earlier_work = (
+        note.kind == OriginalKind.PAPER_RECORD
+        and get_request(read.session, int(note.entry_key)).kind == PaperRecordKind.BEFORE_ADOPTION
+    )
+    record = "บันทึกงานที่ดำเนินการก่อนเริ่มใช้ระบบ ซึ่งรวมถึงมติของคณะกรรมการ " if is_earlier_work else "บันทึกมติของคณะกรรมการ"
     text = " ".join(PLAN_TEXT.mask(note.reason).split())
     number = f" (เลขที่หนังสือที่ถูกต้อง {note.value})" if note.value else ""
-    return f"อนึ่ง บันทึกมติของคณะกรรมการมีหมายเหตุแก้ไขเมื่อวันที่ {format_date_or_blank(day_of(note.at))} ว่า “{text}”{number}"
+    return f"อนึ่ง {record}มีหมายเหตุแก้ไขเมื่อวันที่ {format_date_or_blank(day_of(note.at))} ว่า “{text}”{number}"
