@@ -41,7 +41,7 @@ def import_one_year(product, answer):
         reader = ListReader(frame_for_list(uow, LAMPANG), None)
         parsed = read_table(uow.session, reader, open_file(workbook(HEADINGS, (POND, 900_000))), {})
         listed = load_list(parsed.content)
-        question = preview_list_import(uow, LAMPANG, listed).open_year_question
+        (question,) = preview_list_import(uow, LAMPANG, listed).open_figure_questions
         answered = replace(listed, answers={question.choice.key: answer})
         proposal = preview_list_import(uow, LAMPANG, answered, overriding=[line.at for line in listed.lines])
         apply_list_import(uow, LAMPANG, answered, proposal)

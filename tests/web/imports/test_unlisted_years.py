@@ -22,7 +22,7 @@ KEPT = {
     "ซ่อมถนน": {2028: 70_000, 2029: 0},
 }
 CLEARED = {"ขุดสระ": {2029: 500_000}, "สร้างตลาด": {2029: 310_000}, "ซ่อมถนน": {2028: 70_000, 2029: 0}}
-QUESTION = "//*[@data-year-question]"
+QUESTION = "//*[@data-figure-question]"
 
 
 @pytest.fixture

@@ -133,7 +133,8 @@ def import_(
 
     If a new item resembles one that the file lacks, nothing is imported until --same says whether they are the same.
     Likewise, --keep decides about a paragraph that has changed in both the plan and the document. With
-    --keep N=file, row N of a list overwrites what was changed in the plan.
+    --keep N=file, row N of a list overwrites what was changed in the plan. If the level of a heading is in doubt,
+    nothing is imported until --heading gives it.
 
     If part of the file cannot be imported, the rest is imported and the exit status is 1.
     """
@@ -149,15 +150,17 @@ def import_(
         if kind == "text" or (kind is None and is_document(content, file.name)):
             proposal = _import_text(content, file, plan, levels, same=same, keep=keep, dry_run=dry_run)
             questions = list(content_pairs.chapter_questions(proposal))
-            print_text_import(plan, proposal, questions, is_applied=not (dry_run or questions), as_json=as_json)
+            is_open = bool(questions or proposal.text.questions)
+            print_text_import(plan, proposal, questions, is_applied=not (dry_run or is_open), as_json=as_json)
         else:
             parsed = _read_list(content, plan, kind, choices, dry_run=dry_run, as_json=as_json)
             proposal = _import_list(parsed, file, plan, confirm=confirm, same=same, keep=keep, dry_run=dry_run)
             questions = list(content_pairs.project_questions(proposal))
-            print_list_import(proposal, parsed, questions, is_applied=not (dry_run or questions), as_json=as_json)
+            is_open = bool(questions)
+            print_list_import(proposal, parsed, questions, is_applied=not (dry_run or is_open), as_json=as_json)
             content_pairs.print_questions(list(content_pairs.overwrite_offers(proposal, keep)))
         content_pairs.print_questions(questions)
-        if questions and not dry_run:
+        if is_open and not dry_run:
             raise unanswered_error()
     click.get_current_context().exit(0 if proposal.is_whole else 1)
 
@@ -382,7 +385,7 @@ def _import_text(
             version = import_target_version(read, plan)
             proposal = preview_text(read, plan, text, choices)
         require_same_chapters(proposal)
-        if dry_run or proposal.open_pairs or proposal.open_conflicts:
+        if dry_run or text.questions or proposal.open_pairs or proposal.open_conflicts:
             return proposal
         prepared = PreparedText.of(proposal)
         with engine.unit_of_work() as uow:

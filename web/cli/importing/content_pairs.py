@@ -61,8 +61,8 @@ def require_same_projects(proposal: ListImportProposal, same: Mapping[str, str])
 
 
 def project_questions(proposal: ListImportProposal) -> Iterator[PairQuestion]:
-    """Yield the question about the years that the list lacks, and one for each row that may be a known object."""
-    if question := proposal.open_year_question:
+    """Yield the questions about figures, and one for each row that may be a known object."""
+    for question in proposal.open_figure_questions:
         choice = question.choice
         yield PairQuestion(
             "\n  - ".join([question_text(question, ""), *doubt_lines(question.findings)]),

@@ -34,6 +34,7 @@ class Code(StrEnum):
     HIDDEN_SHEET = "hidden_sheet"  # a hidden sheet has content and was skipped
     HIDDEN_TEXT = "hidden_text"  # invisible text was skipped, from `at` on; `text` names its cells
     INCOMPLETE_YEAR = "incomplete_year"  # the years `text` lack some months, so they have no sum or mean
+    INCREASE = "increase"  # the amount `text` is at least ten times the one that the plan has
     JOINED = "joined"  # a row was read as part of the record at `other`
     JUMP = "jump"  # the value `text` is many times larger or smaller than its neighbours
     LATE = "late"  # the expected end has passed, and the work is not done

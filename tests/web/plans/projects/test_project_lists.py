@@ -86,7 +86,10 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
     shown = planner.get(planner.post(address, {"seen": seen, "act": "answer", "same-0": same}).location)
     assert texts_at(shown, "//*[@class='is-changed']/dd")[-1] == "4,000,000 → 4,500,000"
     take(
-        planner, address, "answer", **{html.fromstring(shown.text).xpath("//*[@data-year-question]//@name")[0]: "keep"}
+        planner,
+        address,
+        "answer",
+        **{html.fromstring(shown.text).xpath("//*[@data-figure-question]//@name")[0]: "keep"},
     )
     take(planner, address)
     assert texts_at(planner.get(f"{LAMPANG}/projects"), "//*[@data-holds]") == ["2 โครงการ รวม 4,900,000 บาท"]

@@ -61,6 +61,21 @@ def test_the_command_imports_a_typed_outline_and_says_that_nobody_confirmed_it(
     assert "consistent heading styles" in command(*arguments).stdout
 
 
+def test_the_command_stores_no_text_until_a_section_without_its_chapter_has_a_level(drafting, tmp_path) -> None:
+    command = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
+    file = tmp_path / "plan.docx"
+    file.write_bytes(document(p("บทที่ 1 น้ำ", style=1), *(p(line, style=2) for line in ("1.1 ฝน", "2.1 ป่า", "2.2 ดิน"))))
+    arguments = ("content", "import", str(file), "--plan", PLAN, "--json")
+
+    stopped = command(*arguments)
+
+    result = json.loads(stopped.stdout)
+    kinds = [finding["kind"] for finding in result["text_findings"] if finding["code"] == "question"]
+    assert (stopped.exit_code, result["done"], kinds) == (1, False, ["missing_parent"])
+    result = json.loads(command(*arguments, "--heading", "3=1").stdout)
+    assert (result["done"], result["counts"]["new"]) == (True, 4)
+
+
 def test_the_command_prints_the_account_and_stores_nothing_while_a_column_is_unexplained(drafting, tmp_path) -> None:
     command = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
     file = tmp_path / "list.csv"

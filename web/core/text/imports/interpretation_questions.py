@@ -122,6 +122,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "%(count)s cells, such as %(cell)s, are unclear. Correct the file, or continue and correct the projects later."
     ),
     "doubt_duplicate": _l("Some rows seem to repeat others. Should they all be imported?"),
+    "doubt_increase": _l("Some amounts are at least ten times those in the plan. Are they right?"),
     "doubt_jump": _l("Some figures are many times larger or smaller than the years beside them. Are they right?"),
     "doubt_odd_number": _l(
         "In some numbers, a point or comma may separate either thousands or decimals. "

@@ -178,6 +178,7 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.HIDDEN_TEXT: _l("Invisible text in %(text)s was skipped."),
     Code.INCOMPLETE_YEAR: _l("These years are incomplete, so no sum or mean was imported for them: %(text)s."),
     Code.JOINED: _l("This row was read as a part of the project in %(other)s."),
+    Code.INCREASE: _l("“%(field)s” is %(text)s, at least ten times the amount in the plan. Check its zeros."),
     Code.JUMP: _l("“%(field)s” is %(text)s, many times more or less than the years beside it; check its digits."),
     Code.MISSING: _l("“%(field)s” is missing."),
     Code.NO_MONEY: _l("This project has no budget in any year."),

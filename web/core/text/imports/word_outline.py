@@ -20,6 +20,10 @@ OUTLINE_QUESTIONS: Final[Mapping[OutlineConflict, LazyString]] = {
     OutlineConflict.LAYOUT: _l(
         "The numbers of these headings suggest one level, and their indentation or size another. Which is right?"
     ),
+    OutlineConflict.MISSING_PARENT: _l(
+        "The numbers of these headings belong to a chapter or section that has no heading. "
+        "Should they stay under the heading above them?"
+    ),
     OutlineConflict.PLAIN_NUMBER: _l(
         "These lines are numbered like headings, but look like ordinary text. Are they headings?"
     ),

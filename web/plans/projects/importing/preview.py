@@ -34,7 +34,7 @@ from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.core.places.area_names import thai_area_name
 from saanphaen.workflows.core.thai import shortened
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, InterpretationChoice
 from saanphaen.workflows.plans.content.imports.lines import (
     DOUBTS_NEEDING_NO_FIX,
     MANUAL_EDIT_DOUBTS,
@@ -336,13 +336,17 @@ class ListReview:
         """Return the number of `questions` that have no answer yet."""
         return len(self.proposal.open_pairs())
 
-    def year_question(self) -> tuple[str, list[str], list[tuple[str, str]]] | None:
-        """Return the question about the years that the list lacks, its rows, and its answers with their labels."""
-        question = self.proposal.year_question
-        if question is None:
-            return None
-        answers = [(value, value_label(Aspect.DOUBT, value, "")) for value in question.choice.options]
-        return question_text(question, ""), doubt_lines(question.findings), answers
+    def figure_questions(self) -> list[tuple[InterpretationChoice, str, list[str], dict[str, str]]]:
+        """Return the choice of each question about figures, its wording, its rows, and the labels of its answers."""
+        return [
+            (
+                question.choice,
+                question_text(question, ""),
+                doubt_lines(question.findings),
+                {value: value_label(Aspect.DOUBT, value, "") for value in question.choice.options},
+            )
+            for question in self.proposal.figure_questions
+        ]
 
     def satang(self) -> int:
         """Return the sum of the list's yearly amounts, without the rows that are marked for removal."""

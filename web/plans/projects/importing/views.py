@@ -112,7 +112,7 @@ class PreviewAnswers(Action):
     overriding = Many(str, name="override")
     confirmed = Many(str, name="confirm")
     pairs = ByKey("same-")
-    years = ByKey("years-")
+    figures = ByKey("figures-")
     paired_row = Code(name="pair-new")
     paired_project = Code(name="pair-gone")
 
@@ -303,8 +303,8 @@ class ListImporter(PlanImporter, TableImporter):
     ) -> ListReview | None:
         """Return the review to import, or None if a question is open or the user has not seen an answer's effect."""
         has_new_pair_answers = answered.lines != list(saved.lines)
-        has_new_year_answer = answered.answers != saved.answers
-        if has_new_pair_answers or has_new_year_answer or previewed.proposal.has_open_question:
+        has_new_figure_answer = answered.answers != saved.answers
+        if has_new_pair_answers or has_new_figure_answer or previewed.proposal.has_open_question:
             return None
         if answered.confirmed == saved.confirmed:
             return previewed
@@ -392,11 +392,11 @@ def _rows_to_overwrite(review: ListReview) -> set[RowLocation]:
 
 
 def _with_form_answers(listed: ParsedList, review: ListReview) -> ParsedList:
-    """Return the list with the form's answers on pairs, similar names and the years that it lacks."""
+    """Return the list with the form's answers on pairs, similar names and figures."""
     answers = dict(listed.answers)
-    question = review.proposal.year_question
-    if question and (answer := PreviewAnswers().years.get(question.choice.key, "")) in question.choice.options:
-        answers[question.choice.key] = answer
+    for question in review.proposal.figure_questions:
+        if (answer := PreviewAnswers().figures.get(question.choice.key, "")) in question.choice.options:
+            answers[question.choice.key] = answer
     return replace(_with_pair_answers(listed, review), confirmed=_confirmed_guesses(review), answers=answers)
 
 

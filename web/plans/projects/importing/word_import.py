@@ -9,6 +9,7 @@ imported unseen. A long preview has pages, and each one sends the choices of the
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
@@ -42,7 +43,7 @@ from saanphaen.workflows.imports.store import ParsedFile, outcome_of
 from saanphaen.workflows.plans.content.imports.applying import preview_text
 
 if TYPE_CHECKING:
-    from saanphaen.workflows.plans.content.imports.chapters import TextProposal
+    from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices, TextProposal
 
 
 class ChapterChoices(Action):
@@ -136,6 +137,9 @@ class TextImporter(PlanImporter):
         summary = word_preview.summarise_text_import(proposal)
         texts = {chapter.at: chapter.text for chapter in proposal.chapters}
         return self._page(
+            counts=Counter(
+                chapter.state for chapter in self._with_ticks(read, proposal, proposal.choices, query).chapters
+            ),
             import_summary=summary,
             proposal=proposal,
             chapter_page=word_preview.chapter_page(summary["chapters"], destination_count=len(proposal.destinations)),
@@ -188,11 +192,17 @@ class TextImporter(PlanImporter):
             return
         if outline.is_open(original):
             raise QuestionsOpen
-        skipped, overriding = (_ticked(proposal, ticks) for ticks in (form.skipped, form.overriding))
-        if skipped or overriding or answered != seen:
-            choices = replace(answered, into=proposal.into, without=skipped, overriding=overriding)
-            proposal = preview_text(read, self.plan_key, proposal.text, choices, actor=current_user.actor)
-        self._prepared = PreparedText.of(proposal)
+        self._prepared = PreparedText.of(self._with_ticks(read, proposal, answered, form))
+
+    def _with_ticks(
+        self, read: Reading, shown: TextProposal, answered: TextImportChoices, form: ChapterChoices
+    ) -> TextProposal:
+        """Return what the import does with the user's answers, and with the chapters that are ticked."""
+        skipped, overriding = (_ticked(shown, ticks) for ticks in (form.skipped, form.overriding))
+        if not (skipped or overriding) and answered == shown.choices:
+            return shown
+        choices = replace(answered, into=shown.into, without=skipped, overriding=overriding)
+        return preview_text(read, self.plan_key, shown.text, choices, actor=current_user.actor)
 
     def _propose(
         self,
@@ -234,7 +244,12 @@ class TextImporter(PlanImporter):
         from saanphaen.web.plans.projects.importing.word_preview import chapter_page
 
         summary = outcome_of(stored)
-        return self._page(import_summary=summary, proposal=None, chapter_page=chapter_page(summary["chapters"]))
+        return self._page(
+            counts=Counter(chapter["state"] for chapter in summary["chapters"]),
+            import_summary=summary,
+            proposal=None,
+            chapter_page=chapter_page(summary["chapters"]),
+        )
 
     def _page(self, **context: object) -> ImportPage:
         from saanphaen.web.plans.projects.importing import word_preview

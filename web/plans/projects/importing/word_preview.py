@@ -111,7 +111,8 @@ def describe_chapter_import(chapter: Mapping[str, Any]) -> Iterator[str]:
         yield _("Its name was “%(name)s”", name=chapter["old_name"])
     if chapter["is_too_long"]:
         yield _("Its text is too long for one chapter; divide it by headings, and send it again.")
-    for count, sentence in (
+    for applies, sentence in (
+        (chapter.get("is_moved"), _("It moves to the place that it has in the document.")),
         (len(chapter["added"]), _("Paragraphs from the document: %(count)s", count=len(chapter["added"]))),
         (len(chapter["replaced"]), _("Paragraphs that it replaces: %(count)s", count=len(chapter["replaced"]))),
         (
@@ -119,7 +120,7 @@ def describe_chapter_import(chapter: Mapping[str, Any]) -> Iterator[str]:
             _("Paragraphs typed in the plan, which stay: %(count)s", count=len(chapter["spared"])),
         ),
     ):
-        if count:
+        if applies:
             yield sentence
     if chapter["tables"] and chapter["added"]:
         yield _("Tables: %(count)s", count=chapter["tables"])
@@ -177,6 +178,7 @@ def _summarise_chapter(chapter: ImportedChapter) -> dict[str, Any]:
         "number": chapter.number,
         "name": chapter.item.body.name if chapter.item else "",
         "old_name": chapter.old_name,
+        "is_moved": chapter.is_moved,
         "added": list(map(_summarise_block, chapter.text.added)),
         "replaced": list(map(_summarise_block, chapter.text.replaced)),
         # Paragraphs that were typed in the plan, which the import keeps.

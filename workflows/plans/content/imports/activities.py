@@ -120,6 +120,8 @@ class ActivityRowMatcher:
         temporary_project, body = with_money(row, Project(typed=body.typed), shared, outcome)
         body = _with_expense(row, replace(body, typed=temporary_project.typed), outcome)
         outcome.items.append(replace(item, body=body, parent=parent))
+        if existing is None and row.next_uid:
+            outcome.inserted_before[item.uid] = row.next_uid
         return outcome
 
     def _project_of(self, row: ListRow) -> str | None:

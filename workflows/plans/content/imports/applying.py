@@ -92,8 +92,8 @@ def apply_list_import(uow: UnitOfWork, plan_key: str, parsed_list: ParsedList, p
 
     Raises:
         ContentTooLarge: The plan would have too many objects.
-        QuestionsOpen: The reader has a question about the file, a row may be a project that the plan has, or a changed
-            project has money in a year that the list lacks.
+        QuestionsOpen: The reader has a question about the file, a row may be a project that the plan has, a figure is
+            doubtful, or a changed project has money in a year that the list lacks.
     """
     require_answered(parsed_list.interpretation)
     if proposal.has_open_question:
@@ -104,7 +104,8 @@ def apply_list_import(uow: UnitOfWork, plan_key: str, parsed_list: ParsedList, p
         added = set()
         for item in proposal.items:
             if (stored := copy.find(item.uid)) is None:
-                copy.add(item)
+                following = proposal.inserted_before.get(item.uid)
+                copy.add(item, before=following if copy.has_child(item.parent, item.body.kind, following) else None)
                 added.add(item.uid)
                 continue
             copy.change(item.uid, item.body)
@@ -141,5 +142,7 @@ def apply_text_import(uow: UnitOfWork, plan_key: str, proposal: TextProposal) ->
             # A new chapter has revision 0.
             if chapter.item.revision:
                 copy.change(chapter.item.uid, chapter.item.body)
+                if chapter.is_moved:
+                    copy.move(chapter.item.uid, chapter.item.parent, before=chapter.before)
             else:
                 copy.add(chapter.item, before=chapter.before)

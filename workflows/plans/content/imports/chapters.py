@@ -100,7 +100,9 @@ class ImportedChapter:
     # LEFT means not imported
     state: ImportOutcomeState = ImportOutcomeState.LEFT
     number: str = ""  # in the plan
-    before: str | None = None  # for a new chapter, the chapter before which it is inserted
+    parent: str | None = None  # the chapter of the heading above it in the document
+    is_moved: bool = False  # the heading is paired, and the document has it in another place than the plan
+    before: str | None = None  # for a new or moved chapter, the chapter before which it is inserted
     text: RewrittenText = field(default_factory=lambda: RewrittenText(()))
     old_name: str | None = None  # set if the document renames the chapter
     is_pairable: bool = False  # the heading is paired, or its chapter is new or has no text yet
@@ -233,6 +235,8 @@ def propose_text(
     placed = [(chapter, chapter.item) for chapter in chapters if chapter.item is not None]
     for chapter, item in placed:
         _fill_chapter(chapter, item, choices, as_printed)
+    if not text.is_book:
+        _move_paired_chapters(content, chapters, {*writable_sections, *([] if share or into else [None])})
     sections = _arrange(content, chapters)
     if not text.is_book and (mentioning := [(chapter, item) for chapter, item in placed if chapter.mentions()]):
         captions = caption_numbers(sections, {item.uid: chapter.passages for chapter, item in mentioning})
@@ -436,11 +440,13 @@ def _split_into_chapters(text: Text, matcher: _ChapterMatcher, into: Item[Sectio
                 open_headings.append((passage.level, outer))
                 outer.passages += _after_title(passage, last_break)
                 continue
-            item = matcher.claim_chapter(position, passage, outer.item.uid if outer and outer.item else None)
+            parent = outer.item.uid if outer and outer.item else None
+            item = matcher.claim_chapter(position, passage, parent)
             if item is not None or outer is None or outer.item is None:
-                open_headings.append(
-                    (passage.level, ImportedChapter(at=position, heading=passage.text, mark=passage.mark, item=item))
+                chapter = ImportedChapter(
+                    at=position, heading=passage.text, mark=passage.mark, item=item, parent=parent
                 )
+                open_headings.append((passage.level, chapter))
                 open_headings[-1][1].passages += _after_title(passage, last_break)
                 yield open_headings[-1][1]
                 continue
@@ -510,14 +516,54 @@ def _merge_imported_text(
     return merge_paragraphs(present, new, overrides=overrides) if new else RewrittenText(present)
 
 
+def _move_paired_chapters(content: Content, chapters: Sequence[ImportedChapter], writable: set[str | None]) -> None:
+    """Mark the paired chapters that the document has elsewhere. `writable` has the parents that the user may change.
+
+    A document may cover only a part of the plan. A main heading therefore leaves its parent only if the document has
+    that parent too.
+    """
+    placed = [(chapter, chapter.item) for chapter in chapters if chapter.item is not None]
+    positions = {section.uid: position for position, section in enumerate(content.every(Section))}
+    parents = {item.uid: item.parent for item in (*content.every(Section), *(item for _chapter, item in placed))}
+    in_document = {item.uid for _chapter, item in placed}
+    writable = writable | {item.uid for _chapter, item in placed if not item.revision}
+    paired = {chapter.at for chapter, _item in placed if chapter.pair and chapter.pair.is_same}
+    next_positions: dict[int, int] = {}  # that of the next sibling in the document that is sure to stay
+    following: dict[str | None, int] = {}
+    for chapter, item in reversed(placed):
+        next_positions[chapter.at] = following.get(item.parent, len(positions))
+        if item.revision and chapter.at not in paired:
+            following[item.parent] = positions[item.uid]
+    previous: dict[str | None, int] = {}
+    for chapter, item in placed:
+        if chapter.at in paired and chapter.state is not ImportOutcomeState.LEFT:
+            parent = chapter.parent if chapter.parent or item.parent in in_document else item.parent
+            is_in_order = previous.get(parent, -1) < positions[item.uid] < next_positions[chapter.at]
+            may_move = {parent, item.parent} <= writable and item.uid not in _lineage(parent, parents)
+            if may_move and not (parent == item.parent and is_in_order):
+                parents[item.uid] = parent
+                chapter.item = replace(item, parent=parent)
+                chapter.state = ImportOutcomeState.CHANGED
+                chapter.is_moved = True
+        if item.revision and not chapter.is_moved:
+            previous[item.parent] = positions[item.uid]
+
+
+def _lineage(uid: str | None, parents: Mapping[str, str | None]) -> Iterator[str]:
+    while uid is not None:
+        yield uid
+        uid = parents.get(uid)
+
+
 def _arrange(content: Content, chapters: Sequence[ImportedChapter]) -> list[Item[Section]]:
-    """Position and number the new chapters, and return all chapters as they would be after the import.
+    """Position and number the new and moved chapters, and return all chapters as they would be after the import.
 
     A new chapter goes before the document's next chapter that the plan already has, or else last. Within a parent, it
     goes before any trailing empty subchapters, so that it keeps its number from the document. A new parent is added
     whenever one of its subchapters is.
     """
-    parts = by_parent(content.every(Section))
+    moved = {chapter.item.uid for chapter in chapters if chapter.item and chapter.is_moved}
+    parts = by_parent(section for section in content.every(Section) if section.uid not in moved)
     target_uids = {chapter.item.uid for chapter in chapters if chapter.item}
     following: dict[str | None, str] = {}
     for parent in filter(None, parts):
@@ -527,14 +573,14 @@ def _arrange(content: Content, chapters: Sequence[ImportedChapter]) -> list[Item
             following[parent] = part.uid
     needed: set[str | None] = set()
     for chapter in reversed(chapters):
-        if chapter.item is not None and chapter.item.revision:
+        if chapter.item is not None and chapter.item.revision and not chapter.is_moved:
             following[chapter.item.parent] = chapter.item.uid
-        elif chapter.item is not None and (chapter.state is ImportOutcomeState.NEW or chapter.item.uid in needed):
-            chapter.state = ImportOutcomeState.NEW
+        elif chapter.item is not None and (chapter.state is not ImportOutcomeState.LEFT or chapter.item.uid in needed):
+            chapter.state = chapter.state if chapter.is_moved else ImportOutcomeState.NEW
             chapter.before = following.get(chapter.item.parent)
             needed.add(chapter.item.parent)
     for chapter in chapters:
-        if chapter.item is not None and chapter.state is ImportOutcomeState.NEW:
+        if chapter.item is not None and (chapter.is_moved or chapter.state is ImportOutcomeState.NEW):
             siblings = parts[chapter.item.parent]
             siblings.insert([*(sibling.uid for sibling in siblings), None].index(chapter.before), chapter.item)
     numbers = {section.uid: number for number, section in numbered_chapters(Content(content.frame, walk(parts, None)))}

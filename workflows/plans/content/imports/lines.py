@@ -123,6 +123,12 @@ class ListRow:
     overwrites: bool = False  # the user lets the row overwrite what was changed or divided in the plan
     incomplete: Collection[str] = ()  # the yearly cells that lack an amount because it is unreadable
     activities: Sequence[ListRow] = ()  # the rows that the cell `ACTIVITIES` describes
+    next_uid: str | None = None  # in an exported sheet of activities, the ID in the next row that has one
+
+    @property
+    def is_exported(self) -> bool:
+        """Whether the row has figures from a workbook that this application wrote."""
+        return bool(self.written)
 
     def text(self, name: str) -> str:
         """Return a cell as text, or an empty string if the row lacks it."""
@@ -145,7 +151,7 @@ class ParsedList:
     lines: Sequence[ListRow]
     findings: Sequence[ReaderFinding] = ()
     confirmed: Collection[str] = frozenset()  # the keys of the guesses that the user confirmed
-    answers: Choices = field(default_factory=dict)  # to the question about the years that the list lacks
+    answers: Choices = field(default_factory=dict)  # to the proposal's questions about figures
     interpretation: Interpretation = field(default_factory=Interpretation, compare=False)
 
 
@@ -177,6 +183,7 @@ class RowOutcome:
     doubts: dict[str, tuple[Doubt, str]] = field(default_factory=dict)
     removes: bool = False
     removed_parts: list[str] = field(default_factory=list)  # the project's activities that the list no longer has
+    inserted_before: dict[str, str] = field(default_factory=dict)  # the activity that follows a new one, by uid
     guesses: list[Guess] = field(default_factory=list)
 
     def adds_to(self, content: Content) -> bool:

@@ -38,26 +38,39 @@ _WithOfficeAndPlace = Callable[[ListRow, Activity, RowOutcome], Activity]
 
 
 def with_activity_rows(row: ListRow, project: ProjectLine) -> ListRow:
-    """Return a project's row with its activities. What they leave of its budget becomes one more, with its name."""
+    """Return a project's row with the activities that the reader has found below it."""
     budget = row.cells_by_year(MONEY)
-    if row.incomplete or not project.parts or any(isinstance(amount, str) for amount in budget.values()):
-        return row
     activities = [
         _activity_row(row, part.name, {year: part.money.get(year) for year in budget}, place=part.place, unit=part.unit)
         for part in project.parts
         # An action plan takes one year from a list of several.
         if not part.money or not budget.keys().isdisjoint(part.money)
     ]
-    rest = {
-        year: amount - sum(part.money.get(year) or 0 for part in project.parts) or None
-        if isinstance(amount, int)
-        else None
-        for year, amount in budget.items()
-    }
-    if any(rest.values()):
-        activities.append(_activity_row(row, project.name, rest))
+    return with_activities(row, activities) if project.parts else row
+
+
+def with_activities(row: ListRow, listed: Sequence[ListRow]) -> ListRow:
+    """Return a project's row with its activities. What they leave of its budget becomes one more, with its name.
+
+    The row stays as it is if an amount is unreadable, or if the activities exceed its budget.
+    """
+    budgets = [each.cells_by_year(MONEY) for each in (row, *listed)]
+    if row.incomplete or any(isinstance(amount, str) for budget in budgets for amount in budget.values()):
+        return row
+    rest = {}
+    for year in budgets[0]:
+        whole, *parts = (int(budget.get(year) or 0) for budget in budgets)
+        rest[year] = whole - sum(parts) or None
+    if any(amount < 0 for amount in filter(None, rest.values())):
+        return row
+    activities = [*listed, _activity_row(row, row.text("name"), rest)] if any(rest.values()) else listed
     described = _describe((activity.text("name"), activity.text("place"), activity.cells) for activity in activities)
     return replace(row, cells={**row.cells, ACTIVITIES: described}, activities=activities) if activities else row
+
+
+def own_activities(row: ListRow) -> list[ListRow]:
+    """Return the activities that a row's list gave, without the one that `with_activities` made of the rest."""
+    return [activity for activity in row.activities if "place" in activity.cells]
 
 
 def apply_activity_rows(
@@ -86,6 +99,12 @@ def apply_activity_rows(
         _project, body = with_money(own_row, Project(), shared, own)
         outcome.doubts |= {name: doubt for name, doubt in own.doubts.items() if name.startswith(MONEY)}
         activities.append(replace(item, body=body))
+    following = None
+    for activity, old in zip(reversed(activities), reversed(paired), strict=True):
+        if old:
+            following = old.uid
+        elif following:
+            outcome.inserted_before[activity.uid] = following
     kept_uids = {item.uid for item in activities}
     for item in (item for item in existing if item.uid not in kept_uids):
         money = tuple(

@@ -10,7 +10,7 @@ The rows of an office's list may affect only its share, which is the part of the
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, Final, Protocol, cast
@@ -27,6 +27,11 @@ from saanphaen.workflows.plans.content.imports.activities import (
     unallocated_budgets,
 )
 from saanphaen.workflows.plans.content.imports.edits import ManualEdits, keep_manual_edits
+from saanphaen.workflows.plans.content.imports.figure_doubts import (
+    ask_about_figures,
+    doubts_of_exported_row,
+    sudden_increases,
+)
 from saanphaen.workflows.plans.content.imports.indicators import IndicatorRowMatcher, indicator_cells
 from saanphaen.workflows.plans.content.imports.lines import (
     REMOVE,
@@ -113,18 +118,19 @@ class ListImportProposal:
     confirmed: Collection[str] = ()
     # the cells of the projects and indicators that a new row can be paired with, by their uids
     gone: Mapping[str, Mapping[str, Value]] = field(default_factory=dict)
-    year_question: InterpretationQuestion | None = None  # answered or not
+    # about doubtful figures and the years that the list lacks, answered or not
+    figure_questions: Sequence[InterpretationQuestion] = ()
+    inserted_before: Mapping[str, str] = field(default_factory=dict)  # the activity that follows a new one, by uid
 
     @property
-    def open_year_question(self) -> InterpretationQuestion | None:
-        """The question about the years that the list lacks, until it is answered. Nothing is imported before that."""
-        question = self.year_question
-        return question if question and question.choice.origin is not ChoiceOrigin.USER else None
+    def open_figure_questions(self) -> list[InterpretationQuestion]:
+        """The questions about figures that have no answer yet. Nothing is imported while there is one."""
+        return [question for question in self.figure_questions if question.choice.origin is not ChoiceOrigin.USER]
 
     @property
     def has_open_question(self) -> bool:
         """Whether the user must answer something before the list is imported."""
-        return bool(self.open_pairs() or self.open_year_question)
+        return bool(self.open_pairs() or self.open_figure_questions)
 
     def open_pairs(self) -> list[ProposedRow]:
         """Return the rows that may be an object of the plan. Nothing is imported until the user has decided."""
@@ -182,8 +188,10 @@ def propose_list_import(
         strategies=strategies,
         earlier_lists=earlier_lists,
     )
+    export_questions = ask_about_figures(_doubts_of_export(content, parsed_list, share), parsed_list.answers)
     if all(row.kind is not ListKind.ACTIVITIES for row in parsed_list.lines):
-        return propose_other_rows(content, parsed_list)
+        proposal = propose_other_rows(content, parsed_list)
+        return replace(proposal, figure_questions=[*export_questions, *proposal.figure_questions])
     # Activities come first, so that project rows are compared with the new sums. Those of new projects come last.
     propose_activities = partial(
         _propose_activities,
@@ -212,7 +220,31 @@ def propose_list_import(
         items=[*items.values(), *remaining_budgets],
         after=_content_after(last_pass.after, remaining_budgets, ()),
         removed=[*first_pass.removed, *main_pass.removed, *last_pass.removed],
+        figure_questions=[*export_questions, *main_pass.figure_questions],
+        inserted_before={**first_pass.inserted_before, **main_pass.inserted_before},
     )
+
+
+def _doubts_of_export(content: Content, parsed_list: ParsedList, share: OfficeShare | None) -> Iterator[ReaderFinding]:
+    """Yield the doubts about an exported workbook. They cover skipped rows too, so that an answer stays valid."""
+    rows = [row for row in parsed_list.lines if row.is_exported]
+    if rows:
+        yield from (finding for finding in parsed_list.findings if finding.code is Code.UNCOMPUTED)
+    for row in rows:
+        if matches_stamp(row.cells, row.stamp):
+            continue
+        existing = content.items.get(row.uid or "")
+        stored: Mapping[str, Value] = {}
+        if existing and existing.body.kind is _KINDS[row.kind] and (share is None or share.has(content, existing.uid)):
+            stored = _cells_of(content, existing)
+        yield from doubts_of_exported_row(row, stored)
+
+
+def _cells_of(content: Content, item: Item[Any]) -> dict[str, Value]:
+    """Return the row that an export has for a project, an activity or an indicator."""
+    if item.body.kind is Kind.INDICATOR:
+        return indicator_cells(item)
+    return project_cells(content, item) if item.body.kind is Kind.PROJECT else activity_cells(content, item)
 
 
 def _propose_activities(
@@ -235,6 +267,7 @@ def _propose_activities(
     lines = []
     items = list[Item[Body]]()
     removed = []
+    inserted_before: dict[str, str] = {}
     for source_row in (row for row in parsed_list.lines if row.kind is ListKind.ACTIVITIES and row.at not in without):
         is_for_other_pass = matcher.is_of_new_project(source_row) if done is None else source_row.at in done
         if is_for_other_pass:
@@ -245,13 +278,21 @@ def _propose_activities(
             row = replace(source_row, uid=None)
             outcome = _outcome_by_name(row, matcher, claimed, rows_by_uid)
         claimed.add(outcome.uid)
+        inserted_before |= outcome.inserted_before
         items += [item for item in outcome.items if item != content.items.get(item.uid)]
         if outcome.removes:
             removed.append(outcome.uid)
         lines.append(_build_proposed_row(row, outcome, (), is_new=outcome.uid not in content.items))
     after = _content_after(content, items, removed)
     return ListImportProposal(
-        lines=lines, findings=(), items=items, after=after, meant=(), missing_kinds=(), removed=removed
+        lines=lines,
+        findings=(),
+        items=items,
+        after=after,
+        meant=(),
+        missing_kinds=(),
+        removed=removed,
+        inserted_before=inserted_before,
     )
 
 
@@ -297,6 +338,14 @@ def _propose_projects_and_indicators(
     year_question = ask_about_years(((row, outcome) for row, outcome, _pair in paired), parsed_list.answers)
     clears_years = year_question is not None and year_question.choice.value == CLEAR
     findings_by_row = _by_row(parsed_list.findings)
+    increases = (
+        finding
+        for row, outcome, _pair in paired
+        if not row.is_exported
+        for finding in sudden_increases(row, outcome.before, row.cells.keys() - _jumps(findings_by_row[row.at]))
+    )
+    figure_questions = [*ask_about_figures(increases, parsed_list.answers), *filter(None, [year_question])]
+    inserted_before: dict[str, str] = {}
     lines: list[ProposedRow] = []
     items: dict[str, Item[Body]] = {}
     removed_parts: list[str] = []
@@ -308,6 +357,7 @@ def _propose_projects_and_indicators(
             row, outcome = matcher.without_unlisted_years(row, outcome)
         items |= {item.uid: item for item in outcome.items if item != content.items.get(item.uid)}
         removed_parts += outcome.removed_parts
+        inserted_before |= outcome.inserted_before
         proposed = _build_proposed_row(row, outcome, findings_by_row[row.at], is_new=outcome.uid not in content.items)
         lines.append(replace(proposed, pair=pair) if pair else proposed)
     removed = [outcome.uid for row, outcome in outcomes if outcome.removes and row.at not in without] + removed_parts
@@ -323,8 +373,14 @@ def _propose_projects_and_indicators(
         removed=removed,
         confirmed=parsed_list.confirmed,
         gone=gone,
-        year_question=year_question,
+        figure_questions=figure_questions,
+        inserted_before=inserted_before,
     )
+
+
+def _jumps(findings: Iterable[ReaderFinding]) -> set[str | None]:
+    """Return the cells that the reader has already asked about, because they differ from the years beside them."""
+    return {finding.field for finding in findings if finding.code is Code.JUMP}
 
 
 class _ListMatcher:
@@ -493,8 +549,7 @@ def _outcome_by_uid(row: ListRow, matcher: _RowMatcher, content: Content) -> tup
     )
     # do not parse them again
     row = replace(row, cells={**row.cells, **{entry.field: entry.text for entry in unchanged_texts}})
-    cells_of = project_cells if row.kind is ListKind.PROJECTS else activity_cells
-    current_cells = indicator_cells(existing) if row.kind is ListKind.INDICATORS else cells_of(content, existing)
+    current_cells = _cells_of(content, existing)
     if matches_stamp(row.cells, row.stamp):
         return row, RowOutcome(existing.uid, current_cells)
     if row.text(REMOVE):

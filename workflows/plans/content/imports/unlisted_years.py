@@ -7,14 +7,13 @@ both years. But a list may also cover only some years, so only the user can say 
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import replace
 from typing import Final
 
 from saanphaen.workflows.core.money import format_fixed_baht
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, quote_figures
-from saanphaen.workflows.imports.readers.interpretation.choices import ChoiceOrigin, Choices
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
-from saanphaen.workflows.imports.readers.pipeline.doubts import doubt_choice
+from saanphaen.workflows.plans.content.imports.figure_doubts import doubt_question
 from saanphaen.workflows.plans.content.imports.lines import MONEY, Doubt, ListKind, ListRow, RowOutcome
 
 KEEP: Final = "keep"
@@ -53,12 +52,7 @@ def ask_about_years(outcomes: Iterable[tuple[ListRow, RowOutcome]], answers: Cho
         for row, outcome in outcomes
         for name, satang in unlisted_money(row, outcome).items()
     ]
-    if not findings:
-        return None
-    choice = doubt_choice(Code.UNLISTED_YEAR, findings, (KEEP, CLEAR))
-    if (answer := answers.get(choice.key, "")) in choice.options:
-        choice = replace(choice, value=answer, origin=ChoiceOrigin.USER)
-    return InterpretationQuestion(choice=choice, reason=f"doubt_{Code.UNLISTED_YEAR}", findings=findings)
+    return doubt_question(findings, (KEEP, CLEAR), answers) if findings else None
 
 
 def cells_to_clear(row: ListRow, outcome: RowOutcome) -> list[str]:

@@ -6,9 +6,9 @@ the plan changed.
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from itertools import zip_longest
 from typing import Final
@@ -37,6 +37,7 @@ from saanphaen.workflows.plans.content.imports.lines import (
     ParsedList,
     Value,
 )
+from saanphaen.workflows.plans.content.imports.listed_activities import own_activities, with_activities
 from saanphaen.workflows.plans.content.imports.projects import project_cells
 from saanphaen.workflows.plans.content.imports.row_stamps import matches_stamp, row_stamp
 from saanphaen.workflows.plans.content.objects.kinds import (
@@ -49,11 +50,13 @@ from saanphaen.workflows.plans.content.objects.kinds import (
     Project,
     ProjectSet,
 )
-from saanphaen.workflows.plans.content.objects.name_matching import is_link_target
+from saanphaen.workflows.plans.content.objects.name_matching import is_link_target, matching_key
 from saanphaen.workflows.plans.content.objects.tree import Content
 
 _UID = "uid"
 _STAMP = "stamp"
+_LISTED: Final = "list-"
+"""Begins the stamp that ties a rejected row of an office's list to its activities, even if its name is corrected."""
 _SYSTEM_HEADINGS: Final = {REMOVE: "ลบออกจากแผน (พิมพ์ ลบ)", _UID: "รหัสในระบบ (ห้ามแก้ไข)", _STAMP: "รุ่นของแถว (ห้ามแก้ไข)"}
 _SHEETS: Final = {ListKind.PROJECTS: "โครงการ", ListKind.INDICATORS: "ตัวชี้วัด", ListKind.ACTIVITIES: "กิจกรรม"}
 _CHOICES_SHEET: Final = "รายการให้เลือก"
@@ -165,8 +168,13 @@ def build_export_sheets(
 def build_rejected_row_sheets(rejected_rows: Sequence[tuple[ListRow, str]], *, heading: str) -> list[WorkbookSheet]:
     """Return sheets with the rejected rows as they were submitted, and the reasons under `heading`.
 
-    The sender can fix the rows and import the workbook again.
+    The sender can fix the rows and import the workbook again. The activities of a project get a sheet of their own.
     """
+    rejected_rows = [
+        (line, reasons if line.kind is row.kind else "")
+        for number, (row, reasons) in enumerate(rejected_rows, 1)
+        for line in _with_own_activities(row, f"{_LISTED}{number}")
+    ]
     tables = []
     for kind in ListKind:
         rows_of_kind = [(line, reasons) for line, reasons in rejected_rows if line.kind is kind]
@@ -176,6 +184,13 @@ def build_rejected_row_sheets(rejected_rows: Sequence[tuple[ListRow, str]], *, h
         if rows:
             tables.append(WorkbookSheet(_SHEETS[kind], [heading, *columns.values()], rows))
     return tables
+
+
+def _with_own_activities(row: ListRow, stamp: str) -> Iterator[ListRow]:
+    activities = own_activities(row)
+    yield replace(row, stamp=stamp) if activities else row
+    for activity in activities:
+        yield replace(activity, cells={**activity.cells, PROJECT: row.text("name")}, stamp=stamp)
 
 
 def is_exported_workbook(opened: OpenedFile) -> bool:
@@ -189,11 +204,45 @@ def read_workbook(opened: OpenedFile) -> ParsedList:
     findings = [ReaderFinding(code=Code.HIDDEN_SHEET, sheet=name) for name in opened.hidden]
     findings += [ReaderFinding(code=Code.SHEET_UNUSED, sheet=sheet.name) for sheet, kind in kinds if kind is None]
     lines = [line for sheet, kind in kinds if kind for line in _read_sheet_rows(sheet, kind, findings)]
+    lines = _with_next_uids(_with_listed_activities(lines, findings))
     activity_counts = Counter(line.uid for line in lines if line.uid and line.kind is ListKind.ACTIVITIES)
     return ParsedList(
         [line for line in lines if activity_counts[line.uid or ""] != 1 or not matches_stamp(line.cells, line.stamp)],
         findings,
     )
+
+
+def _with_listed_activities(lines: Sequence[ListRow], findings: list[ReaderFinding]) -> list[ListRow]:
+    """Give each rejected row of an office's list its activities again, including those typed under its name."""
+    projects = {line.stamp: line for line in lines if line.kind is ListKind.PROJECTS and line.stamp.startswith(_LISTED)}
+    by_name = {matching_key(project.text("name")): project for project in projects.values()}
+    activities: defaultdict[RowLocation, list[ListRow]] = defaultdict(list)
+    others = []
+    for line in lines:
+        project = projects.get(line.stamp) if line.stamp else by_name.get(matching_key(line.text(PROJECT)))
+        if project and line.kind is ListKind.ACTIVITIES:
+            activities[project.at] += [] if line.requests_removal else [line]
+        elif line.kind is not ListKind.ACTIVITIES or not line.stamp.startswith(_LISTED):
+            others.append(line)
+        else:  # Its project's row was deleted.
+            findings.append(ReaderFinding(code=Code.ROW_UNUSED, at=line.at, text=line.text("name")))
+    for index, line in enumerate(others):
+        if listed := activities.get(line.at):
+            others[index] = with_activities(line, listed)
+            unused = () if others[index].activities else listed
+            findings += (ReaderFinding(code=Code.ROW_UNUSED, at=row.at, text=row.text("name")) for row in unused)
+    return others
+
+
+def _with_next_uids(lines: Sequence[ListRow]) -> list[ListRow]:
+    """Tell each activity which one follows it, so that an inserted row keeps its place."""
+    placed = []
+    following = None
+    for line in reversed(lines):
+        is_activity = line.kind is ListKind.ACTIVITIES
+        placed.append(replace(line, next_uid=following) if is_activity else line)
+        following = (line.uid or following) if is_activity else None
+    return placed[::-1]
 
 
 def _build_sheet(

@@ -93,6 +93,7 @@ class OutlineConflict(StrEnum):
 
     BOLD_LINE = "bold_line"  # a short bold line has no number or heading style
     LAYOUT = "layout"  # the number suggests one level, and the indentation or font size another
+    MISSING_PARENT = "missing_parent"  # the number belongs below a heading that is missing, as 2.1 does in chapter 1
     PLAIN_NUMBER = "plain_number"  # the number continues the headings, but the line looks like text
     STYLE = "style"  # the number suggests one level, and the heading style another
     STYLED_TEXT = "styled_text"  # a paragraph has a heading style, but reads like text

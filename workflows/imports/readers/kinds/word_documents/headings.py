@@ -38,6 +38,7 @@ from saanphaen.workflows.imports.readers.kinds.word_documents.heading_clues impo
 )
 from saanphaen.workflows.imports.readers.kinds.word_documents.numbered_levels import (
     Placement,
+    lacks_parent,
     place_by_number,
     resumed_numbers,
 )
@@ -127,6 +128,8 @@ def _mark_headings(
                 placement = Placement(0)
                 last_item = heading if heading.is_plain else last_item
         level = placement.level
+        if not placement.conflict and lacks_parent(heading, level, ancestors):
+            placement = Placement(level, OutlineConflict.MISSING_PARENT)
         if placement.conflict is OutlineConflict.STYLE:  # A doubtful style must not pass its level to later headings.
             level = place_by_number(heading, ancestors, resumed[index]).level
         if level := min(level, WORD_LEVEL_COUNT):

@@ -40,6 +40,15 @@ def number_contradicts_style(heading: HeadingNumber, ancestors: Sequence[Heading
     return is_on_other_level or (bool(extended) and min(extended) >= heading.level)
 
 
+def lacks_parent(heading: HeadingNumber, level: int, ancestors: Sequence[HeadingNumber]) -> bool:
+    """Return whether a heading begins a sequence below an earlier number than its own, as 2.1 does in chapter 1."""
+    prefix = heading.number[:-1]
+    if not prefix or heading.brackets or any(map(heading.is_in_sequence_with, ancestors)):
+        return False
+    above = [other.number for other in ancestors if other.level < level and len(other.number) == len(prefix)]
+    return bool(above) and max(above) < prefix
+
+
 def resumed_numbers(numberings: Sequence[HeadingNumber]) -> list[int]:
     """Return for each heading the number with which an outer sequence next resumes, or 0.
 
