@@ -19,6 +19,7 @@ from sqlalchemy.dialects.postgresql.psycopg import PGDialect_psycopg
 from typing_extensions import override
 
 from saanphaen.engine.errors import DatabaseUnavailable
+from saanphaen.engine.store.batches import as_batch
 from saanphaen.engine.store.outages import Outage, ServerSilent
 from saanphaen.engine.store.pipeline import Answer, Pipeline, Statement
 from saanphaen.engine.store.prepared_reads import ResultCursor, as_statement
@@ -151,12 +152,12 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
         """Run SQLAlchemy's queries as prepared statements until the next transaction, unless a pooler forbids them."""
         self.prepares_reads = self._statement_pipeline.prepares
 
-    def run_query(self, query: Statement) -> Answer:
-        """Run one of SQLAlchemy's queries. Prefetches stay queued, because they may have to follow a lock."""
+    def run_queries(self, queries: Iterable[Statement]) -> list[Answer]:
+        """Run statements of SQLAlchemy. Prefetches stay queued, because they may have to follow a lock."""
         prefetches = self._prefetch_queue
         self._prefetch_queue = []
         try:
-            return self.run_statements([(query.sql, query.values)])[0]
+            return self.run_statements((query.sql, query.values) for query in queries)
         finally:
             self._prefetch_queue = prefetches
 
@@ -246,14 +247,24 @@ class PostgresDialect(PGDialect_psycopg):
         may_prepare = connection.prepares_reads and context is not None and not (context.isinsert or context.isupdate)
         is_streamed = isinstance(cursor, psycopg.ServerCursor)
         if may_prepare and not is_streamed and (query := as_statement(statement, parameters)):
-            context.cursor = ResultCursor(connection.run_query(query))
+            context.cursor = ResultCursor(*connection.run_queries([query]))
         else:
             cursor.execute(statement, parameters)
 
     @override
     def do_executemany(self, cursor: Any, statement: Any, parameters: Any, context: Any = None) -> None:
-        cursor.connection.send_queued()
-        cursor.executemany(statement, parameters)
+        connection = cursor.connection
+        connection.send_queued()
+        batch = as_batch(statement, parameters) if context is not None else None
+        if batch is None:
+            cursor.executemany(statement, parameters)
+        elif batch.is_copy:
+            with cursor.copy(batch.sql) as copy:
+                for row in batch.rows:
+                    copy.write_row(row)
+        else:
+            answers = connection.run_queries([Statement(batch.sql, row) for row in batch.rows])
+            context.cursor = ResultCursor(Answer(sum(answer.rowcount for answer in answers), []))
 
     @override
     def do_execute_no_params(self, cursor: Any, statement: Any, context: Any = None) -> None:

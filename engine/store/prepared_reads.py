@@ -21,29 +21,31 @@ _TYPES: Final = {
     "TEXT": str,
     "INTEGER": int,
     "BIGINT": int,
+    "SMALLINT": int,
+    "BOOLEAN": bool,
     "DATE": dt.date,
     "TIMESTAMP WITH TIME ZONE": dt.datetime,
 }
-_PLACEHOLDER: Final = re.compile(rf"%\((\w+)\)s::({'|'.join(_TYPES)})\b")
+PLACEHOLDER: Final = re.compile(rf"%\((\w+)\)s::({'|'.join(_TYPES)})\b")
 
 
 def as_statement(sql: str, parameters: object) -> Statement | None:
     """Return a query in the pipeline's form, or None if the driver has to run it."""
     if not (sql.startswith("SELECT") and isinstance(parameters, Mapping) and 0 < len(parameters) <= _MAX_VALUES):
         return None
-    numbered, placeholders = _number_placeholders(sql)
-    if "%" in numbered or not all(_matches_cast(parameters.get(name), cast) for name, cast in placeholders):
+    numbered, placeholders = number_placeholders(sql)
+    if "%" in numbered or not all(matches_cast(type(parameters.get(name)), cast) for name, cast in placeholders):
         return None
     return Statement(numbered, [parameters[name] for name, _cast in placeholders])
 
 
-def _matches_cast(value: object, cast: str) -> bool:
-    """Return whether a value has a cast's type. A bool does not count as an integer, nor a datetime as a date."""
-    return (str if isinstance(value, str) else type(value)) is _TYPES[cast]
+def matches_cast(kind: type, cast: str) -> bool:
+    """Return whether a Python type is a cast's type. A bool does not count as an integer, nor a datetime as a date."""
+    return (str if issubclass(kind, str) else kind) is _TYPES[cast]
 
 
 @lru_cache(maxsize=400)
-def _number_placeholders(sql: str) -> tuple[str, list[tuple[str, str]]]:
+def number_placeholders(sql: str) -> tuple[str, list[tuple[str, str]]]:
     """Return the SQL with `$1` placeholders, and the name and cast of each. GROUP BY needs repeated ones to match."""
     numbers: dict[tuple[str, str], int] = {}
 
@@ -52,7 +54,7 @@ def _number_placeholders(sql: str) -> tuple[str, list[tuple[str, str]]]:
         number = numbers.setdefault((name, cast), len(numbers) + 1)
         return f"${number}::{cast}"
 
-    numbered = _PLACEHOLDER.sub(replace_placeholder, sql)
+    numbered = PLACEHOLDER.sub(replace_placeholder, sql)
     return numbered, list(numbers)
 
 
@@ -60,7 +62,8 @@ class ResultCursor:
     """The part of a DB-API cursor through which SQLAlchemy reads a result."""
 
     def __init__(self, answer: Answer) -> None:
-        self.description = [(name, type_id, None, None, None, None, None) for name, type_id in answer.columns()]
+        columns = [(name, type_id, None, None, None, None, None) for name, type_id in answer.columns()]
+        self.description = columns or None
         self.rowcount = answer.rowcount
         self._rows = iter(answer.fetchall())
 
