@@ -369,7 +369,9 @@ class Inbox:
             return query.with_scan(ScanStrategy.WAITING_BY_SUBJECT)
         size = self._waiting_list_size(criteria)
         if size.is_small:
-            return query.with_scan(ScanStrategy.WAITING_BY_SUBJECT)
+            # The range spares the scan most ended subjects. A transaction that writes could outdate it.
+            key_range = {"lowest_key": size.lowest_key or "", "highest_key": size.highest_key or ""}
+            return InboxQuery(query.shape._replace(knows_key_range=self._tx.read_only), query.values | key_range)
         query = InboxQuery(query.shape._replace(gathers_subjects=size.steps <= _MAX_COMPLETED_STEPS), query.values)
         few = query.shape.is_limited_to_steps and self._are_few_at_steps(criteria, query)
         return query.with_scan(ScanStrategy.WAITING_BY_STEP if few else ScanStrategy.WAITING_BY_URGENCY)
@@ -414,6 +416,8 @@ class _WaitingListSize:
 
     steps: int
     tasks: int
+    lowest_key: str | None  # of the subjects whose open tasks were counted
+    highest_key: str | None
 
     @property
     def is_small(self) -> bool:

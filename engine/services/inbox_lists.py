@@ -141,6 +141,7 @@ class QueryShape(NamedTuple):
     after: CursorKind = CursorKind.NOTHING
     ends_soon: bool = False  # More rows match than are requested, so the scan reads only a few.
     gathers_subjects: bool = False  # Collect the user's subjects once instead of checking each task's subject.
+    knows_key_range: bool = False  # The user's subjects with open tasks lie from `lowest_key` to `highest_key`.
 
     @property
     def is_limited_to_steps(self) -> bool:
@@ -242,22 +243,25 @@ def waiting_size_statement(
     """Return the statement that estimates the size of a user's waiting list, with two capped counts.
 
     `tasks` counts the open tasks of the user's subjects, and one for each subject that a scan would visit in vain. If
-    it reaches its limit, `steps` counts the tasks that the user has completed.
+    it reaches its limit, `steps` counts the tasks that the user has completed. Otherwise `lowest_key` and `highest_key`
+    enclose the subjects that have open tasks, and are null if there are none.
     """
     subjects = _select_live_subjects().subquery("subjects")
     if withheld is not None:
         key = subjects.c.business_key
         subjects = select(case((_is_visible(withheld, key), key)).label("business_key")).subquery("visible")
     is_open_task = and_(TASK_COLUMNS.business_key == subjects.c.business_key, OPEN, _HAS_BUSINESS_KEY)
-    visits = select(subjects).limit(literal_column(str(max_tasks)))
+    limit: ColumnElement[int] = literal_column(str(max_tasks))
     if on_sqlite:
-        visits = visits.outerjoin(TaskRow.__table__, is_open_task)
+        visits = select(TASK_COLUMNS.business_key).outerjoin_from(subjects, TaskRow.__table__, is_open_task)
     else:  # With outdated statistics, PostgreSQL would read all tasks for a plain join.
-        open_tasks = select(TASK_COLUMNS.id).where(is_open_task).limit(literal_column(str(max_tasks)))
-        visits = visits.outerjoin(open_tasks.lateral(), true())
-    tasks = select(func.count().label("tasks")).select_from(visits.subquery()).subquery("size").c.tasks
-    steps = case((tasks == literal_column(str(max_tasks)), _count_up_to(_select_completed_subjects(), max_steps)))
-    return Prepared(select(func.coalesce(steps, literal_column("0")).label("steps"), tasks))
+        open_tasks = select(TASK_COLUMNS.business_key).where(is_open_task).limit(limit).lateral()
+        visits = select(open_tasks.c.business_key).outerjoin_from(subjects, open_tasks, true())
+    (open_key,) = visits.limit(limit).subquery().c
+    key_range = func.min(open_key).label("lowest_key"), func.max(open_key).label("highest_key")
+    size = select(func.count().label("tasks"), *key_range).subquery("size")
+    steps = case((size.c.tasks == limit, _count_up_to(_select_completed_subjects(), max_steps)))
+    return Prepared(select(func.coalesce(steps, literal_column("0")).label("steps"), size))
 
 
 def _select_completed_subjects() -> Select[Any]:
@@ -265,7 +269,7 @@ def _select_completed_subjects() -> Select[Any]:
     return select(_COMPLETED_TASK.c.business_key).where(_COMPLETED_TASK.c.completed_by == _PERSON, _COMPLETED_WITH_KEY)
 
 
-def _select_live_subjects() -> Select[Any]:
+def _select_live_subjects(*, knows_key_range: bool = False) -> Select[Any]:
     """Return a query for some of the user's subjects, including all that have an open task.
 
     It alternates between two sorted indexes: from one of the user's subjects to the next subject with an open task, and
@@ -278,12 +282,16 @@ def _select_live_subjects() -> Select[Any]:
     # PostgreSQL without statistics expects a single task, and sorts all of the user's tasks at every step.
     nearest = select(case((person == _PERSON, completed_key))).where(_COMPLETED_WITH_KEY)
     nearest = nearest.order_by(person.desc(), completed_key.desc()).limit(literal_column("1"))
+    no_key = literal_column("''", completed_key.type)
+    lowest_key: ColumnElement[str] = no_key
     newest = nearest.where(person <= _PERSON)
+    if knows_key_range:
+        lowest_key, highest_key = (bindparam(name, type_=Text()) for name in ("lowest_key", "highest_key"))
+        newest = nearest.where(tuple_(person, completed_key) <= tuple_(_PERSON, highest_key))
     live = select(newest.scalar_subquery().label("business_key")).cte("live", recursive=True, nesting=True)
     later_open = select(open_key).where(OPEN, open_key < live.c.business_key)
     next_open = later_open.order_by(open_key.desc()).limit(literal_column("1"))
-    lowest_key = literal_column("''", completed_key.type)
-    bound = func.coalesce(next_open.correlate(live).scalar_subquery(), lowest_key)
+    bound = func.coalesce(next_open.correlate(live).scalar_subquery(), no_key)
     following = nearest.where(tuple_(person, completed_key) <= tuple_(_PERSON, bound))
     live = live.union_all(select(following.scalar_subquery()).where(live.c.business_key > lowest_key))
     return select(live.c.business_key).where(live.c.business_key.is_not(None))
@@ -332,7 +340,7 @@ def _select_waiting_by_subject(shape: QueryShape) -> Select[Any]:
 
     Conditions that depend only on the subject are evaluated once per subject instead of once per task.
     """
-    user_subjects = _select_live_subjects()
+    user_subjects = _select_live_subjects(knows_key_range=shape.knows_key_range)
     search_words = shape.search_filter.words if shape.search_filter is not None else ()
     scans_whole_list = not shape.ends_soon
     if search_words and search_words[0].only_few_subjects:

@@ -102,7 +102,7 @@ def rows(database_url: str) -> Iterator[Rows]:
 
 def inbox(rows: Rows) -> Inbox:
     models = SimpleNamespace(get=lambda _connection, _id: SimpleNamespace(definition=DEFINITION))
-    tx: Any = SimpleNamespace(connection=rows.connection, models=models)
+    tx: Any = SimpleNamespace(connection=rows.connection, models=models, read_only=True)
     return Inbox(tx)
 
 
