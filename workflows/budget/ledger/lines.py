@@ -216,10 +216,11 @@ def _shares_query(*, by_key: bool) -> Executable:
         # This join only keeps PostgreSQL from reading the lines of all years.
         .join(LedgerStatement, LedgerStatement.id == StatementLine.statement_id)
         .where(LedgerStatement.year_id.in_(bindparam("years", expanding=True)))
-        .where(Share.year_id.in_(bindparam("years", expanding=True)))
         .order_by(Share.id)
     )
-    return query.where(StatementLine.key.in_(bindparam("keys", expanding=True)) if by_key else is_own | is_inherited)
+    if by_key:  # Given the shares' year too, PostgreSQL might start from all its shares instead of the few lines.
+        return query.where(StatementLine.key.in_(bindparam("keys", expanding=True)))
+    return query.where(Share.year_id.in_(bindparam("years", expanding=True)), is_own | is_inherited)
 
 
 def _confirmations(shares: Sequence[Sequence[Any]]) -> dict[tuple[int, str], dict[int, _Confirmation]]:
