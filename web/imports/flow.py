@@ -121,9 +121,7 @@ def _store(importer: Importer, name: str, stream: IO[bytes], *, is_upload: bool)
         raise ReadingRefused(*importer.refusal(error, name)) from error
     if parsed.refusal is not None and not _is_correctable(content, parsed, parsed.refusal):
         raise ReadingRefused(*importer.refusal(parsed.refusal, name))
-    parsed = replace(
-        _validate_parsed(importer, parsed), sha256=hashlib.sha256(content).hexdigest()
-    ).with_encoded_source()
+    parsed = replace(_validate_parsed(importer, parsed), sha256=hashlib.sha256(content).hexdigest()).with_json()
 
     def store(uow: UnitOfWork) -> int:
         return add_import(uow, importer.kind, importer.scope, name, importer.store_files(uow, parsed)).id
@@ -146,7 +144,7 @@ def read_again(
         raise ReadingRefused(specific_error_message(error)) from error
     parsed = parsed if office else with_offer_questions(replace(parsed, recalled=recalled_choices_of(stored)))
     parsed = importer.carry_over(read, with_draft(parsed, draft_of(stored)), stored)
-    return _validate_parsed(importer, parsed).with_encoded_source()
+    return _validate_parsed(importer, parsed).with_json()
 
 
 def save_reading(uow: UnitOfWork, importer: Importer, import_id: int, parsed: ParsedFile, revision: int) -> None:

@@ -12,6 +12,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, Final
 
+import orjson
 from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
@@ -51,18 +52,16 @@ class ParsedFile:
     recalled: RecalledChoices = field(default_factory=RecalledChoices)
     refusal: FileUnreadable | None = None
     """The error that explains why no table was recognised."""
-    encoded: tuple[OpenedFile, str] | None = field(default=None, repr=False, compare=False)
-    """Cells and their JSON. It is used only while they are still the `source`."""
+    encoded: Sequence[tuple[object, str]] = field(default=(), repr=False, compare=False)
+    """The cells and the interpretation with their JSON, which is used only if they have not been replaced."""
 
-    def with_encoded_source(self) -> ParsedFile:
-        """Convert the cells to JSON now, because that is too slow for the transaction that stores a large file."""
-        return replace(self, encoded=(self.source, dump(self.source))) if self.source else self
+    def with_json(self) -> ParsedFile:
+        """Convert the large parts to JSON now, because that is too slow for the transaction that stores the file."""
+        return replace(self, encoded=[(part, dump(part)) for part in (self.source, self.interpretation)])
 
-    def source_json(self) -> str | None:
-        """Return the cells as they are stored."""
-        if self.encoded is not None and self.encoded[0] is self.source:
-            return self.encoded[1]
-        return dump(self.source) if self.source else None
+    def json_of(self, part: OpenedFile | Interpretation) -> str:
+        """Return the cells or the interpretation as they are stored."""
+        return next((text for encoded, text in self.encoded if encoded is part), None) or dump(part)
 
 
 def new_import(uow: UnitOfWork, kind: ImportKind, scope: str, name: str, parsed: ParsedFile) -> StoredImport:
@@ -151,7 +150,7 @@ def require_preview(stored: StoredImport, revision: int | None = None) -> None:
 def require_ready(stored: StoredImport, revision: int | None = None) -> None:
     """Raise `PreviewOutdated` or `QuestionsOpen` unless an import can be applied."""
     require_preview(stored, revision)
-    require_answered(interpretation_of(stored))
+    _require_answered(stored)
     if not stored.content:
         raise PreviewOutdated
 
@@ -165,7 +164,7 @@ def mark_applied(
     the file lists, in its order and even if they are unchanged.
     """
     require_preview(stored)
-    require_answered(interpretation_of(stored))
+    _require_answered(stored)
     stored.state = ImportState.APPLIED.value
     stored.applied_at = now
     stored.changed_at = now
@@ -207,6 +206,12 @@ def outcome_of(stored: StoredImport) -> dict[str, Any]:
     return dict(json.loads(stored.outcome or "{}"))
 
 
+def _require_answered(stored: StoredImport) -> None:
+    """Raise `QuestionsOpen`. The roles of all rows are slow to load, and no question is usually left."""
+    if stored.interpretation and orjson.loads(stored.interpretation).get("questions"):
+        require_answered(interpretation_of(stored))
+
+
 def _select_imports(kind: str, scope: str, uploaded_by: str | None = None) -> Select[StoredImport]:
     query = select(StoredImport).filter_by(kind=str(kind), scope=scope)
     return query.filter_by(person_id=uploaded_by) if uploaded_by else query
@@ -214,8 +219,8 @@ def _select_imports(kind: str, scope: str, uploaded_by: str | None = None) -> Se
 
 def _write(stored: StoredImport, parsed: ParsedFile, now: dt.datetime) -> None:
     stored.content = parsed.content
-    stored.interpretation = dump(parsed.interpretation)
-    stored.source = parsed.source_json()
+    stored.interpretation = parsed.json_of(parsed.interpretation)
+    stored.source = parsed.json_of(parsed.source) if parsed.source else None
     stored.choices = dump(parsed.choices)
     stored.options = dump(parsed.options)
     stored.changed_at = now

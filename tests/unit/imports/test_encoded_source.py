@@ -11,9 +11,9 @@ from saanphaen.workflows.imports.store import ParsedFile
 
 def test_encoded_cells_are_reused_unless_the_source_was_replaced(monkeypatch):
     cells, masked = open_file(b"name,phone\nAnn,0812345678\n"), open_file(b"name,phone\nAnn,xxx\n")
-    parsed = ParsedFile(source=cells).with_encoded_source()
+    parsed = ParsedFile(source=cells).with_json()
     monkeypatch.setattr(store, "dump", counted := Mock(wraps=dump))
 
-    assert (parsed.source_json(), counted.call_count) == (dump(cells), 0)
-    assert replace(parsed, source=masked).source_json() == dump(masked)
-    assert replace(parsed, source=None).source_json() is None
+    assert (parsed.json_of(cells), parsed.json_of(parsed.interpretation)) == (dump(cells), dump(parsed.interpretation))
+    assert counted.call_count == 0
+    assert replace(parsed, source=masked).json_of(masked) == dump(masked)
