@@ -52,6 +52,7 @@ from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.core.richtext.word_diff import DiffSegment, redline
 from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.garbage_collection import collector_paused
 from saanphaen.workflows.organization.approvals import changes
 from saanphaen.workflows.organization.approvals.change_queries import find_changes, get_change
 from saanphaen.workflows.organization.approvals.changes import approve, close
@@ -288,6 +289,7 @@ def _report_earlier_answer(number: int, form: AnswerForm) -> Response | tuple[st
     return redirect(url_for("operations.approval_request_page", number=number), code=303)
 
 
+@collector_paused()
 def _approve(change_request: ChangeRequest) -> str | Response | tuple[str, int]:
     """Apply a request, or close it as outdated.
 

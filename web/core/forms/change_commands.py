@@ -27,6 +27,7 @@ from saanphaen.web.core.text.areas import area_name
 from saanphaen.web.core.text.escalation import role_display_name
 from saanphaen.web.core.text.formatting import long_date
 from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.imports.garbage_collection import collector_paused
 from saanphaen.workflows.organization.approvals import changes, commands
 from saanphaen.workflows.organization.approvals.commands import ChangeCommand
 from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue
@@ -213,6 +214,7 @@ def command_overview(command: ChangeCommand[Any] | None, rows: Sequence[Approval
     return overview(command, rows) if overview is not None else RequestOverview({RequestSection(): rows})
 
 
+@collector_paused()
 def submit_change(
     command: ChangeCommand[Result] | Callable[[UnitOfWork], ChangeCommand[Result]], *, back: str = ""
 ) -> Result:
@@ -245,6 +247,7 @@ def submit_change(
     return cast("Result", outcome.result)
 
 
+@collector_paused()
 def prepare_change(command: ChangeCommand[Any], change_request: ChangeRequest | None = None) -> None:
     """Do the slow work of a bulk command before the transaction that submits it, or that approves its request.
 
@@ -255,7 +258,7 @@ def prepare_change(command: ChangeCommand[Any], change_request: ChangeRequest | 
     with suppress(DomainError, EngineError):
         with reading() as read, read.acting_as(current_user.actor):
             changes.prepare(read, command, change_request)
-        for step in (changes.check_ahead, changes.assess_ahead):
+        for step in (changes.check_ahead, changes.assess_ahead, changes.compare_ahead):
             with trying() as test_run:
                 step(test_run, command, change_request)
 

@@ -19,6 +19,7 @@ from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.withdrawals.kinds import Entry
 from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
 from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.imports.garbage_collection import collector_paused
 
 _TRIAL_REASON: Final = "Preview of a withdrawal"
 
@@ -40,6 +41,7 @@ class Preview:
         return hashlib.sha256("\n".join(self.dependents).encode()).hexdigest()[:16]
 
 
+@collector_paused()
 def preview_withdrawal(entry: Entry) -> Preview:
     """Try the withdrawal as the signed-in user. A missing permission or entry raises the command's error."""
     try:

@@ -276,6 +276,13 @@ def assess_ahead(test_run: UnitOfWork, command: ChangeCommand[Any], request: Cha
         command.assess(test_run)
 
 
+def compare_ahead(test_run: UnitOfWork, command: ChangeCommand[Any], request: ChangeRequest | None = None) -> None:
+    """Let a bulk command work out its differences after `assess_ahead`, so that each holds the lock only briefly."""
+    lock_administration(test_run.session)
+    with as_requester(test_run, request):
+        command.differences(test_run)
+
+
 def review(uow: UnitOfWork, request: ChangeRequest) -> tuple[ChangeCommand[Any], Sequence[ApprovalDifference]]:
     """Check a request against the current data, and return its command and the differences it would make.
 
@@ -365,6 +372,8 @@ def _is_as_requested(
     command: ChangeCommand[Any], request: ChangeRequest, rows: Sequence[ApprovalDifference], today: dt.date
 ) -> bool:
     """Return whether the current differences match the requested ones, allowing for the days that have passed."""
+    if write_differences(rows) == request.differences:
+        return True
     requested = [row for row in read_differences(request.differences) if not command.is_advice(row)]
     rows = [row for row in rows if not command.is_advice(row)]
     requested_on = day_of(request.asked_at)

@@ -32,7 +32,7 @@ from saanphaen.workflows.organization.positions.cluster_head import (
     NEW_GOVERNOR_REASON,
     appoint_cluster_heads,
 )
-from saanphaen.workflows.organization.positions.corrections import stage_corrections
+from saanphaen.workflows.organization.positions.corrections import logging_in_bulk, stage_corrections
 from saanphaen.workflows.organization.positions.endings import end_term
 from saanphaen.workflows.organization.positions.term_history import TermChangeKind
 from saanphaen.workflows.organization.roles import Role, role_of, split_group
@@ -120,15 +120,15 @@ def correct_people(
     """Correct several people, given by id, like `correct_person`, with only a few queries in total."""
     enforce_two_person_rule(session, actor, "appoint", "account_access")
     people = get_people(session, names_and_emails)
-    for person in people:
-        name, email = names_and_emails[person.id]
-        if not name.strip():
-            raise UnknownPerson(f"Expected a name for {person.id}, but got none.", person=person.id)
-        values = {"name": tidy(name), "email": normalize_email(email)}
-        stage_corrections(
-            session, person, values, reason=reason, actor=actor, now=now, from_staff_import=from_staff_import
-        )
-    session.flush()
+    with logging_in_bulk(session):
+        for person in people:
+            name, email = names_and_emails[person.id]
+            if not name.strip():
+                raise UnknownPerson(f"Expected a name for {person.id}, but got none.", person=person.id)
+            values = {"name": tidy(name), "email": normalize_email(email)}
+            stage_corrections(
+                session, person, values, reason=reason, actor=actor, now=now, from_staff_import=from_staff_import
+            )
     return people
 
 

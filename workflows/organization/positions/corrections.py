@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import insert, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor, PreparedOfSome
@@ -22,6 +23,7 @@ ANONYMISED_NAME_PREFIX: Final = "[บุคคล "
 
 FOR_AUDITORS: Final = "audit:"
 """`RegisterCorrection.what` starts with this if the row logs a change to a term (`term_history.py`), not a column."""
+_BULK_KEY: Final = "corrections to log"
 _NAMES: Final = PreparedOfSome(
     lambda people: (
         select(Person.id, Person.name, RegisterCorrection.recorded_at, RegisterCorrection.before)
@@ -93,19 +95,41 @@ def log_correction(
         person = row.person_id
     elif isinstance(row, Person):
         person = row.id
-    session.add(
-        RegisterCorrection(
-            unit=row.code if isinstance(row, Unit) else None,
-            person_id=person,
-            what=column,
-            before=_logged_value(getattr(row, column)),
-            after=_logged_value(value),
-            reason=reason.strip(),
-            recorded_at=now,
-            recorded_by=actor.id,
-            by_list=from_staff_import,
-        )
+    add_to_log(
+        session,
+        unit=row.code if isinstance(row, Unit) else None,
+        person_id=person,
+        what=column,
+        before=_logged_value(getattr(row, column)),
+        after=_logged_value(value),
+        reason=reason.strip(),
+        recorded_at=now,
+        recorded_by=actor.id,
+        by_list=from_staff_import,
     )
+
+
+def add_to_log(session: Session, **columns: object) -> None:
+    """Store a `RegisterCorrection` with the next flush, or at the end of an enclosing `logging_in_bulk`."""
+    columns = {"unit": None, "by_list": False} | columns  # Rows share a statement only if they name the same columns.
+    if _BULK_KEY in session.info:
+        session.info[_BULK_KEY].append(columns)
+    else:
+        session.add(RegisterCorrection(**columns))
+
+
+@contextmanager
+def logging_in_bulk(session: Session) -> Iterator[None]:
+    """Flush a block's changes, and store their log with one statement. The block must not read the log."""
+    rows: list[dict[str, object]] = []
+    session.info[_BULK_KEY] = rows
+    try:
+        yield
+    finally:
+        del session.info[_BULK_KEY]
+    session.flush()
+    if rows:
+        session.execute(insert(RegisterCorrection).execution_options(render_nulls=True), rows)
 
 
 def _logged_value(value: object) -> str:

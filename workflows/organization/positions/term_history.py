@@ -21,7 +21,7 @@ from sqlalchemy.orm import Session, aliased, object_session
 
 from saanphaen.engine import SYSTEM, Actor
 from saanphaen.workflows.organization.models import Absence, ActingOrder, PositionAppointment, RegisterCorrection
-from saanphaen.workflows.organization.positions.corrections import FOR_AUDITORS
+from saanphaen.workflows.organization.positions.corrections import FOR_AUDITORS, add_to_log
 
 AnyTerm: TypeAlias = PositionAppointment | ActingOrder | Absence
 
@@ -112,17 +112,15 @@ def logging_term_change(
     session = object_session(term)
     if session is not None and after != before:
         tag = f"{FOR_AUDITORS}{change_kind}:{_term_key(term)}|{actor.capacity}|{cause.id if cause else ''}"
-        session.add(
-            RegisterCorrection(
-                person_id=term.person_id,
-                what=tag,
-                before=_format_dates(before),
-                after=_format_dates(after),
-                reason=reason.strip(),
-                recorded_at=now,
-                recorded_by=actor.id,
-                by_list=False,  # Rows share a statement only if they name the same columns.
-            )
+        add_to_log(
+            session,
+            person_id=term.person_id,
+            what=tag,
+            before=_format_dates(before),
+            after=_format_dates(after),
+            reason=reason.strip(),
+            recorded_at=now,
+            recorded_by=actor.id,
         )
 
 

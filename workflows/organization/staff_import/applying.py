@@ -35,7 +35,7 @@ from saanphaen.workflows.organization.positions.appointments import (
     record_departures,
     register_people,
 )
-from saanphaen.workflows.organization.positions.corrections import log_correction, stage_corrections
+from saanphaen.workflows.organization.positions.corrections import log_correction, logging_in_bulk, stage_corrections
 from saanphaen.workflows.organization.positions.endings import end_term
 from saanphaen.workflows.organization.positions.recorded_work import WorkPeriod
 from saanphaen.workflows.organization.positions.reversals import move_handover
@@ -440,20 +440,34 @@ def _apply_ends_and_titles(
     appointments = session.scalars(
         select(PositionAppointment).where(PositionAppointment.id.in_(ends.keys() | titles.keys()))
     ).all()
-    for appointment in appointments:
-        if appointment.id in titles:
-            title = {"title": titles[appointment.id]}
-            stage_corrections(session, appointment, title, reason=reason, actor=actor, now=now, from_staff_import=True)
-    session.flush()  # Only neighbouring rows with the same changed columns share a statement.
-    for appointment in appointments:
-        if appointment.id in ends:
-            end = max(ends[appointment.id], appointment.valid_from)
-            if appointment.id in dated_ids:  # The log tells the next list that it may correct this last day.
-                log_correction(
-                    session, appointment, "valid_to", end, reason=reason, actor=actor, now=now, from_staff_import=True
+    with logging_in_bulk(session):  # Only neighbouring rows with the same changed columns share a statement.
+        for appointment in appointments:
+            if appointment.id in titles:
+                stage_corrections(
+                    session,
+                    appointment,
+                    {"title": titles[appointment.id]},
+                    reason=reason,
+                    actor=actor,
+                    now=now,
+                    from_staff_import=True,
                 )
-            end_term(appointment, end, reason, actor, now=now)
-    session.flush()
+    with logging_in_bulk(session):
+        for appointment in appointments:
+            if appointment.id in ends:
+                end = max(ends[appointment.id], appointment.valid_from)
+                if appointment.id in dated_ids:  # The log tells the next list that it may correct this last day.
+                    log_correction(
+                        session,
+                        appointment,
+                        "valid_to",
+                        end,
+                        reason=reason,
+                        actor=actor,
+                        now=now,
+                        from_staff_import=True,
+                    )
+                end_term(appointment, end, reason, actor, now=now)
     if leaving := sorted(proposal.leaving):
         record_departures(session, leaving, at=now, reason=reason, actor=actor, now=now)
     return len(proposal.ended) + len(proposal.ending)

@@ -13,6 +13,7 @@ from sqlalchemy import select
 
 from saanphaen.engine import SYSTEM
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference
 from saanphaen.workflows.organization.approvals.unit_staff import managing_unit
 from saanphaen.workflows.organization.authority import administers
 from saanphaen.workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit, overlaps
@@ -28,6 +29,8 @@ if TYPE_CHECKING:
 Term: TypeAlias = PositionAppointment | ActingOrder | Absence
 RegisterRow: TypeAlias = Unit | Person | Term
 Authorisation: TypeAlias = PositionAppointment | ActingOrder
+ComparedRows: TypeAlias = dict[frozenset[tuple[str, str]], list[ApprovalDifference]]
+"""The rows that an approver sees for a change, by the people and addresses that its invitations go to."""
 
 _NEVER: Final = dt.datetime.max.replace(tzinfo=dt.UTC)
 _ALWAYS: Final = dt.datetime.min.replace(tzinfo=dt.UTC)
@@ -39,8 +42,11 @@ class StaffChange:
     `pairs` maps each written row to its earlier state, which is None for a new row.
     """
 
-    def __init__(self, read: UnitOfWork, pairs: Mapping[RegisterRow, RegisterRow | None]) -> None:
+    def __init__(
+        self, read: UnitOfWork, pairs: Mapping[RegisterRow, RegisterRow | None], compared: ComparedRows | None = None
+    ) -> None:
         self.pairs = pairs
+        self.compared = {} if compared is None else compared
         self.people = {row.id: row for row in pairs if isinstance(row, Person)}
         self.corrected = [
             (before, row) for row, before in pairs.items() if isinstance(row, Person) and isinstance(before, Person)

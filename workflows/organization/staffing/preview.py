@@ -31,7 +31,7 @@ from saanphaen.workflows.organization.safeguards.account_status import units_man
 from saanphaen.workflows.organization.safeguards.last_administrator import check_administrator_remains
 from saanphaen.workflows.organization.search_index import postponed_indexing
 from saanphaen.workflows.organization.staffing.accounts import connected_accounts, without_terms
-from saanphaen.workflows.organization.staffing.judgement import RegisterRow, StaffChange, Term, judge
+from saanphaen.workflows.organization.staffing.judgement import ComparedRows, RegisterRow, StaffChange, Term, judge
 from saanphaen.workflows.organization.staffing.notices import STAFF_NOTIFIER
 from saanphaen.workflows.organization.structure.register_version import RegisterVersion
 
@@ -186,37 +186,38 @@ class KeptDryRun:
         self._version: RegisterVersion | None = None
         self._inputs: tuple[object, ...] = ()
         self._pairs: Mapping[RegisterRow, RegisterRow | None] = {}
+        self._stamps: Sequence[tuple[RegisterRow, str]] = ()  # The columns that the dry run set to its "now".
+        self._compared: ComparedRows = {}
 
     def try_change(self, uow: UnitOfWork, apply: Callable[[UnitOfWork], object], *inputs: object) -> StaffChange:
-        """Return what `try_change` would. `inputs` is all that decides the writes, besides the register and actor."""
+        """Return what `try_change` would. `inputs` is all that decides the writes, besides the register and actor.
+
+        The result is valid only until the next call, which moves its immediate starts and ends to that call's moment.
+        """
         inputs = (uow.actor, *inputs)
         if self._version and self._inputs == inputs and self._version.holds(uow.session, uow.now):
-            tried_at = self._version.at
-            return StaffChange(
-                uow, {_as_if_written_at(row, before, tried_at, uow.now): before for row, before in self._pairs.items()}
-            )
+            for row, column in self._stamps:
+                vars(row)[column] = uow.now
+            return StaffChange(uow, self._pairs, self._compared)
         version = RegisterVersion.of(uow.session, uow.now)
         change = try_change(uow, apply)
         self._pairs = {row: before and _copy(before) for row, before in change.pairs.items()}
-        self._version, self._inputs = version, inputs
+        self._stamps = [
+            (row, column)
+            for row, before in self._pairs.items()
+            for column, value in vars(row).items()
+            if value == uow.now and getattr(before, column, None) != value
+        ]
+        self._version, self._inputs, self._compared = version, inputs, change.compared
         return change
-
-
-def _as_if_written_at(
-    row: RegisterRow, before: RegisterRow | None, tried_at: dt.datetime, now: dt.datetime
-) -> RegisterRow:
-    """Return a copy in which what the dry run did "now", such as an immediate end, happens at this moment."""
-    copy: RegisterRow = row.__mapper__.class_manager.new_instance()
-    for column in _columns_of(type(row)):
-        value = vars(row)[column]
-        vars(copy)[column] = now if value == tried_at and getattr(before, column, None) != value else value
-    return copy
 
 
 def register_differences(read: UnitOfWork, change: StaffChange) -> list[ApprovalDifference]:
     """Return the rows of a change that its approver sees."""
-    comparison = _Comparison(change.pairs, _addresses_of_appointed(read.session, change), read.now)
-    return [*comparison.rows(), *sorted(_identity_warnings(read.session, change))]
+    addresses = _addresses_of_appointed(read.session, change)
+    if (key := frozenset(addresses.items())) not in change.compared:
+        change.compared[key] = _Comparison(change.pairs, addresses, read.now).rows()
+    return [*change.compared[key], *sorted(_identity_warnings(read.session, change))]
 
 
 def _addresses_of_appointed(session: Session, change: StaffChange) -> dict[str, str]:
@@ -243,7 +244,8 @@ def _identity_warnings(session: Session, change: StaffChange) -> Iterator[Approv
 def _copy(row: RegisterRow) -> RegisterRow:
     """Return a copy outside the session, which the rollback leaves as it is."""
     copy: RegisterRow = row.__mapper__.class_manager.new_instance()
-    vars(copy).update((column, getattr(row, column)) for column in _columns_of(type(row)))
+    loaded = vars(row)
+    vars(copy).update({key: loaded[key] if key in loaded else getattr(row, key) for key in _columns_of(type(row))})
     return copy
 
 

@@ -34,7 +34,7 @@ from saanphaen.workflows.organization.positions.appointments import (
     get_people,
     get_person,
 )
-from saanphaen.workflows.organization.positions.corrections import stage_corrections
+from saanphaen.workflows.organization.positions.corrections import logging_in_bulk, stage_corrections
 from saanphaen.workflows.organization.positions.endings import end_term
 from saanphaen.workflows.organization.positions.term_history import (
     TermChangeKind,
@@ -111,12 +111,12 @@ class UndoStaffImport(UndoImport):
         session = uow.session
         rows = self._imported_rows(uow, stored_import)
         enforce_two_person_rule(session, uow.actor, "appoint", "dismiss")
-        for row, written in rows.items():
-            if written.before:
-                _restore(uow, row, written.before)
-            else:
-                _remove(uow, row)
-        session.flush()
+        with logging_in_bulk(session):
+            for row, written in rows.items():
+                if written.before:
+                    _restore(uow, row, written.before)
+                else:
+                    _remove(uow, row)
         resumed = [
             row
             for row, written in rows.items()
