@@ -123,6 +123,16 @@ def test_web_push_needs_a_contact_that_push_services_accept(
     assert Settings.from_env(environment).push_contact == contact
 
 
+@pytest.mark.parametrize(
+    ("scheme", "stated", "is_secure"),
+    [("https", {}, True), ("http", {}, False), ("https", {"SAANPHAEN_COOKIE_SECURE": "0"}, False)],
+)
+def test_an_https_site_has_a_secure_cookie_by_default(scheme: str, stated: dict[str, str], is_secure: bool) -> None:
+    environment = {**KEY, "SAANPHAEN_SITE_URL": f"{scheme}://plans.example.go.th", **stated}
+
+    assert Settings.from_env(environment).cookie_secure is is_secure
+
+
 def test_demo_mode_uses_the_database_in_the_data_folder_unless_one_is_named(tmp_path: Path) -> None:
     environment = {"SAANPHAEN_DEMO": "1", "SAANPHAEN_DATA_DIR": str(tmp_path)}
 

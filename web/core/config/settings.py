@@ -75,9 +75,9 @@ class Settings:
     threads: int = 8
     """The maximum number of threads per web process."""
     cookie_secure: bool = False
-    """With `1`, the session cookie is always marked `Secure`. With `0`, it is marked only for HTTPS requests. Set it
-    wherever the site uses HTTPS. If `SAANPHAEN_SITE_URL` uses HTTPS, `1` also redirects browsers there when they
-    bypass the proxy over HTTP."""
+    """With `1`, the session cookie is always marked `Secure`. With `0`, it is marked only for HTTPS requests. If
+    `SAANPHAEN_SITE_URL` uses HTTPS, the default is `1`, and it also redirects browsers there when they bypass the proxy
+    over HTTP."""
     trusted_proxies: int = 0
     """The number of [reverse proxies](docs/administration/deployment.md#nginx) that add `X-Forwarded-*` headers."""
     api: bool = False
@@ -282,6 +282,8 @@ class Settings:
         settings = cls(**values)  # type: ignore[arg-type]  # each value comes from its field's reader
         if settings.demo and "database_url" not in values:
             settings = replace(settings, database_url=settings.demo_database_url)
+        if settings.site_url.startswith("https:") and "cookie_secure" not in values:
+            settings = replace(settings, cookie_secure=True)
         return settings.checked(signs_cookies=signs_cookies)
 
     def checked(self, *, signs_cookies: bool = True) -> Settings:
