@@ -14,7 +14,7 @@ from saanphaen.web.organization.accounts.credentials import two_factor
 from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose, new_link
 from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
 from saanphaen.web.organization.accounts.models import Account
-from saanphaen.web.organization.accounts.service import any_account, create_account, disable_account
+from saanphaen.web.organization.accounts.service import any_account, create_account, disable_account, enable_account
 from saanphaen.workflows.organization.models import Person
 from saanphaen.workflows.organization.positions.appointments import record_departure
 from saanphaen.workflows.organization.positions.reversals import undo_departure
@@ -91,13 +91,16 @@ def test_nothing_lets_somebody_in_who_has_left(staffed: StaffedInstallation) -> 
     assert staffed.visitor().get(feed).status_code == 404
 
 
-def test_a_closed_account_has_no_calendar_feed(staffed: StaffedInstallation) -> None:
+def test_a_closed_account_has_no_calendar_feed_even_after_it_is_reopened(staffed: StaffedInstallation) -> None:
     _status, browser = sign_in(staffed, NUMBER)
     feed = re.findall(r"http://localhost(/feeds/[\w-]+\.ics)", browser.post("/notifications/settings/feed").text)[0]
 
     with staffed.engine.unit_of_work(SYSTEM) as uow:
         disable_account(uow.session, any_account(uow.session, login=NUMBER), now=uow.now)
+    assert staffed.visitor().get(feed).status_code == 404
 
+    with staffed.engine.unit_of_work(SYSTEM) as uow:
+        enable_account(uow.session, any_account(uow.session, login=NUMBER))
     assert staffed.visitor().get(feed).status_code == 404
 
 

@@ -30,7 +30,7 @@ def statuses(site, tokens: list[str]) -> set[LinkStatus]:
 
 def close_and_reopen(session, account, *, now) -> None:
     service.disable_account(session, account, now=now)
-    service.enable_account(account)
+    service.enable_account(session, account)
 
 
 CHANGES = {

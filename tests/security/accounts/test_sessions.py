@@ -110,7 +110,7 @@ def test_disabling_ends_all_sessions_at_once_and_enabling_revives_none(office: A
     with office.engine.unit_of_work(SYSTEM) as uow:
         account = service.any_account(uow.session, login="somchai")
         assert account is not None
-        service.enable_account(account)
+        service.enable_account(uow.session, account)
     assert [is_open(browser) for browser in browsers] == [False, False]
 
 

@@ -70,5 +70,5 @@ def set_closed(uow: UnitOfWork, account: Account, *, closed: bool, by: str, reas
         service.disable_account(uow.session, account, now=uow.now)
         notify_of_unattended_tasks(uow, account.person_id, demo=demo)
     else:
-        service.enable_account(account)
+        service.enable_account(uow.session, account)
     return True

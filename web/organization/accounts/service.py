@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Sequence
 
-from sqlalchemy import ColumnElement, and_, insert, or_, select, tuple_
+from sqlalchemy import ColumnElement, and_, delete, insert, or_, select, tuple_
 from sqlalchemy.orm import Session
 
 from saanphaen.web.organization.accounts.credentials import two_factor
@@ -13,6 +13,7 @@ from saanphaen.web.organization.accounts.credentials.revocation import revoke_li
 from saanphaen.web.organization.accounts.credentials.sessions import EndReason
 from saanphaen.web.organization.accounts.models import Account, PasswordRequest, are_open
 from saanphaen.web.organization.accounts.waiting_requests import SET_ACCOUNT_CLOSED, expire_requests
+from saanphaen.workflows.notifications.models import Address
 from saanphaen.workflows.organization.models import Person, SearchableText
 from saanphaen.workflows.organization.people_search import index_contains_words
 from saanphaen.workflows.organization.positions.role_names import role_names
@@ -88,9 +89,10 @@ def disable_account(session: Session, account: Account, *, now: dt.datetime) -> 
     revoke_links_and_sessions(session, [account], EndReason.DISABLED, now=now)
 
 
-def enable_account(account: Account) -> None:
-    """Reopen a closed account."""
+def enable_account(session: Session, account: Account) -> None:
+    """Reopen a closed account, without the feeds and notification addresses that an intruder may have added."""
     account.disabled_at = None
+    session.execute(delete(Address).filter_by(person_id=account.person_id))
 
 
 def reset_second_factor(session: Session, account: Account, *, now: dt.datetime, keeping: int | None = None) -> bool:
