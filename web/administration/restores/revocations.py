@@ -7,14 +7,14 @@ from collections import Counter
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from saanphaen.engine import SYSTEM, UnitOfWork
+from saanphaen.engine import UnitOfWork
 from saanphaen.web.administration.restores.accounts import REASON
 from saanphaen.web.administration.restores.decisions import Decisions, moment, row_values
 from saanphaen.web.administration.restores.report import Carried
 from saanphaen.web.organization.accounts.models import OneTimeLink
 from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
 from saanphaen.workflows.notifications.models import Address
-from saanphaen.workflows.organization.safeguards.two_person_rule import actions_needing_approval, save_rule
+from saanphaen.workflows.organization.safeguards.two_person_rule import require_approval_again
 from saanphaen.workflows.participation.invitations.models import PersonalLink
 from saanphaen.workflows.plans.seals.models import SealCertificate
 
@@ -29,7 +29,7 @@ def carry_revocations(uow: UnitOfWork, later: Decisions, *, is_complete: bool) -
             Carried.PERSONAL_LINKS: _revoke_personal_links(session, later, is_complete=is_complete),
             Carried.CERTIFICATES: _withdraw_certificates(session, later),
             Carried.ADDRESSES: _remove_addresses(session, later) if is_complete else 0,
-            Carried.APPROVALS: _require_approval_again(uow, later) if is_complete else 0,
+            Carried.APPROVALS: _tighten_rule(uow, later) if is_complete else 0,
         }
     )
 
@@ -90,14 +90,10 @@ def _withdraw_certificates(session: Session, later: Decisions) -> int:
     return count
 
 
-def _require_approval_again(uow: UnitOfWork, later: Decisions) -> int:
+def _tighten_rule(uow: UnitOfWork, later: Decisions) -> int:
     """Add the actions that were added to the two-person rule. Those that were removed need approval as before."""
     newest = max(later.rows("org_second_person_rule"), key=lambda row: row["id"], default={})
-    required = actions_needing_approval(uow.session, always_defaults=True)
-    added = set(newest.get("acts", "").split()) - required
-    if added:
-        save_rule(uow.session, required | added, reason=REASON, actor=SYSTEM, now=uow.now)
-    return len(added)
+    return require_approval_again(uow.session, newest.get("acts", "").split(), reason=REASON, now=uow.now)
 
 
 def _remove_addresses(session: Session, later: Decisions) -> int:

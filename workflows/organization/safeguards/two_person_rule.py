@@ -201,6 +201,14 @@ def save_rule(session: Session, actions: Collection[str], *, reason: str, actor:
     return True
 
 
+def require_approval_again(session: Session, actions: Collection[str], *, reason: str, now: dt.datetime) -> int:
+    """Add those actions to the rule that a restored backup lacks, and return their number. Adding needs no approval."""
+    required = actions_needing_approval(session, always_defaults=True)
+    if added := set(actions) - required:
+        save_rule(session, required | added, reason=reason, actor=SYSTEM, now=now)
+    return len(added)
+
+
 def _actions_of_rule(rule: TwoPersonRuleRow, session: Session) -> frozenset[str]:
     """Return a saved rule's actions, plus the default actions that were introduced after it was saved."""
     newer_actions = _REQUIRED_BY_DEFAULT - frozenset(rule.known.split())
