@@ -206,7 +206,7 @@ _outlines: WeakKeyDictionary[Content, PublicPlanOutline] = WeakKeyDictionary()
 
 
 def outline_of(session: Session, content: Content) -> PublicPlanOutline:
-    """Return the outline of sealed content. It is cached for as long as the content stays in memory."""
+    """Return the outline of frozen content. It is cached for as long as the content stays in memory."""
     if content not in _outlines:
         references = (
             ReferenceNames.of(load_reference_trees(session, content)) if linked_items(content) else ReferenceNames()

@@ -13,7 +13,7 @@ from saanphaen.workflows.plans.models import Document
 
 
 def picture_response(read: Reading, document: Document, edition: int | None, sha256: str) -> Response:
-    """Return a picture of a sealed edition, if a planner has confirmed it."""
+    """Return a picture of a frozen edition, if a planner has confirmed it."""
     if sha256 not in pictures_of(read.session, document, edition):
         abort(404)
     if private_pictures(read.session, document, [sha256]):

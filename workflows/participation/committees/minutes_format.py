@@ -1,7 +1,7 @@
 """Decides which digits and edition codes a meeting's minutes use, and whether they name the voters.
 
 Final minutes keep the format in which they were signed. Digits are Thai or Arabic. An edition code is the short code
-that is printed on a sealed (read-only) edition of a plan to identify it.
+that is printed on a frozen edition of a plan to identify it.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ class MinutesFormat:
     """How minutes are printed. The defaults apply to minutes that became final before formats were stored."""
 
     digits: Digits | None = None  # None prints Arabic numbers and leaves typed texts unchanged
-    codes: dict[str, str] = field(default_factory=dict)  # the code on each sealed edition's book, by the edition's hash
+    codes: dict[str, str] = field(default_factory=dict)  # the code on each frozen edition's book, by the edition's hash
     names_voters: bool = False  # False lists each seat once, as it was filled at the end
 
     @property

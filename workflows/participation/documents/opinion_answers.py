@@ -102,7 +102,7 @@ def build_answers_sheet(
 
 
 def build_answers_annex(session: Session, consultation: Consultation, edition: Edition) -> Sheet:
-    """Return the table as an annex of an edition's plan book, without the corrections since its sealing."""
+    """Return the table as an annex of an edition's plan book, without the corrections since it was frozen."""
     document = session.get_one(Document, consultation.document_id)
     return build_answers_sheet(session, Round(consultation, document), edition.number, edition.sealed_at)
 

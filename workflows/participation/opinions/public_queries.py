@@ -299,7 +299,7 @@ def find_draft(session: Session, round_: Round) -> Content | None:
 
 
 def public_content(session: Session, document: Document, number: int | None) -> Content | None:
-    """Return the content of a sealed edition without citizen numbers and unreleased or withdrawn figures."""
+    """Return the content of a frozen edition without citizen numbers and unreleased or withdrawn figures."""
     content = find_public_content(session, document, number)
     return without_unreleased_baselines(session, without_citizen_numbers(content)) if content else None
 

@@ -62,7 +62,7 @@ class EffectState(StrEnum):
 
 _LOST: Final = frozenset({EffectState.REVERTED, EffectState.ALTERED, EffectState.GONE, EffectState.REINSTATED})
 _Comparison = tuple[EffectState, Sequence[ChangedLine]]
-# Sealed editions never change, and three large ones do not fit in the content cache. The weight is roughly in bytes.
+# Frozen editions never change, and three large ones do not fit in the content cache. The weight is roughly in bytes.
 _comparison_cache: Final = Cache[tuple[object, ...], _Comparison](
     4_000_000, weigh=lambda comparison: 500 + 2 * len(str(comparison[1]))
 )

@@ -107,7 +107,7 @@ def answer_rows(
 
     For an unpublished round, the rows are a preview. Published effects get their status in `edition`, by default the
     current one. With `sealed_at`, the rows leave out later corrections and show no phone number, so that neither can
-    change the annex of a sealed edition.
+    change the annex of a frozen edition.
     """
     mask_partners = load_partner_mask(session, round_.document.id).mask_text
     check = cache(lambda: EffectCheck(session, round_, edition))
@@ -235,7 +235,7 @@ def _mask_lines(lines: Sequence[ChangedLine], mask: Callable[[str], str]) -> lis
 
 
 def _redactor(session: Session, round_: Round) -> Callable[[str], str]:
-    """Return a function that removes a round's redacted phrases, which sealed editions still contain."""
+    """Return a function that removes a round's redacted phrases, which frozen editions still contain."""
     phrases = select(OpinionHistoryEntry.text).filter_by(consultation_id=round_.id, act="struck")
     pattern = "|".join(map(re.escape, session.scalars(phrases)))
     return lambda text: re.sub(pattern, REDACTED, mended(text)) if pattern else text
