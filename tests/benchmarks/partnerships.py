@@ -27,7 +27,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     ):
         for number in range(run.full_or_quick(200, 3)):
             with office.engine.unit_of_work() as uow:
-                recorded(uow, office.unit, *(pledge(uow, days=number + row, about="water") for row in range(5)))
+                recorded(uow, office.unit, *(pledge(uow, days=5 * number + row, about="water") for row in range(5)))
         run_maintenance(database)
         browser = office.browser("planner")
         for name, page in PAGES.items():

@@ -4,10 +4,12 @@ from contextlib import closing
 
 from sqlalchemy import select
 
+from saanphaen.workflows.participation.invitations.queries import list_invitees
+from saanphaen.workflows.participation.invitations.replies import add_comment
 from saanphaen.workflows.plans.models import Opinion
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.opinion_pages import OpinionRegisterClient
-from tests.support.participation.opinions import group_opinions, open_hearing
+from tests.support.participation.opinions import group_opinions, open_hearing, round_transaction
 from tests.support.plans.drafting import LAMPANG
 
 
@@ -47,3 +49,19 @@ def test_an_opinion_is_replaced_until_it_is_grouped(database_url, tmp_path):
         assert "/withdraw" not in office.get(f"/tasks/{task.id}").text
         assert office.post(f"/withdraw/task/{task.id}", {"reason": "บันทึกผิด"}).status_code == 409
         assert set(stored_opinions(product)) == {"ขอคลอง", "ขอถนน"}
+
+
+def test_withdrawing_a_task_keeps_the_comment_that_the_office_sent_through_its_link(sqlite_url, tmp_path):
+    with closing(open_hearing(sqlite_url, tmp_path)) as product:
+        task = open_tasks(product)[0]
+        (position,) = task.candidate_groups
+        reply(product, task, "ขอฝาย")
+        with round_transaction(product) as (uow, round_):
+            invitees = list_invitees(uow.session, round_.id)
+            invitee = next(one for one in invitees if f"{one.invitation.role}@{one.invitation.unit}" == position)
+            add_comment(uow.session, invitee, "ขอถนน", "", uow.now)
+
+        office = OpinionRegisterClient(product, position).browser
+        OpenForm(office, f"/tasks/{task.id}/withdraw", "reason").send({"reason": "บันทึกผิด"})
+
+        assert set(stored_opinions(product)) == {"ขอถนน"}
