@@ -275,6 +275,21 @@ def test_paste_from_word(editor: Editor) -> None:
     assert editor.saved() == ()
 
 
+def test_the_content_of_words_text_boxes_follows_their_paragraph(editor: Editor) -> None:
+    def box(content: str) -> str:
+        frame = f"<![if !mso]><table><tr><td><![endif]><div>{content}</div><![if !mso]></td></tr></table><![endif]>"
+        return f"<!--[if gte vml 1]><v:shape><v:textbox\n style='a:b'>{frame}</v:textbox></v:shape><![endif]-->"
+
+    editor.open()
+    vision = box("<p><span style='font-weight:bold'>วิสัยทัศน์</span></p><p>เมืองน่าอยู่</p>")
+    paste(editor.page, f"<p><span>ก่อน{vision}</span>และหลัง{box('<p>พันธกิจ</p>')}</p><p>ถัดไป</p>")
+
+    blocks = editor.saved()
+    assert [run_text(block) for block in blocks] == ["ก่อนและหลัง", "วิสัยทัศน์", "เมืองน่าอยู่", "พันธกิจ", "ถัดไป"]
+    assert blocks[1].runs[0].bold
+    expect(editor.page.locator("[data-not-kept] li")).to_have_text([re.compile("กล่องข้อความ")] * 2)
+
+
 def test_paste_from_excel_fills_and_extends_a_table(editor: Editor) -> None:
     editor.open([GRID])
     editor.go_to("a1")

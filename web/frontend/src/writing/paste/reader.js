@@ -14,6 +14,17 @@ const NOTES = 'div[id^="ftn"], div[id^="edn"], div[id^="sdfootnote"], div[id^="s
 const NOTE_LINK = /#(?:_((?:ftn|edn)\d+)|(sd(?:foot|end)note\d+)sym)$/;
 const BACK_LINK = /#(_(ftn|edn)ref\d+|sd(foot|end)note\d+anc)$/;
 
+/** Word keeps the content of text boxes in conditional comments. Put it after the paragraph that holds the box. */
+function unpackTextBoxes(body) {
+  const [comments, iterator] = [[], body.ownerDocument.createNodeIterator(body, NodeFilter.SHOW_COMMENT)];
+  for (let comment; (comment = iterator.nextNode()); ) if (comment.data.startsWith("[if gte vml")) comments.unshift(comment);
+  for (const comment of comments) {
+    const boxes = [...comment.data.matchAll(/<v:textbox(?:\s[^<>]*[^/<>])?>([^]*?)<\/v:textbox>/g)];
+    const html = boxes.map(([, box]) => `<div>${box.replace(/<!\[if !mso\]>[^]*?<!\[endif\]>/g, "")}</div>`).join("");
+    if (html) (comment.parentElement.closest("p, h1, h2, h3, h4, h5, h6") ?? comment).after(...parseHtml(html).body.childNodes);
+  }
+}
+
 export class HtmlReader {
   losses = [];
   blocks = [];
@@ -28,6 +39,7 @@ export class HtmlReader {
     this.doubtfulList = this.labels.size === 0 && /content="LibreOffice|id="docs-internal-guid/.test(html) && this.body.querySelector("ol");
     this.notes = new Map([...this.body.querySelectorAll(NOTES)].map((note) => [note.id, note]));
     for (const note of this.notes.values()) note.remove();
+    unpackTextBoxes(this.body);
   }
 
   read() {
@@ -182,7 +194,8 @@ export class HtmlReader {
 
   // Word puts text boxes, equations and form fields into conditional comments.
   comment(data) {
-    if (/<v:textbox|<m:oMath/.test(data)) this.lose("drawing", data.replace(/^[^>]*>|<[^<>]*(>|$)|&nbsp;/g, "").replace(/\s+/g, " ").trim());
+    if (/^\[if gte vml[^]*<v:textbox/.test(data)) this.lose("textBox");
+    else if (/<m:oMath/.test(data)) this.lose("drawing", data.replace(/^[^>]*>|<[^<>]*(>|$)|&nbsp;/g, "").replace(/\s+/g, " ").trim());
     else if (/FORM(CHECKBOX|DROPDOWN)/.test(data)) this.lose("field");
   }
 
