@@ -1,6 +1,6 @@
-"""Alerts the administrators when a request finds a broken seal.
+"""Alerts the administrators when a request finds that an edition is damaged.
 
-A seal is broken if the content of a submitted, read-only edition no longer matches its hash.
+A frozen edition is damaged if its content no longer matches its hash.
 """
 
 from __future__ import annotations

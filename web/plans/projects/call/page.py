@@ -117,13 +117,13 @@ def require_call(read: Reading, cycle: str, unit: str) -> CallView:
 
 
 def find_open_call(read: Reading, plan: Document) -> CallView | None:
-    """Return what `find_call` does, unless the plan has ended."""
+    """Return a plan's call if the user takes part in it, and the plan has not ended."""
     return None if plan.state in FINAL_STATES else find_call(read, plan)
 
 
 @blueprint.app_template_global()
 def open_call(plan: Document) -> CallView | None:
-    """Return the user's call to a template that is rendered while the view is reading."""
+    """Return a plan's call for projects to a template, or None if the plan has ended or the user takes no part."""
     with current_or_new_reading() as read:
         return find_open_call(read, plan)
 
