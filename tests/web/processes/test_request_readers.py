@@ -24,6 +24,7 @@ from tests.support.organization.demo_people import ADMIN, GOVERNOR, HEAD, PLANNE
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.processes.private_requests import (
     COLLEAGUE,
+    FORM_FILES,
     PLANNERS,
     PlannersRequest,
     employ,
@@ -108,6 +109,22 @@ def test_a_colleague_neither_takes_over_nor_withdraws_the_requesters_tasks(offic
     assert "kidney" in inbox(office, PLANNER)
     assert "kidney" not in inbox(office, COLLEAGUE) + notified_facts(office, COLLEAGUE)
     assert not reads(office, COLLEAGUE, request.task)
+
+
+@pytest.mark.parametrize(
+    ("form", "groups", "readers"),
+    [("ask", PLANNERS, set()), ("ask", f"{PLANNERS},{HEADS}", {HEAD}), ("decide", PLANNERS, {COLLEAGUE})],
+)
+def test_a_later_task_of_the_requesters_position_reaches_colleagues_only_as_an_approval(office, form, groups, readers):
+    diagram = process("trip").start().user_task("ask", groups=PLANNERS, form="ask")
+    deploy_unchecked(office.engine, diagram.user_task("later", groups=groups, form=form).end().file() | FORM_FILES)
+
+    request = PlannersRequest(office, "kidney", "trip").send()
+
+    people = (PLANNER, COLLEAGUE, HEAD)
+    assert {person for person in people if reads(office, person, request.task)} == {PLANNER, *readers}
+    assert {person for person in people if "kidney" in inbox(office, person)} == {PLANNER, *readers}
+    assert ("kidney" in notified_facts(office, COLLEAGUE)) == (COLLEAGUE in readers)
 
 
 def test_a_substitute_reads_during_the_absence_only(office):

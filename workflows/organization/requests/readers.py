@@ -136,7 +136,7 @@ def as_told_to(session: Session, task: Task, person: str, at: dt.datetime) -> Ta
 
 @once_per_reading
 def is_requesters_task(session: Session, task_id: str) -> bool:
-    """Return whether a task is one in which a requester writes or corrects a request."""
+    """Return whether a task is the requester's own, such as the one in which they write or correct the request."""
     return bool(_IS_REQUESTERS.scalar(session.connection(), {"key": int(task_id)}))
 
 
@@ -163,7 +163,7 @@ def is_kept_from(session: Session, task: Task, person: str, at: dt.datetime) -> 
 
 
 def offered_positions(request: Request, positions: Collection[str]) -> frozenset[str]:
-    """Return which positions a request's optional work is offered to. A personal one omits its requester's."""
+    """Return which of these positions a request's work is offered to. A personal one omits its requester's."""
     return frozenset(positions) - {request.position} if request.is_personal else frozenset(positions)
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import json
+import re
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from functools import partial
@@ -27,6 +28,7 @@ from saanphaen.workflows.organization.requests.readers import (
     offered_positions,
     prefetch_request,
 )
+from saanphaen.workflows.organization.safeguards.excluded_people import has_exclusions
 
 if TYPE_CHECKING:
     from saanphaen.engine import Process, Task, UnitOfWork
@@ -34,6 +36,10 @@ if TYPE_CHECKING:
 _TASK: Final = EngineTables.tasks.c
 _INSTANCE: Final = EngineTables.instances.c
 _HISTORY: Final = EngineTables.history.c
+_DEFINITION: Final = EngineTables.definitions.c
+_BUNDLE_FILE: Final = EngineTables.bundle_files.c
+_RESOURCE: Final = EngineTables.resources.c
+_APPROVING_OPTION: Final = re.compile(rb'"value"\s*:\s*"(?:approve|agree|reject|return)"')
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,6 +118,10 @@ def record_task(
     """Record a task that opened at a moment. Its candidates become readers, unless it is the requester's own."""
     task_id = task.task_id if isinstance(task, engine.events.TaskEvent) else task.id
     is_requesters = _is_requesters(session, request, process, task, at)
+    positions = frozenset(task.candidate_groups)
+    if not is_requesters and _is_kept_from_colleagues(session, request, process, task):
+        positions = offered_positions(request, positions)
+        is_requesters = not positions and {task.assignee, *task.candidate_users} <= {None, request.requester}
     row = _insert(session, RequestTask).values(
         task_id=int(task_id), request_id=int(request.id), is_requesters=is_requesters
     )
@@ -122,7 +132,27 @@ def record_task(
     )
     has_changed = session.connection().execute(upsert.returning(RequestTask.task_id)).first() is not None
     if not is_requesters and (has_changed or not _keeps_its_people(task)):
-        add_readers(session, request.id, people=[task.assignee, *task.candidate_users], positions=task.candidate_groups)
+        add_readers(session, request.id, people=[task.assignee, *task.candidate_users], positions=positions)
+
+
+def _is_kept_from_colleagues(
+    session: Session, request: Request, process: Process, task: Task | engine.events.TaskEvent
+) -> bool:
+    """Return whether a task of a personal request is offered to the requester's position, but needs no colleague.
+
+    An approval needs one, and so does a step that excludes the requester or asks several holders.
+    """
+    step = process.elements.get(task.element_id)
+    if not request.is_personal or request.position not in task.candidate_groups or step is None or has_exclusions(step):
+        return False
+    form = select(_RESOURCE.content).where(
+        _RESOURCE.sha256 == _BUNDLE_FILE.sha256,
+        _BUNDLE_FILE.definition_id == _DEFINITION.id,
+        _DEFINITION.key == task.process_id,
+        _DEFINITION.version == task.version,
+        _BUNDLE_FILE.form_id == ((step.user_task and step.user_task.form_id) or ""),
+    )
+    return not _APPROVING_OPTION.search(session.connection().scalar(form) or b"")
 
 
 def _keeps_its_people(task: Task | engine.events.TaskEvent) -> bool:
