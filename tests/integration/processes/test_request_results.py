@@ -6,11 +6,12 @@ import json
 import pytest
 from sqlalchemy import select
 
-from saanphaen.engine import DiagramSteps
+from saanphaen.engine import DiagramSteps, RepairAct, RepairPlan, RepairStep
 from saanphaen.engine.validation import validate
 from saanphaen.workflows import install
 from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.organization.custom_cases import withdraw_case
+from saanphaen.workflows.organization.roles import ADMIN
 from saanphaen.workflows.processes.requests.marks import RESULT_SETTING
 from saanphaen.workflows.processes.tasks.timeouts import find_timeouts
 from tests.support.core.conversions import run_conversion
@@ -314,6 +315,84 @@ def test_a_refusal_still_counts_after_a_migration_has_removed_its_end(product):
     complete(product, request_id, "governor", "approve")
 
     assert result(product, request_id)[0] == "refused"
+
+
+def repair(product, instance_id, act, step=None, **more):
+    tokens = tuple(token.id for token in product.engine.tokens(instance_id) if token.element_id == step)
+    times = dict.fromkeys(("ask", "head", "governor"), "restart")
+    with product.engine.unit_of_work(product.holder(ADMIN).actor) as uow:
+        plan = RepairPlan(instance_id, (RepairStep(RepairAct(act), tokens, **more),), times)
+        uow.repairs.approve(plan, reason="absent", asked_by="another")
+    product.engine.run_due()
+
+
+def skips(product, request_id):
+    ending = ending_of(product.engine, request_id)
+    return ending.result, ending.step, ending.skipped_steps
+
+
+def test_a_skipped_approval_is_named_and_only_a_later_agreement_approves(product):
+    builder = decision(decision(asking("skips"), "head"), "governor", GOVERNOR)
+    builder.user_task("file", groups=PLANNER, form="ask").end()
+    deploy(product, builder, end="approved", head_no="refused", governor_no="refused")
+    first, last, both, refused, repeated, clerical = (sent(product, "skips") for _request in range(6))
+    for request_id in (last, refused, clerical):
+        complete(product, request_id, "head", "approve")
+
+    repair(product, first, "move", "head", to="governor")
+    repair(product, last, "skip", "governor", variables={"outcome": "approve"})
+    repair(product, both, "move", "head", to="file")
+    repair(product, refused, "skip", "governor", variables={"outcome": "reject"})
+    repair(product, repeated, "move", "head", to="governor")
+    repair(product, repeated, "repeat", "governor", to="head")
+    complete(product, repeated, "head", "approve")
+    for request_id in (first, repeated, clerical):
+        complete(product, request_id, "governor", "approve")
+    repair(product, clerical, "skip", "file")
+    for request_id in (first, last, both, repeated):
+        complete(product, request_id, "file")
+
+    assert skips(product, first) == ("approved", "governor", ("head",))
+    assert skips(product, last) == ("finished", "", ("governor",))
+    assert skips(product, both) == ("finished", "", ("head", "governor"))
+    assert skips(product, refused) == ("refused", "", ("governor",))
+    assert skips(product, repeated) == ("approved", "governor", ())
+    assert skips(product, clerical) == ("approved", "", ())
+
+
+@pytest.mark.parametrize("repaired", ["task", "call", "called task", "objection"])
+def test_an_agreement_on_a_parallel_path_makes_up_for_no_skipped_approval(product, repaired):
+    key = f"beside-{repaired.replace(' ', '-')}"
+    deploy(product, process(f"{key}-part").start().user_task("head", groups=HEAD, form="decide").end())
+    builder = asking(key).parallel("fork").user_task("governor", groups=GOVERNOR, form="decide").parallel("join").end()
+    if "call" in repaired:
+        builder.at("fork").call("head", f"{key}-part").to("join")
+    else:
+        builder.at("fork").user_task("head", groups=HEAD, form="decide").to("join")
+    deploy(product, builder, end="approved")
+    request_id = sent(product, key)
+
+    if repaired == "objection":
+        complete(product, request_id, "head", "reject")
+        repair(product, request_id, "set", variables={"outcome": "approve"})
+    else:
+        instance_id = request_id if repaired == "call" else open_task(product, request_id, "head").instance_id
+        repair(product, instance_id, "skip", "head")
+    complete(product, request_id, "governor", "approve")
+
+    assert skips(product, request_id) == ("finished", "", ("head",))
+
+
+def test_a_migration_that_removes_the_awaited_approval_approves_nothing(product):
+    deploy(product, asking("shortened").user_task("head", groups=HEAD, form="decide").end(), end="approved")
+    request_id = sent(product, "shortened")
+    deploy(product, asking("shortened").end(), end="approved")
+    plan = product.engine.plan_migration("shortened", 1, 2).edited({"head": "end"}, approvals={"head": "skip"})
+
+    assert product.engine.migrate(plan, request_id, reason="shorter", actor=product.holder(ADMIN).actor).moves
+    product.engine.run_due()
+
+    assert skips(product, request_id) == ("finished", "", ("head",))
 
 
 def test_a_stored_notice_of_a_lapse_no_longer_cites_the_last_agreement(product):

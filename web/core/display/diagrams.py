@@ -8,14 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
-from functools import lru_cache
-from typing import Any
+from typing import Any, Final
 
 from lxml import etree
 
-from saanphaen.engine import DeploymentRejected, DiagramSteps, HistoryEntry, RepairAct
+from saanphaen.engine import DeploymentRejected, DiagramSteps, HistoryEntry
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.display.skipped_tasks import repair_skip_label
+from saanphaen.workflows.processes.repairs.bypassed_steps import bypassed_steps
 from saanphaen.workflows.processes.stages import divide_into_stages
 
 BPMN = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"
@@ -31,6 +31,8 @@ STEP_TAGS = (
     "subProcess",
 )
 WAIT_TAGS = ("intermediateCatchEvent", "eventBasedGateway")
+_STEP_ENDINGS: Final = ("instance_repaired", "task_completed", "task_cancelled")
+_MAX_ENTRIES: Final = 1_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,32 +78,31 @@ def find_instance_position(
     marks: list[dict[str, object]] = [
         {"element": element, "count": count, "late": element in late} for element, count in counts.items()
     ]
-    return InstancePosition(
-        marks,
-        active_elements,
-        sorted(read.history.entered(instance_id) - active_elements),
-        _find_skipped_steps(read, instance_id),
-    )
+    entered = read.history.entered(instance_id) - active_elements
+    skipped, abandoned = _find_unfinished_steps(read, instance_id)
+    return InstancePosition(marks, active_elements, sorted(entered - abandoned), skipped)
 
 
-def _find_skipped_steps(read: Reading, instance_id: str) -> dict[str, str]:
-    """Return the steps that a repair skipped and that nobody has completed since."""
+def _find_unfinished_steps(read: Reading, instance_id: str) -> tuple[dict[str, str], set[str]]:
+    """Return the steps that a repair bypassed and nobody did since, and those whose tasks were all cancelled."""
+    entries = read.history.latest(instance_id, kinds=_STEP_ENDINGS, limit=_MAX_ENTRIES)
     skipped: dict[str, HistoryEntry] = {}
-    for entry in reversed(read.history.latest(instance_id, kinds=("instance_repaired",))):
-        # Each step of a repair is stored with its action ("act") and the IDs of its elements ("at").
-        steps: Any = entry.details.get("steps", ())
-        passed = (step for step in steps if step["act"] in {RepairAct.SKIP, RepairAct.LEAVE_OUT})
-        skipped |= {element: entry for step in passed for element in step.get("at", ())}
-    finished = read.history.latest(instance_id, kinds=("task_completed",)) if skipped else []
-    completed_since = {
-        entry.element_id for entry in finished if entry.seq > skipped.get(entry.element_id or "", entry).seq
-    }
-    return {
-        element: repair_skip_label(read, entry) for element, entry in skipped.items() if element not in completed_since
-    }
+    for entry in reversed(entries):
+        if entry.kind == "instance_repaired":
+            process = read.deployments.process(read.instances.get(instance_id).definition_id)
+            steps: Any = entry.details.get("steps", ())
+            left = {element for step in steps for element in step.get("at", ())}
+            skipped |= dict.fromkeys(left.intersection(bypassed_steps(process, entry.details)), entry)
+        elif entry.kind == "task_completed":
+            skipped.pop(entry.element_id or "", None)
+    cancelled, completed = (
+        {entry.element_id or "" for entry in entries if entry.kind == kind}
+        for kind in ("task_cancelled", "task_completed")
+    )
+    labels = {element: repair_skip_label(read, entry) for element, entry in skipped.items()}
+    return labels, cancelled - completed
 
 
-@lru_cache(maxsize=64)
 def steps_of(xml: bytes, process_id: str) -> tuple[Step, ...]:
     """Return the steps of a process, ordered by stage. The result is cached, as the XML is immutable."""
     parser = etree.XMLParser(resolve_entities=False, no_network=True, load_dtd=False, huge_tree=False)

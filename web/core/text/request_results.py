@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Final, NamedTuple
 
 from flask_babel import LazyString
@@ -44,12 +44,19 @@ def request_status(state: RequestState) -> RequestStatus:
         label = str(RESULT_LABELS[ending.result])
         if ending.result is RequestResult.FINISHED and ending.end_name:
             label = _("Finished at “%(end)s”", end=translated(ending.end_name))
+        elif ending.result is RequestResult.FINISHED and ending.skipped_steps:
+            label = _("Finished, with an approval skipped")
         return RequestStatus(ending.result.value, label, *_LOOKS[ending.result])
     if state.is_stuck:
         return RequestStatus("stuck", _("Waiting for an administrator"), "due", "exclamation-triangle")
     if state.is_paused:
         return RequestStatus("paused", _("Paused by an administrator"), "due", "clock")
     return RequestStatus("running", _("In progress"), "active", "circle-half")
+
+
+def describe_skipped_approvals(steps: Iterable[str]) -> list[str]:
+    """Say of each approval that an administrator has skipped it."""
+    return [_("An administrator skipped “%(step)s”, so nobody decided there.", step=translated(step)) for step in steps]
 
 
 def describe_expiry(step: str) -> str:

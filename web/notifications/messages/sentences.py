@@ -20,7 +20,7 @@ from saanphaen.web.core.display.instance_labels import INCIDENT_MESSAGES
 from saanphaen.web.core.task_panels.registry import TaskSubject
 from saanphaen.web.core.text.formatting import bangkok_date, describe_received_overdue, format_due_date, weekday_date
 from saanphaen.web.core.text.notifications import LINE_QUOTA_ADVICE, describe_clock_jump
-from saanphaen.web.core.text.request_results import describe_expiry
+from saanphaen.web.core.text.request_results import describe_expiry, describe_skipped_approvals
 from saanphaen.web.notifications.messages.budget_texts import describe_budget_event
 from saanphaen.web.notifications.messages.deputy_texts import describe_account_change, describe_substitution
 from saanphaen.web.notifications.messages.event_texts import (
@@ -413,7 +413,9 @@ def _case_update(facts: Mapping[str, object], _unit: str) -> str:
     if facts.get("expired"):
         return f"{sentence} {describe_expiry(_text(facts, 'name'))}"
     step = ": ".join(filter(None, (_text(facts, "name"), _text(facts, "word"))))
-    return f"{sentence} ({step})" if step else sentence
+    skipped = facts.get("skipped")
+    notes = describe_skipped_approvals(skipped if isinstance(skipped, list) else ())
+    return " ".join([f"{sentence} ({step})" if step else sentence, *notes])
 
 
 _CASE_UPDATES: dict[str, LazyString] = {

@@ -10,7 +10,7 @@ import datetime as dt
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cache, lru_cache
+from functools import cache, lru_cache, partial
 from itertools import takewhile
 from typing import Final, NamedTuple
 
@@ -23,7 +23,7 @@ from saanphaen.web.core.display.instance_labels import element_names
 from saanphaen.web.core.permissions.partner_masking import is_partner_by_key
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.web.core.text.labels import history_entry_label, shown_reason
-from saanphaen.web.processes.repairs.values import InstanceValues
+from saanphaen.web.processes.repairs.values import describe_repaired_values
 from saanphaen.web.processes.tasks.form_drafts.renamed_answers import answers_in_version
 from saanphaen.web.processes.text.expressions.instance_data import (
     DescribedData,
@@ -223,7 +223,7 @@ def _describe_entry(
     entry: HistoryEntry, actor_name: str, names: Mapping[str, str], known_values: KnownValues, *, shows_gaps: bool
 ) -> EarlierStep:
     if entry.kind == _REPAIRED:
-        describe_value = InstanceValues(known_values.of_all_steps(), {}).describe
+        describe_value = partial(describe_repaired_values, known_values)
         title = history_entry_label(entry.kind, entry.actor, details=entry.details)
         lines: Sequence[LabelledValue] = [
             LabelledValue(_("Repairs made"), [describe_applied_repair(entry.details, names, describe_value)]),

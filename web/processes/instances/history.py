@@ -29,7 +29,7 @@ from saanphaen.web.core.text.formatting import date_time
 from saanphaen.web.core.text.migrations import describe_approval_choices
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.users.former_names import HistoricalNames
-from saanphaen.web.processes.repairs.values import InstanceValues
+from saanphaen.web.processes.repairs.values import describe_repaired_values
 from saanphaen.web.processes.text.expressions.instance_data import DescribedData, LabelledValue, describe_instance_data
 from saanphaen.web.processes.text.expressions.known_values import KnownValues
 from saanphaen.web.processes.text.repairs import describe_applied_repair, describe_repair_details
@@ -261,9 +261,7 @@ def _strings_in(value: object) -> list[str]:
 
 
 def _describe_repair(details: Mapping[str, Any], lookups: _HistoryLookups) -> str:
-    return describe_applied_repair(
-        details, lookups.step_names, InstanceValues(lookups.known_values.of_all_steps(), {}).describe
-    )
+    return describe_applied_repair(details, lookups.step_names, partial(describe_repaired_values, lookups.known_values))
 
 
 def _describe_migration(details: Mapping[str, Any], _lookups: _HistoryLookups) -> str:

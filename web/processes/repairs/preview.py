@@ -20,6 +20,7 @@ from saanphaen.engine import (
     Expression,
     Instance,
     InstanceState,
+    Obstacle,
     ObstacleCode,
     Process,
     RepairAct,
@@ -110,7 +111,7 @@ def summarize_repair(read: Reading, plan: RepairPlan, verdict: RepairVerdict) ->
 
     return RepairSummary(
         possible=verdict.possible,
-        reasons=list(dict.fromkeys(describe_repair_obstacle(obstacle, names) for obstacle in verdict.obstacles)),
+        reasons=list(dict.fromkeys(_describe_obstacle(plan, obstacle, names) for obstacle in verdict.obstacles)),
         ended=[
             *(describe_wait(waiting, waiting.due_at) for waiting in verdict.ended),
             *_describe_cancelled_child_tasks(read, instance, verdict),
@@ -177,6 +178,21 @@ def _describe_data_changes(read: Reading, instance: Instance, step: RepairStep, 
     )
     unlabelled = {variable.name: step.variables[variable.name] for variable in answers.unlabelled}
     return [*(f"{line.label}: {', '.join(line.texts)}" for line in answers.lines), *values.changes(unlabelled)]
+
+
+def _describe_obstacle(plan: RepairPlan, obstacle: Obstacle, names: Mapping[str, str]) -> str:
+    lacks_answer = obstacle.code is ObstacleCode.EXPRESSION_FAILED and any(
+        step.act is RepairAct.SKIP and not step.variables for step in plan.steps
+    )
+    if not lacks_answer:
+        return describe_repair_obstacle(obstacle, names)
+    return str(
+        _(
+            "“%(step)s” needs data that this case does not have. Fill in the skipped step's answer above, or correct "
+            "the data first.",
+            step=names.get(obstacle.element_id, obstacle.element_id),
+        )
+    )
 
 
 def _candidate_groups(waiting: Waiting) -> Sequence[str]:

@@ -17,7 +17,7 @@ from flask_login import current_user
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from saanphaen.engine import ObstacleCode, RepairRefused, UnitOfWork
+from saanphaen.engine import InstanceState, ObstacleCode, RepairRefused, UnitOfWork
 from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
 from saanphaen.web.core.display.instance_labels import element_names, title_of_plan_or_instance
 from saanphaen.web.core.forms.change_commands import ACTION_LABELS, register_change_command, register_value_kind
@@ -35,6 +35,7 @@ from saanphaen.web.processes.blueprint import blueprint
 from saanphaen.web.processes.inputs import ReasonForm, RevisionAction, ShowAllQuery
 from saanphaen.web.processes.repairs.preview import RepairSummary, preview_repair_plan, summarize_repair
 from saanphaen.web.processes.repairs.values import InstanceValues
+from saanphaen.web.processes.text.expressions.instance_data import known_values_of_bundle
 from saanphaen.web.processes.text.repairs import describe_repair_obstacle, describe_repair_plan
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.organization.approvals.lifecycle import RequestAnswered
@@ -74,6 +75,7 @@ class RepairRequestRow:
 
     request: RepairRequested
     title: str
+    can_be_repaired: bool  # The instance is running, and is not paused.
     descriptions: Sequence[str]
 
 
@@ -278,14 +280,18 @@ def _step_names(read: Reading, requested_repair: RepairRequested) -> Mapping[str
 
 
 def _describe_request(read: Reading, requested_repair: RepairRequested) -> RepairRequestRow:
-    title = title_of_plan_or_instance(read, read.instances.get(requested_repair.instance_id))
+    instance = read.instances.get(requested_repair.instance_id)
 
-    def describe_values(values: Mapping[str, object]) -> str:
-        return InstanceValues.load(read, read.instances.get(requested_repair.instance_id)).describe(values)
+    def describe_values(values: Mapping[str, object], skipped_id: str | None) -> str:
+        if skipped_id is None:
+            return InstanceValues.load(read, instance).describe(values)
+        known_values = known_values_of_bundle(read.deployments.bundle(instance.definition_id))
+        return InstanceValues(known_values.results_of_step(skipped_id), {}, (), instance.process_id).describe(values)
 
     return RepairRequestRow(
         with_current_state(read, requested_repair),
-        title,
+        title_of_plan_or_instance(read, instance),
+        instance.state is InstanceState.ACTIVE,
         describe_repair_plan(
             requested_repair.plan, requested_repair.places, _step_names(read, requested_repair), describe_values
         ),

@@ -25,7 +25,7 @@ from saanphaen.web.core.task_forms.date_limits import read_limits
 from saanphaen.web.core.task_forms.schema import FormSchema
 from saanphaen.web.core.text.formatting import bangkok_date
 from saanphaen.web.processes.text.expressions.instance_data import format_known_value, known_values_of_bundle
-from saanphaen.web.processes.text.expressions.known_values import KnownValue, is_cycle_value
+from saanphaen.web.processes.text.expressions.known_values import KnownValue, KnownValues, is_cycle_value
 from saanphaen.workflows.organization.assignees import OFFICE_VARIABLE, UNIT_VARIABLE
 from saanphaen.workflows.organization.custom_cases import is_custom_case, offices_for
 from saanphaen.workflows.organization.roles import ADMIN
@@ -63,6 +63,11 @@ class EditableValue:
     now: str
     control: Control
     is_present_and_labelled: bool  # The instance has the value, and a form has a label for it.
+
+
+def describe_repaired_values(known_values: KnownValues, variables: Values, skipped_id: str | None) -> str:
+    """Describe the variables of a repair. The answers for a skipped step get the labels of its form."""
+    return InstanceValues(known_values.results_of_step(skipped_id), {}).describe(variables)
 
 
 class InstanceValues:

@@ -12,7 +12,12 @@ from saanphaen.web.core.composition import Reading, directory, present_user
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.web.core.text.formatting import join_with_and, long_date
 from saanphaen.web.core.text.labels import shown_reason
-from saanphaen.web.core.text.request_results import RequestStatus, describe_expiry, request_status
+from saanphaen.web.core.text.request_results import (
+    RequestStatus,
+    describe_expiry,
+    describe_skipped_approvals,
+    request_status,
+)
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.requests.answers import AnswerGroup, RequestAnswers
 from saanphaen.web.processes.requests.record import MAX_ENTRIES, RequestRecord
@@ -112,6 +117,7 @@ class RequestView:
             yield _("%(name)s cancelled it on %(date)s.", name=name, date=facts["date"])
         if ending.reason:
             yield _("The reason given: “%(reason)s”", reason=shown_reason(ending.reason))
+        yield from describe_skipped_approvals(ending.skipped_steps)
         if not is_cancelled_by_person:
             yield _("The request ended on %(date)s.", date=facts["date"])
 

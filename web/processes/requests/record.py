@@ -8,6 +8,7 @@ from typing import Final, NamedTuple
 
 from saanphaen.engine import HistoryEntry, Instance, Process, Task, TaskFilter, TaskState
 from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.display.skipped_tasks import repair_authors
 from saanphaen.web.core.users.former_names import HistoricalNames
 from saanphaen.workflows.core.form_values import text
 from saanphaen.workflows.core.lazy_property import lazy_property
@@ -59,9 +60,8 @@ class RequestRecord:
     @lazy_property
     def names(self) -> HistoricalNames:
         """The names of the requester and of everybody who has acted."""
-        return directory().names_then(
-            self.read.session, {self.request.requester, *(entry.actor for entry in self.entries)}
-        )
+        people = {person for entry in self.entries for person in repair_authors(entry)}
+        return directory().names_then(self.read.session, {self.request.requester, *people})
 
     @lazy_property
     def position_titles(self) -> dict[str, str]:

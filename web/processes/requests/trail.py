@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 
 from flask import url_for
 from flask_babel import gettext as _
@@ -12,10 +13,11 @@ from flask_babel import gettext as _
 from saanphaen.engine import SYSTEM, HistoryEntry, Task
 from saanphaen.web.core.composition import directory, present_user
 from saanphaen.web.core.display.instance_labels import element_names
+from saanphaen.web.core.display.skipped_tasks import repair_authors
 from saanphaen.web.core.permissions.visibility import is_own_task
 from saanphaen.web.core.text.labels import history_entry_label, outcome_word, shown_reason
 from saanphaen.web.core.text.translated_names import translated
-from saanphaen.web.processes.repairs.values import InstanceValues
+from saanphaen.web.processes.repairs.values import describe_repaired_values
 from saanphaen.web.processes.requests.answers import Answer, RequestAnswers
 from saanphaen.web.processes.requests.record import (
     CANCELLED,
@@ -129,7 +131,7 @@ def _withdrawn(described: TrailEntry) -> TrailEntry:
 
 
 def _action(record: RequestRecord, entry: HistoryEntry, title: str, step: str) -> TrailEntry:
-    who = record.names.at(entry.actor, entry.at)
+    who = ", ".join(record.names.at(person, entry.at) for person in repair_authors(entry))
     return TrailEntry(title=title, at=entry.at, step=step, who=who, comment=shown_reason(entry.details.get("reason")))
 
 
@@ -144,8 +146,8 @@ def _describe_actor(record: RequestRecord, entry: HistoryEntry) -> str:
 
 def _describe_repair(record: RequestRecord, entry: HistoryEntry) -> str:
     version = record.instances.get(entry.instance_id, record.root).definition_id
-    values = InstanceValues(known_values_of_bundle(record.read.deployments.bundle(version)).of_all_steps(), {})
-    return describe_applied_repair(entry.details, element_names(record.process_of(entry.instance_id)), values.describe)
+    values = partial(describe_repaired_values, known_values_of_bundle(record.read.deployments.bundle(version)))
+    return describe_applied_repair(entry.details, element_names(record.process_of(entry.instance_id)), values)
 
 
 def _own_url(task: Task) -> str:

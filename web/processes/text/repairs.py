@@ -100,8 +100,8 @@ _WAIT_KIND_LABELS: Final[dict[str, LazyString]] = {
 
 Names = Mapping[str, str]
 """The display names of elements, by ID."""
-ValueDescriber = Callable[[Mapping[str, object]], str]
-"""A function that describes variables as text."""
+ValueDescriber = Callable[[Mapping[str, object], str | None], str]
+"""A function that describes variables as text. It also gets the ID of the skipped step whose answers they are."""
 
 
 def describe_repair_obstacle(obstacle: Obstacle, names: Names) -> str:
@@ -146,7 +146,8 @@ def describe_repair_plan(
             action=str(step.act),
             positions=[places[token] for token in step.tokens if token in places],
             target_id=step.to,
-            data=describe_values(step.variables) if step.variables else "",
+            variables=step.variables,
+            describe_values=describe_values,
             names=names,
             basis=translated(step.basis),
         )
@@ -162,7 +163,8 @@ def describe_applied_repair(details: Mapping[str, Any], names: Names, describe_v
             action=step["act"],
             positions=_recorded_positions(step),
             target_id=step.get("to", ""),
-            data=describe_values(step.get("variables", {})),
+            variables=step.get("variables", {}),
+            describe_values=describe_values,
             names=names,
             basis=step.get("basis", ""),
         )
@@ -212,8 +214,17 @@ def _recorded_positions(step: Mapping[str, Any]) -> list[Sequence[str]]:
 
 
 def _describe_repair_step(
-    action: str, positions: Sequence[Sequence[str]], target_id: str, data: str, names: Names, *, basis: str
+    *,
+    action: str,
+    positions: Sequence[Sequence[str]],
+    target_id: str,
+    variables: Mapping[str, object],
+    describe_values: ValueDescriber,
+    names: Names,
+    basis: str,
 ) -> str:
+    skipped_id = positions[0][0] if positions and action == RepairAct.SKIP else None
+    data = describe_values(variables, skipped_id) if variables else ""
     sources = ", ".join(
         dict.fromkeys(f"“{describe_token_position(element_id, items, names)}”" for element_id, *items in positions)
     )
@@ -230,4 +241,6 @@ def _describe_repair_step(
         RepairAct.RETRY: _("Failed work is tried again"),
         RepairAct.END: _("The whole case ends"),
     }[RepairAct(action)]
-    return f"{sentence}; {data}" if data and action == RepairAct.SKIP else str(sentence)
+    if data and action == RepairAct.SKIP:
+        sentence = _("%(here)s is skipped, and the case continues as if %(data)s", here=sources, data=data)
+    return str(sentence)

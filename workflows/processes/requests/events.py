@@ -29,7 +29,7 @@ CALL_RETURNS: Final = ("child_completed", CALL_FAILED, "child_escalated")
 CANCELLATIONS: Final = (WITHDRAWN_AUDIT_KIND, "instance_cancelled")
 CAUSES: Final = (COMPLETED, TIMER_FIRED, *CALL_RETURNS, REPAIRED, "message_received", "signal_received")
 """The kinds of entry that move a request on."""
-_MIGRATED: Final = "instance_migrated"
+MIGRATED: Final = "instance_migrated"
 _HISTORY: Final = EngineTables.history.c
 
 
@@ -48,6 +48,7 @@ class Event(NamedTuple):
     at: dt.datetime
     actor: str
     details: Mapping[str, object]
+    definition_id: int  #: The version that the instance runs on now.
     process: Process
     element: Element | None
     callers: tuple[Place, ...] = ()  #: The `places` of the call that led to the entry's process.
@@ -93,17 +94,18 @@ def _read_events(read: UnitOfWork, instances: Sequence[Row[Any]]) -> dict[int, l
         select(*(_HISTORY[name] for name in ("instance_id", "kind", "at", "actor", "element_id", "details")))
         .where(
             _HISTORY.instance_id.in_(by_id),
-            _HISTORY.kind.in_((ENTERED, REOPENED, _MIGRATED, *CAUSES, *CANCELLATIONS)),
+            _HISTORY.kind.in_((ENTERED, REOPENED, MIGRATED, *CAUSES, *CANCELLATIONS)),
         )
         .order_by(_HISTORY.instance_id, _HISTORY.seq)
     )
     entries = read.session.execute(query).all()
-    migrated_ids = {entry.instance_id for entry in entries if entry.kind == _MIGRATED}
+    migrated_ids = {entry.instance_id for entry in entries if entry.kind == MIGRATED}
     processes = {version: read.deployments.process(version) for version in {row.definition_id for row in instances}}
     old_versions: dict[str, list[Process]] = {}
     events: dict[int, list[Event]] = defaultdict(list)
     for entry in entries:
-        process = processes[by_id[entry.instance_id].definition_id]
+        definition_id = by_id[entry.instance_id].definition_id
+        process = processes[definition_id]
         if entry.element_id and entry.element_id not in process.elements and entry.instance_id in migrated_ids:
             if process.id not in old_versions:
                 versions = read.deployments.find(process_id=process.id)
@@ -112,10 +114,19 @@ def _read_events(read: UnitOfWork, instances: Sequence[Row[Any]]) -> dict[int, l
         element = process.elements.get(entry.element_id)
         if entry.kind != ENTERED or (element is not None and _is_end_or_holds_one(process, element)):
             details = json.loads(entry.details)
-            events[entry.instance_id].append(
-                Event(entry.instance_id, entry.kind, entry.at, entry.actor, details, process, element)
+            event = Event(
+                entry.instance_id, entry.kind, entry.at, entry.actor, details, definition_id, process, element
             )
+            _add_in_order(events[entry.instance_id], event)
     return events
+
+
+def _add_in_order(events: list[Event], event: Event) -> None:
+    """Add an entry after its causes. The audit log has a repair only after the elements to which the repair led."""
+    index = len(events)
+    while event.kind == REPAIRED and index and (events[index - 1].kind, events[index - 1].at) == (ENTERED, event.at):
+        index -= 1
+    events.insert(index, event)
 
 
 def _is_end_or_holds_one(process: Process, element: Element) -> bool:

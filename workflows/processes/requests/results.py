@@ -20,9 +20,9 @@ from saanphaen.engine import (
     EventKind,
     InstanceState,
     Process,
-    walk_from,
 )
 from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.processes.repairs.bypassed_steps import steps_ahead
 from saanphaen.workflows.processes.requests.events import (
     CALL_FAILED,
     CALL_RETURNS,
@@ -37,7 +37,8 @@ from saanphaen.workflows.processes.requests.events import (
     events_of_requests,
 )
 from saanphaen.workflows.processes.requests.marks import RequestResult, read_mark
-from saanphaen.workflows.processes.rounds import is_return, runs_side_by_side
+from saanphaen.workflows.processes.requests.skipped_approvals import skipped_approvals
+from saanphaen.workflows.processes.rounds import runs_side_by_side
 from saanphaen.workflows.processes.stances import Stance
 
 if TYPE_CHECKING:
@@ -62,6 +63,7 @@ class Ending:
     person_id: str = ""
     word: str = ""  #: The label of the outcome that the person chose.
     reason: str = ""
+    skipped_steps: tuple[str, ...] = ()  #: The names of the approvals that an administrator has skipped.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -112,7 +114,7 @@ def result_of_end(process: Process, end: Element) -> RequestResult:
 
 
 def request_states(read: UnitOfWork, request_ids: Collection[str]) -> dict[str, RequestState]:
-    """Return the states of requests by the IDs of their root instances, with at most two queries for all of them."""
+    """Return the states of requests by the IDs of their root instances. Without repairs, this takes two queries."""
     if not request_ids:
         return {}
     columns = ("id", "root_id", "definition_id", "state", "ended_at", "end_reason", "incidents")
@@ -126,7 +128,7 @@ def request_states(read: UnitOfWork, request_ids: Collection[str]) -> dict[str, 
     return {
         str(root.id): RequestState(
             id=str(root.id),
-            ending=_ending(root, events[root.id]) if root.ended_at else None,
+            ending=_ending(read, root, events[root.id]) if root.ended_at else None,
             is_stuck=not root.ended_at and root.id in stuck_ids,
             is_paused=not root.ended_at and root.id in paused_ids,
         )
@@ -134,7 +136,7 @@ def request_states(read: UnitOfWork, request_ids: Collection[str]) -> dict[str, 
     }
 
 
-def _ending(root: Row[Any], events: Sequence[Event]) -> Ending:
+def _ending(read: UnitOfWork, root: Row[Any], events: Sequence[Event]) -> Ending:
     if root.state == InstanceState.CANCELLED:
         cancellations = (event for event in events if event.kind in CANCELLATIONS and not event.callers)
         person_id = next((event.actor for event in cancellations), "")
@@ -143,10 +145,23 @@ def _ending(root: Row[Any], events: Sequence[Event]) -> Ending:
         )
     has_failed = (root.end_reason or "").startswith("error:")
     end = _decisive_end([end for end in _reached_ends(events) if not _is_superseded(end)])
+    skips = list(skipped_approvals(read, events))
+    ending = Ending(
+        result=RequestResult.FINISHED,
+        at=root.ended_at,
+        skipped_steps=tuple(dict.fromkeys(_name(skip.element) or skip.places[-1].element.id for skip in skips)),
+    )
+    lacks_approval = not all(any(_overcomes(event, skip) for event in events if event.at >= skip.at) for skip in skips)
     if end is None or (has_failed and end.result is RequestResult.APPROVED):
-        return Ending(result=RequestResult.FINISHED, at=root.ended_at)
-    ending = Ending(result=end.result, at=root.ended_at, end_name=" ".join((end.element.name or "").split()))
+        return ending
+    if lacks_approval and end.result not in _ADVERSE:  # Even the name of an unmarked end may claim an approval.
+        return ending
+    ending = replace(ending, result=end.result, end_name=_name(end.element))
     return _with_explanation(ending, end, events[: len(events) - len(end.later)])
+
+
+def _name(element: Element | None) -> str:
+    return " ".join((element.name or "").split()) if element else ""
 
 
 def _reached_ends(events: Sequence[Event]) -> Iterator[_ReachedEnd]:
@@ -163,7 +178,7 @@ def _is_superseded(end: _ReachedEnd) -> bool:
     """Return whether what led to an end was withdrawn or done again, or the request has overcome the end."""
     if end.cause is not None and any(_replaces(event, end.cause) for event in end.later):
         return True
-    return not end.is_outer and any(_starts_again(event, end) or _overcomes(event, end) for event in end.later)
+    return not end.is_outer and any(_starts_again(event, end) or _overcomes(event, end.event) for event in end.later)
 
 
 def _replaces(event: Event, cause: Event) -> bool:
@@ -185,28 +200,17 @@ def _starts_again(event: Event, end: _ReachedEnd) -> bool:
     return entered == around[: len(entered)] and entered != around and not set(flows).isdisjoint(event.element.incoming)
 
 
-def _overcomes(event: Event, end: _ReachedEnd) -> bool:
-    """Return whether an entry is an agreement at a step that follows an inner end, as an appeal does.
+def _overcomes(event: Event, earlier: Event) -> bool:
+    """Return whether an entry is an agreement at a step that follows an inner end or a skipped approval.
 
     An agreement on a parallel path, or for another item of the same step, overcomes nothing.
     """
     if event.stance is not Stance.ON:
         return False
-    for (process, before), (_process, after) in zip(end.event.places, event.places, strict=False):
+    for (process, before), (_process, after) in zip(earlier.places, event.places, strict=False):
         if before.id != after.id:
-            return after.triggered_by_event or after.id in _steps_ahead(process, before)
+            return after.triggered_by_event or after.id in steps_ahead(process, before.id)
     return False
-
-
-def _steps_ahead(process: Process, step: Element) -> Iterator[str]:
-    """Yield the elements that can follow a step or one of its boundary events, if nobody returns the work."""
-
-    def following(element_id: str) -> list[str]:
-        element = process.elements[element_id]
-        flows = (process.flows[flow] for flow in element.outgoing)
-        return [*element.boundary, *(flow.target for flow in flows if not is_return(flow))]
-
-    return walk_from([step.id], following)
 
 
 def _decisive_end(ends: Sequence[_ReachedEnd]) -> _ReachedEnd | None:
@@ -240,7 +244,7 @@ def _with_explanation(ending: Ending, end: _ReachedEnd, events: Sequence[Event])
     for event in reversed(events):
         if event.kind == REPAIRED:
             break
-        step = " ".join((event.step.name or "").split()) if event.step else ""
+        step = _name(event.step)
         if event.kind == TIMER_FIRED and event.element is not None:
             is_at_step = event.element.attached_to is not None
             is_reminder = not (event.element.interrupting or (event is end.cause and end.stops_other_paths))
@@ -276,4 +280,5 @@ def ending_facts(read: UnitOfWork, request_id: str) -> dict[str, object]:
         "expired": ending.has_expired,
         "word": ending.word,
         "reason": ending.reason,
+        "skipped": list(ending.skipped_steps),
     }

@@ -52,18 +52,20 @@ def test_a_request_that_fits_no_longer_is_told_kept_and_can_be_made_anew(
     require_two_person_approval(admin, "repair")
     asked = preview_and_repair(admin, office, run, "repeat", to="draft", **{"time:draft": "keep"}).location
     seen = hidden_preview_fields(second.get(asked).text)
-    office.engine.claim(decided.id, "wichai")
-    office.engine.complete(decided.id, {}, "wichai")
+    assert preview_and_repair(admin, office, run, "repeat", to=decided.element_id, times="keep").status_code == 303
+    other = asked.rpartition("/")[0] + f"/{int(asked.rpartition('/')[2]) + 1}"
+    second.post(f"{other}/approved", hidden_preview_fields(second.get(other).text))
 
     page = second.get(second.post(f"{asked}/approved", seen).location).text
 
-    assert "เรื่องนี้สิ้นสุดแล้ว" in page
     assert "ใช้ไม่ได้แล้ว" in page
     again = re.search(r'href="(/processes/instances/\d+/repair\?again=\d+)"', page)
     assert again is not None
     anew = admin.get(again[1]).text
     assert WHY in anew
     assert re.search(r'value="draft" selected', anew)
+    office.engine.cancel(run, reason="Not needed")
+    assert "?again=" not in second.get(asked).text
 
 
 def test_who_approves_sees_what_would_happen_now(
