@@ -43,7 +43,7 @@ ADVICE: Final[Mapping[str, str]] = {
     "decided_on": "This variable says what others decide on; send the run back to the step that writes it.",
     "records_decision": "A decision would be kept that nobody has taken; move the run to the step that decides.",
     "expression_failed": "The diagram needs other data than the run has; give it with `set_variables`.",
-    "approval_undecided": "The run would pass this approval; choose `go_back` or `skip` in the plan's `approvals`.",
+    "approval_undecided": "The run would pass this step undone; choose `go_back` or `skip` in the plan's `approvals`.",
     "would_end": "Without this step the run may end; choose `skip` for it in the plan's `approvals`, or "
     + _PICK_ANOTHER_ELEMENT,
     "must_decide": "The run still needs this protected decision; choose `go_back`, or leave it on its version.",
@@ -62,6 +62,7 @@ ADVICE: Final[Mapping[str, str]] = {
     "gains_step": f"The instance would do or repeat this step, which the preview did not say; {_PREVIEW_AGAIN}",
     "cancels_step": f"The instance has reached this removed step, which would be cancelled; {_PREVIEW_AGAIN}",
     "becomes_overdue": f"The new due time has passed, which the preview did not say; {_PREVIEW_AGAIN}",
+    "not_previewed": f"The run had no preview, and its result differs from those that had one; {_PREVIEW_AGAIN}",
     "moved_on": "The run is not where it was seen; read its tokens anew.",
     "suspended": "The run is suspended; `resume` it first.",
     "not_a_place": "No token can be set there; pick a step.",

@@ -7,7 +7,10 @@ or `BACK` (migration undone). A promise is the result that a preview showed for 
 from __future__ import annotations
 
 import datetime as dt
+from collections import Counter
 from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import Row, Select, bindparam, func, insert, literal, select, update
@@ -29,10 +32,12 @@ from saanphaen.engine.migration.plan import (
     MigrationItem,
     MigrationPlan,
     MigrationPromise,
+    MigrationVerdict,
     Obstacle,
     ObstacleCode,
     TimeChoice,
 )
+from saanphaen.engine.migration.promises import BROKEN_PROMISES
 from saanphaen.engine.migration.service import Migrations
 from saanphaen.engine.ports import Actor
 from saanphaen.engine.services.authority import check_permission
@@ -99,7 +104,8 @@ class MigrationBatches:
             only: The IDs of the instances to migrate, or None for all.
             without: The IDs of instances to exclude.
             promises: What the preview promised, by instance ID. An instance that would get a different result when
-                its turn comes stays on its version. A repeated call keeps the promises of the first one.
+                its turn comes stays on its version. So does one without a promise, unless it keeps the promise of
+                another. A repeated call keeps the promises of the first one.
             reason: The reason recorded in each instance's audit log.
             idempotency_key: A key that makes the call safe to repeat.
 
@@ -125,7 +131,7 @@ class MigrationBatches:
         arguments = {"plan": plan.id, "only": only and sorted(only), "without": sorted(without), "reason": reason}
 
         def queue() -> MigrationBatch:
-            batch = self._create_batch(plan, instance_query, reason)
+            batch = self._create_batch(plan, instance_query, reason, promises=list((promises or {}).values()))
             self._store_promises(batch.id, promises or {})
             return batch
 
@@ -230,7 +236,13 @@ class MigrationBatches:
         return int(batch_id is not None)
 
     def _create_batch(
-        self, plan: MigrationPlan, instance_query: Select[tuple[int]], reason: str, *, undoes: int | None = None
+        self,
+        plan: MigrationPlan,
+        instance_query: Select[tuple[int]],
+        reason: str,
+        *,
+        undoes: int | None = None,
+        promises: Sequence[MigrationPromise] = (),
     ) -> MigrationBatch:
         tx = self._tx
         values: dict[str, Any] = {
@@ -243,6 +255,7 @@ class MigrationBatches:
                     "times": dict(plan.times),
                     "approvals": dict(plan.approvals),
                     "legal_bases": dict(plan.legal_bases),
+                    "promises": [text for text, _ in Counter(map(MigrationPromise.to_text, promises)).most_common()],
                 }
             ).decode(),
             "reason": reason,
@@ -281,10 +294,7 @@ class MigrationBatches:
                 if batch.undoes is not None:
                     self._migrations.undo(instance_id, reason=batch.reason, batch_id=batch.undoes)
                     return MigrationState.BACK, ()
-                promise = MigrationPromise.from_text(promise_text) if promise_text else None
-                verdict = self._migrations.migrate(
-                    _parse_plan(batch), instance_id, reason=batch.reason, resume=True, promise=promise
-                )
+                verdict = self._migrate_as_previewed(batch, instance_id, promise_text)
                 return (MigrationState.MOVED if verdict.moves else MigrationState.STAYS), verdict.obstacles
         except (ConcurrentUpdate, DBAPIError):
             raise  # A retry may succeed.
@@ -298,6 +308,20 @@ class MigrationBatches:
                 log.warning("migration_failed", extra={"instance": instance_id}, exc_info=error)
             code = error.code if isinstance(error, EngineError) else type(error).__name__
             return MigrationState.STAYS, (Obstacle(ObstacleCode.CANNOT_TELL, message=f"It has failed: {code}."),)
+
+    def _migrate_as_previewed(self, batch: Row[Any], instance_id: str, promise_text: str | None) -> MigrationVerdict:
+        """Migrate an instance that keeps its promise or, if it has none, any promise of its batch."""
+        migrate = partial(self._migrations.migrate, _parse_plan(batch), instance_id, reason=batch.reason, resume=True)
+        if promise_text:
+            return migrate(promise=MigrationPromise.from_text(promise_text))
+        others = codec.loads(batch.plan).get("promises")
+        if not others:
+            return migrate()
+        for text in others:
+            verdict = migrate(promise=MigrationPromise.from_text(text))
+            if BROKEN_PROMISES.isdisjoint(obstacle.code for obstacle in verdict.obstacles):
+                return verdict
+        return replace(verdict, obstacles=(Obstacle(ObstacleCode.NOT_PREVIEWED),))
 
     def _load_batch_row(self, batch_id: int) -> Row[Any]:
         row = self._tx.connection.execute(

@@ -1,8 +1,11 @@
 """Finds the approvals that lie behind an instance although it has not done them.
 
-An approval is a user task, or a call activity whose process has one. The instance's *way* is what it would have passed
-if it had always run on the version. The history decides each choice that the instance has already made in the same
-form, and the variables decide the others. If neither can tell, the approval counts as passed, so somebody is asked.
+An approval is a user task, or a call activity whose process has one. An automatic step that does work outside the
+instance is treated like one, because nothing else would show that the work is missing.
+
+The instance's *way* is what it would have passed if it had always run on the version. The history decides each choice
+that the instance has already made in the same form, and the variables decide the others. If neither can tell, the
+approval counts as passed, so somebody is asked.
 """
 
 from __future__ import annotations
@@ -20,6 +23,7 @@ from saanphaen.engine.migration.settled_conditions import Evaluate
 from saanphaen.engine.migration.version_analysis import VersionAnalysis
 
 JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
+_WORK: Final = frozenset({ElementKind.SERVICE_TASK, ElementKind.SEND_TASK, ElementKind.CALL_ACTIVITY})
 _SINGLE_CHOICES: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
 
 
@@ -58,14 +62,14 @@ class Way:
     def passed_approvals(self) -> list[str]:
         """Return the approvals that the instance has passed without doing them, earliest first."""
         paths = self._paths
-        if not self._undone:
+        if not self._undone and not self._undone_work:
             return []
         ahead = self._ahead(self._positions)
         # In a repeated sub-process, one iteration may be past an approval that another has yet to reach.
         iterations = [position for position in self._positions if self._is_repeated(position.element_id)]
         passed = [
             step
-            for step in self._undone
+            for step in (*self._undone, *self._undone_work)
             if step in self.elements
             and (
                 step not in ahead
@@ -80,6 +84,20 @@ class Way:
         """The approvals that the instance has not entered."""
         unvisited = (element for element in self._elements.values() if element.id not in self._visited)
         return [element.id for element in unvisited if is_approval(self._version, element)]
+
+    @cached_property
+    def _undone_work(self) -> list[str]:
+        """The automatic steps with outside effects that the instance has not entered."""
+        known = {*self._visited, *self._undone}
+        steps = (element for element in self._elements.values() if element.kind in _WORK and element.id not in known)
+        return [step.id for step in steps if not self._only_feeds_gateway(step)]
+
+    def _only_feeds_gateway(self, step: Element) -> bool:
+        """Return whether a step fetches what the gateway after it tests. Its paths are then asked about instead."""
+        flows = self._version.process.flows
+        exits = (flows[flow] for outgoing in step.outgoing for flow in self._elements[flows[outgoing].target].outgoing)
+        tested = {name.partition(".")[0] for flow in exits if flow.condition for name in names_in(flow.condition)}
+        return not tested.isdisjoint(self._version.declared_results(step.id))
 
     @cached_property
     def elements(self) -> set[str]:

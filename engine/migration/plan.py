@@ -25,7 +25,7 @@ class TimeChoice(StrEnum):
 
 
 class ApprovalChoice(StrEnum):
-    """How a migration treats an approval that an instance would pass without doing it."""
+    """How a migration treats an approval, or an automatic step's work, that an instance would pass without doing it."""
 
     GO_BACK = "go_back"  #: Cancel the steps beyond the approval, and continue at it.
     SKIP = "skip"  #: Leave the approval out, and record that in the audit log.
@@ -80,6 +80,7 @@ class ObstacleCode(StrEnum):
     MISSES_VARIABLE = "misses_variable"  #: The instance has left the step that was to supply a variable.
     GAINS_STEP = "gains_step"  #: The instance would now do or repeat a step that the preview did not announce.
     CANCELS_STEP = "cancels_step"  #: The instance has reached a removed step, which the migration would cancel.
+    NOT_PREVIEWED = "not_previewed"  #: In a batch, the instance has no promise and keeps none of the others.
     BECOMES_OVERDUE = "becomes_overdue"  #: A changed timer or due date would now lie in the past.
     # Obstacles to a repair. A repair also uses the codes above where they apply.
     MOVED_ON = "moved_on"  #: The instance or a token has advanced since the plan was prepared.

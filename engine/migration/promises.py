@@ -20,6 +20,17 @@ from saanphaen.engine.migration.plan import (
 )
 from saanphaen.engine.migration.state import MigratedState
 
+BROKEN_PROMISES: Final = frozenset(
+    {
+        ObstacleCode.OTHER_PLAN,
+        ObstacleCode.MISSES_STEP,
+        ObstacleCode.MISSES_VARIABLE,
+        ObstacleCode.GAINS_STEP,
+        ObstacleCode.CANCELS_STEP,
+        ObstacleCode.BECOMES_OVERDUE,
+    }
+)
+"""The codes of the obstacles that `broken_promises` returns."""
 _AHEAD: Final = (StepOutlook.WILL, StepOutlook.MAY)
 _OUT_OF_REACH: Final = (StepOutlook.PASSED, StepOutlook.OFF_ROUTE)
 

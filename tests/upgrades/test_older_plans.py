@@ -68,7 +68,8 @@ def test_a_plan_that_was_moved_answers_a_rejection_though_the_review_was_not(sto
     run_conversion(story.engine, "shipped_versions")
     deploy_definitions(story.engine)
     (run,) = story.engine.instances(process_id=PLAN)
-    assert story.engine.migrate(story.engine.plan_migration(PLAN, run.version, run.version + 1), run.id).moves
+    plan = story.engine.plan_migration(PLAN, run.version, run.version + 1)
+    assert story.engine.migrate(plan.edited(approvals={"ask_agencies": "skip"}), run.id).moves
 
     rejected(story)
     story.do("answer_rejection", {}, "object", unit="TH-52", comment="เป็นคนละพื้นที่")

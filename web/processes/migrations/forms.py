@@ -32,6 +32,12 @@ class MigrationQuery(MigrationChoices, Query):
     """The choices to preview."""
 
 
+class PreviewPageQuery(Query):
+    """The last plan of the preview's previous page."""
+
+    after = Parameter(int)
+
+
 class MigrationForm(ReasonForm, MigrationChoices):
     """Migrates the ticked plans, or previews the choices again."""
 

@@ -78,6 +78,7 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ),
     ObstacleCode.GAINS_STEP: _l("The case has moved since the preview and could now do or repeat “%(step)s”."),
     ObstacleCode.CANCELS_STEP: _l("The case has reached “%(step)s” since the preview. Migrating would cancel it."),
+    ObstacleCode.NOT_PREVIEWED: _l("This case was not previewed, and its result differs from those that were."),
     ObstacleCode.BECOMES_OVERDUE: _l("The new deadline of “%(step)s” has passed, which the preview did not show."),
 }
 _DEADLINE_OBSTACLES: Final = frozenset(

@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from http import HTTPStatus
+from itertools import chain
 from typing import Any, Final
 
 from flask import abort, flash, redirect, render_template, url_for
@@ -52,6 +53,7 @@ from saanphaen.web.processes.migrations.forms import (
     MigrationChoices,
     MigrationForm,
     MigrationQuery,
+    PreviewPageQuery,
     UndoAction,
 )
 from saanphaen.web.processes.migrations.labels import (
@@ -133,6 +135,12 @@ class MigrationPage:
         return sum(verdict.needs_choice for verdict in self.verdicts)
 
     @property
+    def next_after(self) -> str:
+        """The plan after which the next page of the preview begins, or an empty string if this page is the last."""
+        is_full = self.unlisted_count and len(self.verdicts) == MAX_INSTANCES_SHOWN
+        return self.verdicts[-1].instance_row.instance.id if is_full else ""
+
+    @property
     def has_passed_steps(self) -> bool:
         """Whether a plan would miss a step of the new version unless the administrator sends it there."""
         passed = (StepOutlook.PASSED, StepOutlook.IF_RETURNED)
@@ -169,7 +177,7 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
             form.add_error(
                 "to", _("Your choices have changed, so nothing was migrated. Check this preview and confirm.")
             )
-        elif not includes_unlisted and not chosen_ids:
+        elif not chosen_ids:
             form.add_error("run", _("Choose at least one case that can be migrated."))
         if plan is None or form.errors:
             return _render_page(read, source, form, form), form.status
@@ -203,7 +211,9 @@ def undo_migration(instance_id: str) -> Response:
 
 def _render_page(read: Reading, source: ProcessDefinition, choices: MigrationChoices, form: MigrationForm) -> str:
     page = _build_page(read, source, choices)
-    return render_template("processes/migration.html", page=page, only=choices.only, form=form)
+    return render_template(
+        "processes/migration.html", page=page, only=choices.only, after=PreviewPageQuery().after, form=form
+    )
 
 
 # Building the migration plan
@@ -272,7 +282,7 @@ def _build_page(read: Reading, source: ProcessDefinition, form: MigrationChoices
     if target is None:
         return MigrationPage(source, None, others)
     plan = _build_plan(read, source, target, form)
-    instances = _running_instances(read, source, form.only)
+    instances = _running_instances(read, source, form)
     verdicts = [read.migrations.try_out(plan, instance.id) for instance in instances]
     steps = list(_steps_to_map(plan, verdicts, form))
     successors = read.migrations.successors(source.id, target.id)
@@ -304,18 +314,19 @@ def _build_page(read: Reading, source: ProcessDefinition, form: MigrationChoices
     )
 
 
-def _running_instances(read: Reading, source: ProcessDefinition, only_id: str) -> list[Instance]:
-    """Return the running plans of a version, or only the one whose page has linked here."""
-    if only_id:
-        instance = read.instances.get(only_id)
+def _running_instances(read: Reading, source: ProcessDefinition, form: MigrationChoices) -> list[Instance]:
+    """Return a page of a version's running plans, newest first, or only the one whose page has linked here."""
+    if form.only:
+        instance = read.instances.get(form.only)
         if instance.process_id != source.key:
             abort(404)
         return [instance]
+    after = str(PreviewPageQuery().after or "") or None
     pages = (
-        read.instances.find(definition_id=source.id, state=state, limit=MAX_INSTANCES_SHOWN)
+        read.instances.find(definition_id=source.id, state=state, limit=MAX_INSTANCES_SHOWN, after=after)
         for state in _RUNNING_STATES
     )
-    return [instance for page in pages for instance in page][:MAX_INSTANCES_SHOWN]
+    return sorted(chain.from_iterable(pages), key=lambda instance: -int(instance.id))[:MAX_INSTANCES_SHOWN]
 
 
 def _step_choices(

@@ -127,8 +127,23 @@ def test_a_batch_checks_the_instances_that_have_a_promise(driver):
     with driver.engine.reading() as read:
         stayed, unasked = read.migration_batches.items(batch.id)
     assert (stayed.state, unasked.state) == (MigrationState.STAYS, MigrationState.STAYS)
-    assert [(obstacle.code, obstacle.to) for obstacle in unasked.obstacles] == [("approval_undecided", "N")]
+    assert [(obstacle.code, obstacle.to) for obstacle in unasked.obstacles] == [("not_previewed", "")]
     assert [(obstacle.code, obstacle.to) for obstacle in stayed.obstacles] == [("misses_step", "N")]
+
+
+def test_an_instance_without_a_preview_migrates_only_like_a_previewed_one(driver):
+    driver.plug(duties=(BatchedMigrations(),))
+    old, new = (process("p").start().user_task("a", due=due).end("end") for due in ("P9D", "P2D"))
+    overdue, plan, _promise = previewed(driver, old, new, times={"a": "rebase"})
+    driver.clock.advance(days=3)
+    shown, alike = (driver.engine.start("p", version=1).id for _run in range(2))
+    promise = driver.engine.try_migration(plan, shown).promise
+
+    with driver.engine.unit_of_work() as uow:
+        uow.migration_batches.begin(plan, promises={shown: promise})
+    driver.engine.run_due()
+
+    assert [driver.engine.instance(run).version for run in (shown, alike, overdue)] == [2, 2, 1]
 
 
 @pytest.mark.parametrize(

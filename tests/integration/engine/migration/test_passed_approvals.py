@@ -261,3 +261,17 @@ def test_a_batch_applies_the_choices_and_leaves_an_instance_that_needs_another(d
         items = {item.instance_id: item for item in read.migration_batches.items(batch.id)}
     assert (items[early].state, items[late].state) == (MigrationState.MOVED, MigrationState.STAYS)
     assert [(obstacle.code, obstacle.to) for obstacle in items[late].obstacles] == [("approval_undecided", "audit")]
+
+
+@pytest.mark.parametrize(("choice", "jobs"), [("go_back", ["reserve"]), ("skip", [])])
+def test_passed_automatic_work_needs_a_choice_too(memory_driver, choice, jobs):
+    driver = memory_driver
+    new = process("p").start().user_task("draft").service_task("reserve", "reserve").user_task("sign").end()
+    undecided = plan(driver, line("draft", "sign"), new)
+    run = start(driver, "draft")
+    assert driver.engine.migrate(undecided, run).undecided_approvals == ("reserve",)
+
+    assert driver.engine.migrate(undecided.edited(approvals={"reserve": choice}), run).moves
+    driver.engine.run_due()
+
+    assert [token.element_id for token in driver.engine.tokens(run)] == (jobs or ["sign"])

@@ -153,6 +153,8 @@ def test_those_that_are_not_shown_go_in_the_same_act_and_all_come_back_in_one(
     page = admin.get(f"/processes/{old}/migrate").text
     shown = re.findall(r'name="shown" value="(\d+)"', page)
     assert (sorted(shown), "อีก 3 เรื่อง" in page) == (runs[3:], True)
+    following = admin.post(re.search(r'formaction="([^"]+)"', page)[1], {"to": str(new), "preview": "1"}).text
+    assert sorted(re.findall(r'name="shown" value="(\d+)"', following)) == runs[1:3]
     fields = {"to": str(new), "run": shown[:1], "shown": shown, "rest": "1", "reason": "ทั้งหมด"}
 
     admin.post(f"/processes/{old}/migrate", fields)
