@@ -28,6 +28,7 @@ from saanphaen.engine.problems import Problem, Severity
 from saanphaen.engine.search_text import fold
 from saanphaen.engine.services.authority import check_permission
 from saanphaen.engine.services.bundles import Bundle, Files, build_bundle, stored_bundle
+from saanphaen.engine.services.decision_users import find_problems_of_users
 from saanphaen.engine.services.decision_versions import deployed_decisions, store_content, store_decision_versions
 from saanphaen.engine.services.pagination import bounded_page_size
 from saanphaen.engine.services.stuck_versions import blocking_problems
@@ -154,6 +155,13 @@ class Deployments:
     def _require_valid(self, result: GateResult, files: Files, *, also_blocking: Collection[str] = ()) -> list[Problem]:
         """Return the problems of validated files as the application's `Ports` judge them."""
         problems = blocking_problems(self._tx, result, files, also_blocking)
+
+        def check(other_files: Files) -> tuple[GateResult, list[Problem]]:
+            other_result = self._validate(other_files)
+            return other_result, blocking_problems(self._tx, other_result, other_files, ())
+
+        if result.deployable:
+            problems += find_problems_of_users(self._tx, self, result, files, check)
         return apply_proposal_rules(self._tx, self, result, files, problems)
 
     def _store(

@@ -181,6 +181,11 @@ STUCK_IN_OTHER_PROCESS = Rule(
     "On a path through this step, process `{process}` gets stuck at `{name}`.",
     "Correct that step of the other process first, or remove the choice that leads there.",
 )
+DECISION_BREAKS_PROCESS = Rule(
+    "decision_breaks_process",
+    "Process `{process}` uses this decision, and would then fail at `{name}`.",
+    "Change the decision in a draft of that process, which explains the problem and lets you correct both.",
+)
 CONDITION_MISSING = Rule(
     "condition_missing",
     "Every flow out of a gateway that decides has a condition or is its default, but {flow} has none.",

@@ -91,6 +91,31 @@ def test_callers_and_called_processes_are_checked_against_each_other(engine):
     assert (problem.rule, problem.element_id) == ("stuck_in_other_process", "run")
 
 
+def route_table(*results):
+    rules = "".join(
+        f'<rule id="r{number}"><inputEntry><text>{test}</text></inputEntry><outputEntry><text>"{result}"</text>'
+        "</outputEntry></rule>"
+        for number, (test, result) in enumerate(zip(("&lt; 5", "&gt;= 5"), results, strict=True))
+    )
+    return {
+        "route.dmn": '<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="d" name="d" namespace="n">'
+        '<decision id="route" name="route"><decisionTable id="t"><input id="i"><inputExpression><text>amount</text>'
+        f'</inputExpression></input><output id="o"/>{rules}</decisionTable></decision></definitions>'.encode()
+    }
+
+
+@pytest.mark.parametrize(("binding", "rules"), [("latest", ["decision_breaks_process"]), ("deployment", [])])
+def test_a_table_alone_is_checked_against_the_processes_that_follow_it(engine, binding, rules):
+    built = process("p").start().decide("choose", "route", "way", binding=binding).exclusive("g")
+    engine.deploy(
+        built.flow_if('=way = "a"').end().at("g").flow_if('=way = "b"').end("b").file() | route_table("a", "b")
+    )
+
+    with engine.reading() as read:
+        assert read.deployments.check_proposed(route_table("b", "a")) == []
+        assert [problem.rule for problem in read.deployments.check_proposed(route_table("a", "c"))] == rules
+
+
 def test_the_previous_version_shows_that_the_case_of_a_deleted_flow_occurs(engine):
     built = process("p").start().exclusive("g").flow_if('=kind = "a"').end().at("g").flow_if('=kind = "b"').end("b")
     without_default = built.file()

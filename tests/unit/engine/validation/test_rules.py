@@ -28,6 +28,7 @@ ELSEWHERE = {
     # correlation keys: tests/integration/engine/bpmn/test_correlation_keys.py
     "starts_of_one_run",
     # proposals only: tests/integration/engine/deployment/test_stuck_versions.py
+    "decision_breaks_process",
     "stuck_in_other_process",
 }
 

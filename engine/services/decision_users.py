@@ -1,0 +1,68 @@
+"""Checks changed decisions against the deployed processes that will evaluate them."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import Final
+
+from sqlalchemy import func, select
+
+from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.problems import Problem, Severity
+from saanphaen.engine.services.bundles import Files
+from saanphaen.engine.services.decision_versions import newest_decision_matches
+from saanphaen.engine.services.version_rules import Versions
+from saanphaen.engine.store import DefinitionRow
+from saanphaen.engine.validation import GateResult, executable_processes, is_decision
+from saanphaen.engine.validation.catalogue.structure import DECISION_BREAKS_PROCESS
+
+_DEFINITION: Final = DefinitionRow.__table__.c
+_LATEST: Final = select(func.max(_DEFINITION.id)).group_by(_DEFINITION.key).order_by(_DEFINITION.key)
+
+Check = Callable[[Files], tuple[GateResult, Sequence[Problem]]]
+"""Validates a set of files, and returns the result with all problems, including stuck paths."""
+
+
+def find_problems_of_users(
+    tx: Transaction, versions: Versions, result: GateResult, files: Files, check: Check
+) -> Iterator[Problem]:
+    """Yield the problems that the decisions in `files` would newly cause in processes that are not among the files."""
+    tables = {name: content for name, content in files.items() if is_decision(name)}
+    hashes = {hashlib.sha256(content).hexdigest() for content in tables.values()}
+    changed = {
+        key: file for key, file in _files_by_decision(result).items() if not newest_decision_matches(tx, key, hashes)
+    }
+    drafted = {process.id for definitions in result.definitions for process in executable_processes(definitions)}
+    for definition_id in tx.connection.scalars(_LATEST).all() if changed else ():
+        process = versions.process(definition_id)
+        used = sorted(changed.keys() & _decisions_followed_by(process))
+        if process.id in drafted or not used:
+            continue
+        own_files = versions.files(definition_id)
+        own_result, before = check(own_files)
+        replaced = {file for key, file in _files_by_decision(own_result).items() if key in changed}
+        _result, after = check({name: own_files[name] for name in own_files.keys() - replaced} | tables)
+        known = {_identity(problem) for problem in (*before, *result.problems)}
+        for problem in (problem for problem in after if _identity(problem) not in known):
+            if problem.file in tables:
+                yield problem
+            elif problem.severity is Severity.ERROR:
+                step = process.elements.get(problem.element_id or "")
+                facts = {"process": process.name or process.id, "name": (step and step.name) or problem.element_id}
+                yield DECISION_BREAKS_PROCESS.problem(element_id=used[0], file=changed[used[0]], line=None, **facts)
+
+
+def _files_by_decision(result: GateResult) -> Mapping[str, str]:
+    return {decision.id: file.file for file in result.decisions.files.values() for decision in file.own()}
+
+
+def _decisions_followed_by(process: Process) -> set[str]:
+    """Return the decisions of which a process always evaluates the latest version."""
+    settings = (element.decision for element in process.elements.values() if element.decision is not None)
+    return {setting.decision_id.text.strip() for setting in settings if setting.binding == "latest"}
+
+
+def _identity(problem: Problem) -> tuple[str, str | None, str]:
+    return problem.rule, problem.element_id, problem.message
