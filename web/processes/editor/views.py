@@ -56,6 +56,7 @@ from saanphaen.web.processes.editor.diagram_submission import (
 from saanphaen.web.processes.editor.function_help import describe_functions
 from saanphaen.web.processes.editor.quick_fixes import with_remedies
 from saanphaen.web.processes.editor.whole_view import render_whole_view
+from saanphaen.web.processes.editor.xml_comments import with_stored_comments
 from saanphaen.web.processes.inputs import StepQuery
 from saanphaen.web.processes.text.choices import load_picker_choices
 from saanphaen.web.processes.text.diagrams import diagrams_in, element_names_in, lane_names
@@ -127,7 +128,8 @@ def save_merged(
             raise SameSteps(list(dict.fromkeys(names[key] for key in merged.clashes if key in names)))
         content = merged.content
     new_files = {name: file_content for name, file_content in files.items() if name not in stored_files}
-    return uow.drafts.save(draft_id, {**new_files, file: content}, revision=draft.revision)
+    changes = with_stored_comments({**new_files, file: content}, stored_files)
+    return uow.drafts.save(draft_id, changes, revision=draft.revision)
 
 
 class EditorQuery(StepQuery):
@@ -206,7 +208,9 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
     """Save the diagram, merged with others' changes. If both changed the same step, ask the user first."""
     from saanphaen.workflows.processes.step_edits import unused_forms
 
-    revision, files = read_submitted_files()
+    revision, sent_files = read_submitted_files()
+    with reading() as read:
+        files = with_stored_comments(sent_files, read.drafts.files(draft_id))
     submission = DiagramSubmission()
     file = submission.file
     before = read_original_diagram()
@@ -272,7 +276,8 @@ def copy_draft(draft_id: int) -> tuple[Response, int]:
 
     def copy(uow: UnitOfWork) -> Draft:
         draft = uow.drafts.get(draft_id)
-        files = {**uow.drafts.files(draft_id), **changed}
+        stored_files = uow.drafts.files(draft_id)
+        files = {**stored_files, **with_stored_comments(changed, stored_files)}
         new_draft = uow.drafts.create(
             files, title=copy_title(draft), base_id=draft.base_id, authors={*uow.drafts.authors(draft_id), uow.actor.id}
         )

@@ -48,6 +48,23 @@ def test_what_is_drawn_is_kept_and_checked(admin: Browser, office: Office) -> No
     assert any(problem["refuses"] for problem in broken.json["problems"]), "kept, and told what is wrong"
 
 
+def test_a_save_from_the_canvas_keeps_the_files_comments(admin: Browser, office: Office) -> None:
+    draft = _begin(admin, office)
+    xml, revision = _xml(admin, draft)
+    commented = re.sub(r'<[\w:]+ id="decide"', r"<!-- order 12 -->\g<0>", xml, count=1) + "<!-- licence -->"
+    _save(admin, draft, commented, revision)
+
+    for count in (1, 2):
+        saved = _save(
+            admin, draft, xml.replace('id="decide"', f'id="decide" startQuantity="{count}"', 1), revision + count
+        )
+
+    stored = _xml(admin, draft)[0]
+    assert saved.json["merged"] is None
+    assert re.findall("<!-- (.*?) -->", stored) == ["licence", "order 12"]
+    assert re.search(r'order 12 --><[\w:]+ id="decide" startQuantity="2"', stored)
+
+
 @pytest.mark.parametrize(("encoding", "codec"), [("UTF-16", "utf-16"), ("windows-874", "cp874")])
 def test_a_file_drawn_elsewhere_opens_whatever_character_set_it_is_in(
     admin: Browser, office: Office, encoding: str, codec: str
