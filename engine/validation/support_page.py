@@ -11,12 +11,84 @@ from typing import Final
 from saanphaen.engine.bpmn.model import EventKind, TimerKind
 from saanphaen.engine.bpmn.vocabulary import EVENTS
 from saanphaen.engine.problems import Rule
+from saanphaen.engine.validation.catalogue import refused
 from saanphaen.engine.validation.whitelist import MARKERS, REJECTION_BY_EVENT_POSITION, REJECTION_BY_KIND, EventPosition
 
 _OPENING = """# BPMN support
 
-This page lists the parts of BPMN 2.0 that the engine executes. [Execution rules](README.md#bpmn-execution-rules)
-describes how they behave, and [Engine concepts](README.md#engine-concepts) introduces the terms.
+This page lists the parts of BPMN 2.0 that the engine does not execute, and then those that it does.
+[Execution rules](README.md#bpmn-execution-rules) describes how they behave, and
+[Engine concepts](README.md#engine-concepts) introduces the terms.
+
+## What is not supported
+
+The engine executes every kind of task, sub-process, gateway and event of a BPMN process. Validation rejects these
+features with the code shown:
+"""
+
+_UNSUPPORTED: Final = (
+    (
+        "A script or expression in any language but FEEL, such as Groovy, JavaScript or Python",
+        refused.FOREIGN_SCRIPT,
+        "Use [FEEL](feel.md) or a job worker. [Simple JUEL and XPath](other-tools.md#expressions) are translated.",
+    ),
+    (
+        "A call to Java code, or a connector of Camunda 7",
+        refused.FOREIGN_CODE,
+        "Use a [handler or a job worker](README.md#service-tasks).",
+    ),
+    (
+        "Execution listeners and task listeners",
+        refused.LISTENER,
+        "Draw a service task, or [listen in your program](embedding.md#connecting-your-application).",
+    ),
+    (
+        "Reading or writing a data store",
+        refused.DATA_ASSOCIATION,
+        "Let a service task do it. A data store without an association is only a drawing.",
+    ),
+    (
+        "A data association with several sources and no transformation",
+        refused.DATA_ASSOCIATION,
+        "Add a transformation.",
+    ),
+    (
+        "Inputs and outputs that an activity reads or writes while it runs",
+        refused.NOT_EXECUTED,
+        "Use input and output mappings.",
+    ),
+    ("Camunda 8's linked resources, condition filters and agents", refused.NOT_EXECUTED, "Remove them."),
+    (
+        "An assignment that the engine cannot evaluate, such as a `potentialOwner` written as prose",
+        refused.RESOURCE_ROLE,
+        "Name users or groups.",
+    ),
+    (
+        "An event where the standard allows none of its type, such as a timer as an end event",
+        refused.EVENT_POSITION,
+        "See [Events](#events).",
+    ),
+    (
+        "A sub-process whose start event has a trigger",
+        refused.SUB_PROCESS_START,
+        "Use a plain start event, or an event sub-process.",
+    ),
+    (
+        "A link, or a caught compensation or cancellation, as one of an event's several definitions",
+        refused.MULTIPLE_EVENT,
+        "Draw a separate event for each.",
+    ),
+    (
+        "Any other extension of another engine that has [no equivalent](other-tools.md)",
+        refused.FOREIGN_EXTENSION,
+        "Remove it.",
+    ),
+)
+"""Each rejected feature with its rule and what to use instead."""
+
+_VALIDATION = """
+Choreographies, conversations and pools without an executable process are accepted, but only as documentation.
+The engine calls no web services by itself, so it ignores WSDL interfaces and `##WebService`.
 
 ## Validation
 
@@ -137,6 +209,9 @@ def as_markdown() -> str:
 
 def _lines() -> Iterator[str]:
     yield _OPENING
+    unsupported = ((feature, f"`{rule.code}`", remedy) for feature, rule, remedy in _UNSUPPORTED)
+    yield from _table(("Feature", "Code", "Instead"), unsupported)
+    yield _VALIDATION
     yield from _table(("Situation", "Result", "Example"), PRINCIPLES)
     yield _WHITELIST_NOTE
     yield "## Activities and gateways\n"

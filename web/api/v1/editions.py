@@ -1,7 +1,7 @@
 """The API's operations for plan editions with their projects and indicators, and the project search.
 
-An edition is a numbered version of a plan. It is sealed when it is submitted, which makes it read-only, and its seal is
-broken if the stored content is damaged. Money is in satang (1/100 baht), and `year_be` is the Buddhist Era year.
+An edition is a numbered version of a plan. It is frozen when it is submitted, and a hash shows whether its stored
+content is damaged. Money is in satang (1/100 baht), and `year_be` is the Buddhist Era year.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ _UNREAD: Final = "How many amounts are text instead of numbers, and so are missi
 
 
 class Edition(Schema):
-    """A sealed edition."""
+    """A frozen edition."""
 
     number = field(Integer)
     state = choice([EditionState.SUBMITTED, EditionState.DECIDED])
@@ -128,7 +128,7 @@ class IndicatorYear(Schema):
     year = field(Integer)
     year_be = field(Integer)
     target = nullable(Number)
-    actual = nullable(Number, "As sealed. Later values are in the linked measure.")
+    actual = nullable(Number, "As it was when the edition was frozen. Later values are in the linked measure.")
     provisional = field(Boolean)
 
 
@@ -167,14 +167,14 @@ class _Filter(Paging):
 
 @operation("GET /plans/<id:plan_id>/editions", page_schema(Edition), query=Paging)
 def list_editions(query: Json, plan_id: int) -> Json:
-    """List the sealed editions that the account may read."""
+    """List the frozen editions that the account may read."""
     editions = [WithExtraFields(edition, has_content=file is not None) for edition, file in _editions(plan_id).values()]
     return page_by_position(editions[offset(query) :], query)
 
 
 @operation(_EDITION, Edition)
 def get_edition(_query: Json, plan_id: int, number: int) -> object:
-    """Get one sealed edition."""
+    """Get one frozen edition."""
     edition, file = _edition(plan_id, number)
     return WithExtraFields(edition, has_content=file is not None)
 
@@ -246,7 +246,7 @@ def _edition(plan_id: int, number: int) -> tuple[models.Edition, models.PlanFile
 
 
 def _read_content(plan_id: int, number: int, query: Json) -> bytes:
-    """Return an edition's sealed content, and record the access in the plan's read log."""
+    """Return an edition's frozen content, and record the access in the plan's read log."""
     if (file := _edition(plan_id, number)[1]) is None:
         raise PlanNotFound(f"Edition {number} has only uploaded files, which the API does not serve.")
     try:
