@@ -157,7 +157,17 @@ def approve_request(uow: UnitOfWork, request_id: int, *, revision: int | None) -
     may_approve_alone = is_exempt_from_approval(uow.session, uow.actor.id)
     verdict = uow.repairs.approve(plan, reason=request.reason, asked_by=request.asked_by, single=may_approve_alone)
     offer_unassignable_tasks(uow, plan.instance_id, reason=request.reason)
+    _close_overtaken_requests(uow, plan.instance_id)
     return verdict
+
+
+def _close_overtaken_requests(uow: UnitOfWork, instance_id: str) -> None:
+    """Close the other requests that a repair has made outdated, so that nobody is reminded to approve them."""
+    for other in list_repair_requests(uow.session, waiting=True, instance_id=instance_id):
+        if not with_current_state(uow, other).is_waiting:
+            request = uow.session.get_one(RepairRequest, other.id)
+            _QUEUE.settle(uow.session, request, RequestState.OUTDATED, uow.now)
+            _QUEUE.notify(uow, request, {request.asked_by})
 
 
 def close_request(uow: UnitOfWork, request_id: int, state: RequestState, *, note: str) -> RepairRequested:

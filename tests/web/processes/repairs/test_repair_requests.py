@@ -8,6 +8,7 @@ from sqlalchemy import text
 
 from saanphaen.engine import InstanceState, Task
 from saanphaen.workflows.organization.safeguards.two_person_rule import TWO_PERSON_DEFAULTS
+from saanphaen.workflows.processes.repairs import list_repair_requests
 from tests.support.pages.edit_forms import OpenForm, send_edit_form
 from tests.support.pages.flashed import DONE, NOT_DONE, tones
 from tests.support.processes.repairs import (
@@ -52,9 +53,10 @@ def test_a_request_that_fits_no_longer_is_told_kept_and_can_be_made_anew(
     require_two_person_approval(admin, "repair")
     asked = preview_and_repair(admin, office, run, "repeat", to="draft", **{"time:draft": "keep"}).location
     seen = hidden_preview_fields(second.get(asked).text)
-    assert preview_and_repair(admin, office, run, "repeat", to=decided.element_id, times="keep").status_code == 303
-    other = asked.rpartition("/")[0] + f"/{int(asked.rpartition('/')[2]) + 1}"
+    other = preview_and_repair(admin, office, run, "repeat", to=decided.element_id, times="keep").location
     second.post(f"{other}/approved", hidden_preview_fields(second.get(other).text))
+    with office.engine.reading() as read:
+        assert list_repair_requests(read.session, waiting=True) == []
 
     page = second.get(second.post(f"{asked}/approved", seen).location).text
 
@@ -64,8 +66,22 @@ def test_a_request_that_fits_no_longer_is_told_kept_and_can_be_made_anew(
     anew = admin.get(again[1]).text
     assert WHY in anew
     assert re.search(r'value="draft" selected', anew)
-    office.engine.cancel(run, reason="Not needed")
-    assert "?again=" not in second.get(asked).text
+
+
+def test_a_request_whose_case_a_colleague_finished_changes_nothing(
+    office: Office, admin: Browser, second: Browser, decided: Task
+) -> None:
+    require_two_person_approval(admin, "repair")
+    asked = preview_and_repair(admin, office, decided.instance_id, "repeat", to="draft", times="keep").location
+    seen = hidden_preview_fields(second.get(asked).text)
+    office.engine.claim(decided.id, "wichai")
+    office.engine.complete(decided.id, {}, "wichai")
+
+    page = second.get(second.post(f"{asked}/approved", seen).location).text
+
+    assert "เรื่องนี้สิ้นสุดแล้ว" in page
+    assert "ใช้ไม่ได้แล้ว" in page
+    assert "?again=" not in page
 
 
 def test_who_approves_sees_what_would_happen_now(
