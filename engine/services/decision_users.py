@@ -8,7 +8,7 @@ from typing import Final
 
 from sqlalchemy import func, select
 
-from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.bpmn.model import Element, Process
 from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.problems import Problem, Severity
 from saanphaen.engine.services.bundles import Files
@@ -28,7 +28,7 @@ Check = Callable[[Files], tuple[GateResult, Sequence[Problem]]]
 def find_problems_of_users(
     tx: Transaction, versions: Versions, result: GateResult, files: Files, check: Check
 ) -> Iterator[Problem]:
-    """Yield the problems that the decisions in `files` would newly cause in processes that are not among the files."""
+    """Yield an error for each process outside `files` that the decisions in `files` would newly break."""
     tables = {name: content for name, content in files.items() if is_decision(name)}
     hashes = {hashlib.sha256(content).hexdigest() for content in tables.values()}
     changed = {
@@ -37,7 +37,8 @@ def find_problems_of_users(
     drafted = {process.id for definitions in result.definitions for process in executable_processes(definitions)}
     for definition_id in tx.connection.scalars(_LATEST).all() if changed else ():
         process = versions.process(definition_id)
-        used = sorted(changed.keys() & _decisions_followed_by(process))
+        callers = _callers_of_latest(process)
+        used = sorted(changed.keys() & callers.keys())
         if process.id in drafted or not used:
             continue
         own_files = versions.files(definition_id)
@@ -45,23 +46,24 @@ def find_problems_of_users(
         replaced = {file for key, file in _files_by_decision(own_result).items() if key in changed}
         _result, after = check({name: own_files[name] for name in own_files.keys() - replaced} | tables)
         known = {_identity(problem) for problem in (*before, *result.problems)}
-        for problem in (problem for problem in after if _identity(problem) not in known):
-            if problem.file in tables:
-                yield problem
-            elif problem.severity is Severity.ERROR:
-                step = process.elements.get(problem.element_id or "")
-                facts = {"process": process.name or process.id, "name": (step and step.name) or problem.element_id}
-                yield DECISION_BREAKS_PROCESS.problem(element_id=used[0], file=changed[used[0]], line=None, **facts)
+        errors = (problem for problem in after if problem.severity is Severity.ERROR)
+        if error := next((problem for problem in errors if _identity(problem) not in known), None):
+            step = process.elements.get(error.element_id or "", callers[used[0]])
+            facts = {"process": process.name or process.id, "name": step.name or step.id}
+            yield DECISION_BREAKS_PROCESS.problem(element_id=used[0], file=changed[used[0]], line=None, **facts)
 
 
 def _files_by_decision(result: GateResult) -> Mapping[str, str]:
     return {decision.id: file.file for file in result.decisions.files.values() for decision in file.own()}
 
 
-def _decisions_followed_by(process: Process) -> set[str]:
-    """Return the decisions of which a process always evaluates the latest version."""
-    settings = (element.decision for element in process.elements.values() if element.decision is not None)
-    return {setting.decision_id.text.strip() for setting in settings if setting.binding == "latest"}
+def _callers_of_latest(process: Process) -> dict[str, Element]:
+    """Return a step for each decision of which a process always evaluates the latest version."""
+    return {
+        step.decision.decision_id.text.strip(): step
+        for step in process.elements.values()
+        if step.decision is not None and step.decision.binding == "latest"
+    }
 
 
 def _identity(problem: Problem) -> tuple[str, str | None, str]:

@@ -304,8 +304,9 @@ def test_the_preview_objects_only_to_an_empty_answer_on_which_a_step_would_fail(
     engine.deploy(checked().end("no").file() | forms)
     run = _start(product, key)
     engine.complete(engine.tasks(instance_id=run)[0].id, {"days": 9, "kind": None})
-    deciding = checked().decide("rule", "long", result="long").exclusive("x").flow_if(f"= long and {condition}")
-    engine.deploy(deciding.end("yes").at("x").otherwise().end("no").file() | forms | {"long.dmn": _table(cell)})
+    deciding = checked().decide("rule", key, result="long").exclusive("x").flow_if(f"= long and {condition}")
+    table = _table(cell).replace(b'id="long"', f'id="{key}"'.encode())
+    engine.deploy(deciding.end("yes").at("x").otherwise().end("no").file() | forms | {"long.dmn": table})
     address = f"/processes/{engine.instance(run).definition_id}/migrate"
 
     page = admin.get(address).text
