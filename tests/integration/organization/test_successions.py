@@ -5,6 +5,8 @@ from __future__ import annotations
 import datetime as dt
 from functools import partial
 
+from sqlalchemy import select
+
 from saanphaen.engine import SYSTEM, ProcessEngine
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import list_notifications
@@ -14,6 +16,7 @@ from saanphaen.workflows.organization.positions.acting_orders import ActingKind,
 from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment, register_person
 from saanphaen.workflows.organization.positions.capacities import capacities_of, holders_of
 from saanphaen.workflows.organization.positions.departures import orders_ending_with, settle_dependent_terms
+from saanphaen.workflows.organization.positions.reversals import correct_appointment
 from saanphaen.workflows.organization.positions.successions import appoint_successor
 from saanphaen.workflows.organization.structure.offices import close_office
 from tests.integration.organization.conftest import CLERK, NOW
@@ -249,6 +252,22 @@ def test_whoever_governs_the_leading_province_heads_the_cluster_from_the_same_da
     assert [one.person for one in holders_of(session, "cluster_head@NU1", later)] == [second]
     appoint(session, second, "governor@TH-52", start=later, actor=CLERK, now=NOW)
     assert holders_of(session, "cluster_head@NU2", later) == []
+
+
+def test_a_governors_corrected_dates_move_the_head_of_the_cluster(session):
+    first, second = (register_person(session, name).id for name in ("นายก้อง สมมติ", "นางบุญ สมมติ"))
+    typed, start, end = (NOW + dt.timedelta(days=days) for days in (30, 20, 400))
+    appoint(session, first, "governor@TH-50", start=NOW, actor=CLERK, now=NOW)
+    appoint_successor(session, "governor@TH-50", second, start=typed, reason="ย้าย", actor=CLERK, now=NOW)
+    governorship = session.scalars(
+        select(PositionAppointment).filter_by(person_id=second, position="governor@TH-50")
+    ).one()
+
+    correct_appointment(session, governorship.id, title="", start=start, end=end, reason="พิมพ์ผิด", actor=CLERK, now=NOW)
+
+    moments = (start - dt.timedelta(hours=1), start, end)
+    heads = [[one.person for one in holders_of(session, "cluster_head@NU1", moment)] for moment in moments]
+    assert heads == [[first], [second], []]
 
 
 def test_the_tasks_of_a_closed_office_go_back_to_its_position(staffed_engine: ProcessEngine) -> None:

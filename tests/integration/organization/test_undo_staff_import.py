@@ -252,3 +252,29 @@ def test_a_withdrawal_parses_the_record_of_its_import_once(engine, monkeypatch):
         assert changes.submit(uow, staff_undo.UndoStaffImport(number)).waits
 
     assert counted.call_count == 1
+
+
+def test_a_list_that_corrects_a_governors_dates_moves_the_head_of_the_cluster_until_it_is_undone(engine):
+    def import_governor(*days):
+        file = workbook(HEADS, (1, KONG, "ผู้ว่าราชการจังหวัดภูเก็ต", "จังหวัดภูเก็ต", "kong@example.go.th", *days))
+        with engine.unit_of_work(FIRST) as uow:
+            parsed = read_table(uow.session, StaffReader("TH-83", "a.xlsx"), open_file(file), {})
+            number = add_import(uow, ImportKind.STAFF, "TH-83", "a.xlsx", parsed).id
+            request = changes.submit(uow, ImportStaffList("TH-83", number)).request
+        approve(engine, request)
+        return number
+
+    def periods():
+        with engine.reading() as read:
+            terms = select(PositionAppointment.valid_from, PositionAppointment.valid_to).join(Person)
+            return read.session.execute(terms.filter_by(name=KONG)).all()
+
+    import_governor("1 ม.ค. 2568", "30 ก.ย. 2575")
+    before = periods()
+    number = import_governor("1 ธ.ค. 2567", "30 ก.ย. 2574")
+
+    governorship, headship = periods()
+    assert governorship == headship
+    assert governorship.valid_from < before[0].valid_from < governorship.valid_to < before[0].valid_to
+    approve(engine, undo(engine, number, FIRST))
+    assert periods() == before

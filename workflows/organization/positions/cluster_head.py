@@ -17,6 +17,9 @@ CLUSTER_HEAD_ROLE: Final = "cluster_head"
 _GOVERNOR: Final = "governor"
 NEW_GOVERNOR_REASON: Final = "ผู้ว่าราชการจังหวัดคนใหม่เป็นหัวหน้ากลุ่มจังหวัด"
 """The reason that is recorded when the previous governor stops heading the cluster."""
+_IS_NOT_CANCELLED: Final = or_(
+    PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > PositionAppointment.valid_from
+)
 
 
 def appoint_cluster_heads(
@@ -73,13 +76,23 @@ def appoint_cluster_heads(
         session.flush()
 
 
+def headship_of(session: Session, appointment: PositionAppointment) -> PositionAppointment | None:
+    """Return the appointment as head of a cluster that began with a governorship. Other appointments have none."""
+    if split_group(appointment.position)[0] != _GOVERNOR:
+        return None
+    headships = select(PositionAppointment).where(
+        PositionAppointment.person_id == appointment.person_id,
+        PositionAppointment.position.startswith(group(CLUSTER_HEAD_ROLE, "")),
+        PositionAppointment.valid_from == appointment.valid_from,
+        _IS_NOT_CANCELLED,
+    )
+    return session.scalars(headships.limit(1)).first()
+
+
 def _appointments_lasting_past(session: Session, position: str, start: dt.datetime) -> Sequence[PositionAppointment]:
     is_unexpired = or_(PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > start)
-    is_not_cancelled = or_(
-        PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > PositionAppointment.valid_from
-    )
     return session.scalars(
-        select(PositionAppointment).where(PositionAppointment.position == position, is_unexpired, is_not_cancelled)
+        select(PositionAppointment).where(PositionAppointment.position == position, is_unexpired, _IS_NOT_CANCELLED)
     ).all()
 
 

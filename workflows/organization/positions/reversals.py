@@ -8,7 +8,8 @@ moment.
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from typing import Any
 
 from sqlalchemy import and_, or_, select, true
@@ -34,6 +35,7 @@ from saanphaen.workflows.organization.positions.appointments import (
     get_person,
     record_departure,
 )
+from saanphaen.workflows.organization.positions.cluster_head import headship_of
 from saanphaen.workflows.organization.positions.corrections import apply_corrections
 from saanphaen.workflows.organization.positions.endings import acted_until, end_term
 from saanphaen.workflows.organization.positions.term_history import TermChangeKind, logging_term_change, was_ended_once
@@ -54,7 +56,7 @@ def correct_appointment(
     """Correct the job title and the dates of an appointment. The history keeps the previous values.
 
     A predecessor whose appointment ended at the old start now holds the position until the new start, or until they
-    leave the service.
+    leave the service. A governor's appointment as head of a cluster gets the same dates.
 
     Raises:
         UnknownRecord: There is no such appointment.
@@ -66,17 +68,67 @@ def correct_appointment(
     appointment = get_appointment(session, appointment_id)
     attribution: dict[str, Any] = {"reason": reason, "actor": actor, "now": now}
     if (start, end) != (appointment.valid_from, appointment.valid_to):
-        predecessor = direct_predecessor(session, appointment)
-        if predecessor is not None and appointment.valid_from != start:
-            move_handover(session, predecessor, start, **attribution)
+        with moving_headships(session, [appointment], **attribution):
+            _correct_dates(session, appointment, start, end, **attribution)
         proposal = ProposedAppointment(appointment.person_id, appointment.position, start, end)
-        check_position_free(session, proposal, appointment_id=appointment.id, now=now)
-        with logging_term_change(appointment, TermChangeKind.DAYS, **attribution):
-            _set_end(session, appointment, end, **attribution)
-            apply_corrections(session, appointment, {"valid_from": start}, **attribution)
         clear_departures(session, [proposal], actor, now)
     apply_corrections(session, appointment, {"title": " ".join(title.split())}, **attribution)
     return appointment
+
+
+def _correct_dates(
+    session: Session,
+    appointment: PositionAppointment,
+    start: dt.datetime,
+    end: dt.datetime | None,
+    *,
+    reason: str,
+    actor: Actor,
+    now: dt.datetime,
+) -> None:
+    attribution: dict[str, Any] = {"reason": reason, "actor": actor, "now": now}
+    predecessor = direct_predecessor(session, appointment)
+    if predecessor is not None and appointment.valid_from != start:
+        move_handover(session, predecessor, start, **attribution)
+    proposal = ProposedAppointment(appointment.person_id, appointment.position, start, end)
+    check_position_free(session, proposal, appointment_id=appointment.id, now=now)
+    with logging_term_change(appointment, TermChangeKind.DAYS, **attribution):
+        _set_end(session, appointment, end, **attribution)
+        apply_corrections(session, appointment, {"valid_from": start}, **attribution)
+
+
+@contextmanager
+def moving_headships(
+    session: Session, appointments: Iterable[PositionAppointment], *, reason: str, actor: Actor, now: dt.datetime
+) -> Iterator[None]:
+    """Give the heads of clusters the dates that their governorships get in the `with` block.
+
+    A date of the headship moves only if it equalled the governorship's. The headship stays as it is if somebody else
+    heads the cluster in the new period, because the correction of the governorship must not depend on that.
+    """
+    headships = [
+        (governorship, governorship.valid_to, headship)
+        for governorship in appointments
+        if (headship := headship_of(session, governorship))
+    ]
+    yield
+    for governorship, old_end, headship in headships:
+        start = governorship.valid_from
+        end = governorship.valid_to if headship.valid_to == old_end else headship.valid_to
+        if (start, end) != (headship.valid_from, headship.valid_to) and _may_move(session, headship, start, end):
+            _correct_dates(session, headship, start, end, reason=reason, actor=actor, now=now)
+
+
+def _may_move(session: Session, appointment: PositionAppointment, start: dt.datetime, end: dt.datetime | None) -> bool:
+    """Return whether a period is free of other holders, apart from a predecessor whose end moves with its start."""
+    predecessor = direct_predecessor(session, appointment)
+    others = select(PositionAppointment).where(
+        PositionAppointment.position == appointment.position,
+        PositionAppointment.id != appointment.id,
+        overlaps(PositionAppointment, start, end),
+    )
+    is_free = all(other is predecessor for other in session.scalars(others))
+    return is_free and (end is None or start < end) and (predecessor is None or predecessor.valid_from < start)
 
 
 def move_handover(

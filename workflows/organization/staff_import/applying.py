@@ -38,7 +38,7 @@ from saanphaen.workflows.organization.positions.appointments import (
 from saanphaen.workflows.organization.positions.corrections import log_correction, logging_in_bulk, stage_corrections
 from saanphaen.workflows.organization.positions.endings import end_term
 from saanphaen.workflows.organization.positions.recorded_work import WorkPeriod
-from saanphaen.workflows.organization.positions.reversals import move_handover
+from saanphaen.workflows.organization.positions.reversals import move_handover, moving_headships
 from saanphaen.workflows.organization.positions.term_history import TermChangeKind, logging_term_change
 from saanphaen.workflows.organization.roles import group, split_group
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
@@ -273,7 +273,9 @@ def import_staff_list(
             raise ListChanged
     if proposal.open_pairs:
         raise StaffPairsOpen
-    with postponed_indexing(session):
+    governor_ids = (term.known.id for term in proposal.terms if term.known and term.position.startswith("governor@"))
+    governorships = [get_appointment(session, appointment_id) for appointment_id in governor_ids]
+    with postponed_indexing(session), moving_headships(session, governorships, reason=reason, actor=actor, now=now):
         _rename_offices(session, proposal, reason=reason, actor=actor, now=now)
         offices = _create_offices(session, proposal)
         _require_data_from_newly_staffed_offices(session, proposal, today=today, reason=reason, actor=actor, now=now)

@@ -28,7 +28,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "If the codes are not imported, the names decide. What does the column contain?"
     ),
     "code_or_value": _l(
-        "Column %(subject)s repeats a few whole numbers (%(text)s), as codes do. As values, they would be stored as "
+        "Column %(subject)s has whole numbers (%(text)s) that may be codes. As values, they would be stored as "
         "the measure “%(measure)s”. As a breakdown, they become part of the other names. What does the column contain?"
     ),
     "codes_unknown": _l(
@@ -38,6 +38,10 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "check_differs": _l("%(label)s: which option is right? The file says %(stated)s at %(cell)s; we read %(read)s."),
     "budget_amount": _l("The amount at %(cell)s is negative or unreadable. Correct it, or its row is left out."),
     "line_or_subtotal": _l("Row %(subject)s differs from the sum of the rows below it. Is it data or their heading?"),
+    "place_or_total": _l(
+        "“%(text)s” in row %(subject)s begins like a total, but is not the sum of the other rows. "
+        "Is it the data of a place, or a total?"
+    ),
     "page_header": _l(
         "Row %(subject)s repeats most headings, so its numbers may be years. Is it data, or only a note to skip?"
     ),
@@ -157,6 +161,9 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "other_budget": _l(
         "Is column %(column)s, “%(text)s”, the budget? "
         "It is not imported, but the balance in column %(balance)s equals %(formula)s in every row."
+    ),
+    "unread_sheet": _l(
+        "The sheet “%(text)s” has a table of figures, but its headings were not recognised. Should it be read?"
     ),
     "summary_sheet": _l(
         "The sheet “%(text)s” has the same total as all others together, so it may be a summary. Should it be read?"

@@ -51,6 +51,7 @@ from saanphaen.workflows.imports.readers.pipeline.found_tables import (
     closest_table,
     quote_first_row,
     sheets_like_read_ones,
+    sheets_with_figures,
 )
 from saanphaen.workflows.imports.readers.pipeline.odd_numbers import odd_numbers
 from saanphaen.workflows.imports.readers.pipeline.possible_totals import possible_totals
@@ -400,6 +401,10 @@ def _read_once(
         if _sheet_choice(interpreter, question.choice.sheet) == "read"
         or (question.choice.sheet in lookalikes and question.reason == "other_headings_unknown")
     ]
+    asked_sheets = {question.choice.sheet for question in questions}
+    questions += _ask_about_unread_sheets(
+        interpreter, sheets_with_figures(interpreter.table_cells, unused_sheets) - asked_sheets
+    )
     repeated = {finding.sheet for finding in findings if finding.code is Code.REPEATED_SHEET}
     questions = [
         question
@@ -416,6 +421,22 @@ def _read_once(
     owners = OwnerReport(interpreter, repeated)
     result = owners.added_to(replace(result, questions=questions, checks=checks))
     return replace(reading, findings=owners.findings(findings), interpretation=result)
+
+
+def _ask_about_unread_sheets(
+    interpreter: Interpreter, sheets: Collection[str | None]
+) -> Iterator[InterpretationQuestion]:
+    """Ask whether to read each of these sheets whose headings are unknown. The answer "read" asks about its columns."""
+    for sheet in dict.fromkeys(question.choice.sheet for question in interpreter.unknown_table_questions):
+        if sheet in sheets and not _sheet_choice(interpreter, sheet):
+            choice = InterpretationChoice(
+                aspect=Aspect.SHEET,
+                sheet=sheet,
+                value="skip",
+                origin=ChoiceOrigin.ASSUMED,
+                options=ALLOWED_VALUES[Aspect.SHEET],
+            )
+            yield InterpretationQuestion(choice=choice, reason="unread_sheet", facts={"text": sheet or ""})
 
 
 def _can_add_rows(question: InterpretationQuestion) -> bool:

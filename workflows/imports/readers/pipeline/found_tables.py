@@ -1,11 +1,12 @@
 """Describes the table of a refused file, so that the refusal says what was found and what is missing.
 
-It also finds the unread sheets that resemble an imported one.
+It also finds the unread sheets that resemble an imported one, or that hold figures as an imported one does.
 """
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
+from itertools import pairwise
 from typing import Final
 
 from saanphaen.workflows.core.thai import shortened
@@ -15,8 +16,10 @@ from saanphaen.workflows.imports.readers.interpretation.model import FoundTable,
 from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number, mask_numbers
 from saanphaen.workflows.imports.readers.sheets import OpenedFile, format_cell_value, join_truncated
 from saanphaen.workflows.imports.readers.tables import SheetTable, plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
 
 _MAX_HEADING_LENGTH: Final = 40
+_SAMPLED_ROWS: Final = 50
 
 
 def describe_table(table: SheetTable, required_field: str, *, is_readable: bool) -> FoundTable:
@@ -57,6 +60,24 @@ def quote_first_row(opened: OpenedFile) -> str:
 
 def _quote(texts: Iterable[str]) -> str:
     return join_truncated([f"“{shortened(text, _MAX_HEADING_LENGTH)}”" for text in texts])
+
+
+def sheets_with_figures(tables: Sequence[SheetTable], unused_sheets: Collection[str | None]) -> set[str | None]:
+    """Return the unused sheets that have a table of figures, if an imported sheet has one too."""
+    names = {table.sheet.name for table in tables if unused_sheets and _has_figures(table)}
+    return {name for name in names if name in unused_sheets} if names.difference(unused_sheets) else set()
+
+
+def _has_figures(table: SheetTable) -> bool:
+    """Return whether a column has several cells and mostly numbers, which neither count the rows nor are personal."""
+    for position in table.positions():
+        cells = [row.cell(position) for row in table.rows[:_SAMPLED_ROWS] if not is_blank_cell(row.cell(position))]
+        figures = [cell for cell in cells if not find_personal_number(format_cell_value(cell))]
+        numbers = [number for number in map(read_number, figures) if number is not None]
+        counts_rows = all(number == before + 1 for before, number in pairwise(numbers))
+        if 2 * len(numbers) > len(cells) and not counts_rows:
+            return True
+    return False
 
 
 def sheets_like_read_ones(tables: Sequence[SheetTable], unused_sheets: Collection[str | None]) -> set[str | None]:

@@ -108,7 +108,7 @@ def owner_within(title: str, areas: AreaLookup) -> str | None:
 def kind_within(title: str, office: str) -> str:
     """Return the kind of clue that an office within a title is, which decides whether the user is asked."""
     other_words = _PLAIN_WORD.sub("", title.replace(office, " "))
-    has_rivals = any(_are_rivals(*names) for names in combinations(office.split(), 2))
+    has_rivals = any(are_rivals(*names) for names in combinations(office.split(), 2))
     may_name_project = f"โครงการ{office}" in title
     return AMONG_OTHER_WORDS if other_words or has_rivals or may_name_project else WITHIN_TITLE
 
@@ -159,7 +159,7 @@ def office_clues(stated: Sequence[Clue]) -> list[Clue]:
     names.sort(key=lambda clue: (_is_national(clue.value), clue.kind == AMONG_OTHER_WORDS, clue.kind == WITHIN_TITLE))
     if not names:
         return [Clue(NONE, stated[-1].source, stated[-1].text), stated[-1]]
-    return [names[0], *(clue for clue in names[1:] if _are_rivals(names[0].value, clue.value))]
+    return [names[0], *(clue for clue in names[1:] if are_rivals(names[0].value, clue.value))]
 
 
 def _is_national(name: str) -> bool:
@@ -167,7 +167,8 @@ def _is_national(name: str) -> bool:
     return _NATIONAL.search(text) is not None and not _PLACE.search(text)
 
 
-def _are_rivals(first: str, second: str) -> bool:
+def are_rivals(first: str, second: str) -> bool:
+    """Return whether two names are different offices of one kind, of which neither is a part of the other."""
     if _is_national(first) != _is_national(second):
         return False
     names = ["".join(expand_abbreviations(name).split()).rstrip("ฯ") for name in (first, second)]

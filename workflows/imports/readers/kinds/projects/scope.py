@@ -19,7 +19,12 @@ from saanphaen.workflows.imports.readers.kinds.projects import headings
 from saanphaen.workflows.imports.readers.kinds.projects.context import names_fiscal_year, single_years_in, year_in
 from saanphaen.workflows.imports.readers.kinds.projects.drafts import Clues, ProjectDraft
 from saanphaen.workflows.imports.readers.kinds.projects.layout import Layout
-from saanphaen.workflows.imports.readers.kinds.projects.offices import AMONG_OTHER_WORDS, is_certain_name, office_clues
+from saanphaen.workflows.imports.readers.kinds.projects.offices import (
+    AMONG_OTHER_WORDS,
+    are_rivals,
+    is_certain_name,
+    office_clues,
+)
 from saanphaen.workflows.imports.readers.pipeline.validation import NONE
 from saanphaen.workflows.imports.readers.sheets import CellRef
 from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
@@ -214,6 +219,8 @@ def assign_offices(
     `sections` maps each title's office to its part of the sheet. A choice for the whole sheet covers all parts. The
     sheet's name cannot contradict the titles if they give several offices.
     """
+    if headings.OFFICE in layout.columns:
+        _compare_titles_with_column(drafts, layout, sections, areas)
     guesses = layout.guesses
     is_chosen = guesses.is_chosen_by_user(Aspect.CONTEXT, headings.OFFICE)
     for titles, title_drafts in _by_clues(drafts, layout, headings.OFFICE).items():
@@ -230,6 +237,26 @@ def assign_offices(
             office = guesses.ask_text("title_office", clues[0].value, clues[0].source, subject=subject)
         for draft in title_drafts if office != NONE else ():
             draft.texts[headings.OFFICE] = office
+
+
+def _compare_titles_with_column(
+    drafts: Sequence[ProjectDraft], layout: Layout, sections: Mapping[Hashable, str], areas: AreaLookup
+) -> None:
+    """Ask if a title names one office, and all projects below it another. Above several offices, it is the compiler."""
+    by_titles: defaultdict[Clues, list[ProjectDraft]] = defaultdict(list)
+    for draft in (draft for draft in drafts if headings.OFFICE in draft.context and headings.OFFICE in draft.texts):
+        by_titles[draft.context[headings.OFFICE]].append(draft)
+    for titles, title_drafts in by_titles.items():
+        first, title = title_drafts[0], office_clues(titles)[0]
+        office = first.texts[headings.OFFICE]
+        is_only_office = all(draft.texts[headings.OFFICE] == office for draft in title_drafts)
+        if is_only_office and _is_certain(title, areas) and are_rivals(office, title.value):
+            cell = CellRef(first.at.sheet, first.at.row, layout.columns[headings.OFFICE])
+            section = sections[title_value(first, headings.OFFICE)]
+            subject = f"{headings.OFFICE}/{section}" if section else headings.OFFICE
+            answer = layout.guesses.weigh(Aspect.CONTEXT, [Clue(office, cell, office), title], subject=subject)
+            for draft in title_drafts if answer != NONE else ():
+                draft.texts[headings.OFFICE] = answer
 
 
 def _is_certain(office: Clue, areas: AreaLookup) -> bool:

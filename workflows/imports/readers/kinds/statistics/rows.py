@@ -14,6 +14,7 @@ from typing import NamedTuple
 from saanphaen.workflows.core.places.area_names import DISTRICT, PROVINCE
 from saanphaen.workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader, unused_row
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from saanphaen.workflows.imports.readers.interpretation.model import RowRole
 from saanphaen.workflows.imports.readers.kinds.statistics.context import FileContext
 from saanphaen.workflows.imports.readers.kinds.statistics.description import TableDescription
@@ -307,6 +308,8 @@ class DataSheetReader:
         if total and not layout.area_columns:  # The cell that says "total" is merged across the label columns.
             label_columns = layout.columns_of(MEASURE, DIMENSION)
             labels |= dict.fromkeys(label_columns, "") | dict.fromkeys(label_columns[:1], total)
+        if label := areas.possible_place(labels):
+            areas.is_place[label] = self._ask_whether_place(label, cells.at)
         area = _area_of_row(cells, labels, areas, total=total, role=role)
         period_details = self._periods.period_of_row(cells, labels, layout)
         column = self._empty_provinces.get(cells.at)
@@ -332,6 +335,19 @@ class DataSheetReader:
             self._report_doubtful_area(row.location, cells.at)
         self._roles[cells.at] = RowRole.TOTAL if row.is_total else RowRole.DATA
         yield from figures.read(cells, table, layout, row, (row_period, (*row_marks, *stars)))
+
+    def _ask_whether_place(self, label: str, at: RowLocation) -> bool:
+        """Ask whether a label such as รวมมิตร names a place or a total. The answer covers all rows with that label."""
+        proposal = InterpretationChoice(
+            aspect=Aspect.ROW,
+            subject=str(at.row),
+            sheet=at.sheet,
+            value=RowRole.DATA.value,
+            origin=ChoiceOrigin.ASSUMED,
+            source=CellRef(at.sheet, at.row),
+            options=(RowRole.DATA.value, RowRole.TOTAL.value),
+        )
+        return self._file.interpreter.ask(proposal, "place_or_total", text=label).value == RowRole.DATA
 
     def _report_doubtful_area(self, location: Location, at: RowLocation) -> None:
         """Report an area whose name is unknown, or matched only approximately."""

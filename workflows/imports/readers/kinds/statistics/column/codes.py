@@ -1,6 +1,8 @@
 """Finds the columns of a statistical table whose numbers may be codes, such as 1 to 3 for a type of fee.
 
 A code has few values, which recur. So has a small count, so a column is suspect only if it also behaves like a label.
+Numbers that never recur are suspect if their heading names a code, or if they stand before a label. Under any other
+heading, nothing tells them from a count.
 """
 
 from __future__ import annotations
@@ -38,13 +40,19 @@ def possible_codes(
     Such a column follows another label, precedes one, tells equal rows apart, or is headed like a code.
     """
     value_columns = [position for position, field in fields.items() if field == VALUE]
-    suspects = [
+    without_unit = [
         position
         for position in value_columns
-        if headings[position] == ValueHeading(headings[position].measure)
-        and split_role(headings[position])[0]
-        and _has_recurring_whole_numbers(cells.values_of(position))
+        if headings[position] == ValueHeading(headings[position].measure) and split_role(headings[position])[0]
     ]
+    suspects = [position for position in without_unit if _has_recurring_whole_numbers(cells.values_of(position))]
+    last_label = max((position for position, field in fields.items() if field in (MEASURE, DIMENSION)), default=0)
+    for position in without_unit if len(value_columns) > 1 else ():
+        heading = cells.columns[position].heading
+        is_headed_as_code = CODE_HEADING.search(heading) or CATEGORY_HEADING.fullmatch(heading)
+        is_like_label = is_headed_as_code or position < last_label < max(value_columns)
+        if is_like_label and position not in suspects and _has_whole_numbers(cells.values_of(position)):
+            yield position, IGNORE
     if not suspects or len(suspects) == len(value_columns):
         return
     keys = [position for position, field in fields.items() if field in KEY_FIELDS]
@@ -58,7 +66,7 @@ def possible_codes(
             yield position, DIMENSION
         elif _follows_labels(cells.values_of(position), labels):
             yield position, IGNORE
-        elif is_headed_as_code or position < max(labels, default=0) < max(value_columns):
+        elif is_headed_as_code or position < last_label < max(value_columns):
             yield position, DIMENSION
 
 
@@ -77,6 +85,12 @@ def codes_before_areas(
         and heading_counts[cells.columns[position].heading] == 1  # Tables side by side repeat their headings.
         and _has_equally_long_numbers(cells.values_of(position))
     ]
+
+
+def _has_whole_numbers(cells: Sequence[Value]) -> bool:
+    """Return whether a column has several different numbers, all of them whole."""
+    texts = {format_cell_value(cell).strip() for cell in set(cells)} - {""}
+    return len(texts) > 1 and all(map(str.isdecimal, texts))
 
 
 def _has_recurring_whole_numbers(cells: Sequence[Value]) -> bool:

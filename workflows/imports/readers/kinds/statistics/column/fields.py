@@ -131,7 +131,8 @@ class FieldFinder:
         if field in (MEASURE, UNIT, SOURCE):
             is_label = is_first
         elif field == YEAR and not precedes_values:
-            is_label = self._cells.most_cells_match(
+            has_unreadable_year = any(map(str.isdecimal, column.heading))  # as a form's "ปี 25.." has
+            is_label = not has_unreadable_year and self._cells.most_cells_match(
                 position, lambda text: period_in_column(split_mark(text)[0], column.heading)[0].year
             )
         return self._confirm_field(column, field) if is_label else VALUE

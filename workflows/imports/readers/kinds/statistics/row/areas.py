@@ -35,6 +35,8 @@ from saanphaen.workflows.imports.readers.kinds.statistics.locations import (
     subtotal_area,
 )
 from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, TOTAL_LABEL
+from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.values.amounts import read_number
 
 _WHOLE_AREA_LABEL: Final = re.compile(
     r"(?:ค่า)?เฉลี่ย(?P<of>.*)|ภาพรวม.*|(?:ทั้ง|ทุก)(?:จังหวัด|อำเภอ|ตำบล|ภาค).*|จังหวัด|(?i:all|average)"
@@ -73,6 +75,8 @@ class RowAreas:
         self._last_total = ""  # the label of the row above, if that is a total
         # Whether totals follow their parts. It is None until the first total is read.
         self._are_totals_below: bool | None = None
+        self.is_place: dict[str, bool] = {}
+        """The decision about each label that `possible_place` has returned."""
 
     def find(self, text: str, field: str = PLACE) -> Location:
         """Return the area that a cell names at this point of the table."""
@@ -216,21 +220,42 @@ class RowAreas:
         self._blocks.add(location)
         self._blocks_since_total.add(location)
 
+    def possible_place(self, labels: Mapping[int, str]) -> str | None:
+        """Return a row's undecided label that begins like a total and stands first or last, but adds up nothing."""
+        for position in self.layout.area_columns:
+            text = canonical(labels.get(position, ""))
+            if text in self._outer_labels and text not in self.is_place and self._may_name_place(text, position):
+                if self.find(text, self.layout.label_fields[position]).is_certain or self._is_sum(text, position):
+                    self.is_place[text] = False
+                else:
+                    return text
+        return None
+
+    def _is_sum(self, text: str, position: int) -> bool:
+        """Return whether the rows with a label have the sum of the other places in some column."""
+        cells = self.layout.column_cells
+        labels = [canonical(format_cell_value(cell)) for cell in cells.values_of(position)]
+        for column in self.layout.value_headings:
+            rows = list(zip(labels, (read_number(cell) or 0 for cell in cells.values_of(column)), strict=True))
+            own = sum(number for label, number in rows if label == text)
+            if own and own == sum(number for label, number in rows if label != text and not TOTAL_LABEL.match(label)):
+                return True
+        return False
+
     def _is_place_like_total(self, text: str, position: int) -> bool:
         """Return whether a label such as the village รวมมิตร only begins like a total.
 
-        Its words name no area, and it stands among the other places, and not above or below them.
+        It does if it stands among the other places. Above or below them, the user decides.
         """
+        return self._may_name_place(text, position) and self.is_place.get(text, text not in self._outer_labels)
+
+    def _may_name_place(self, text: str, position: int) -> bool:
+        """Return whether a label begins like a total, but its other words name no area."""
         total = TOTAL.fullmatch(text)
         if total is None or TOTAL_LABEL.match(text) or self.layout.label_fields[position] in (REGION, OF_PROVINCE):
             return False
-        if (
-            not total["of"]
-            or _AREA_WORD.search(text)
-            or locate(total["of"], (DISTRICT, PROVINCE), self._provinces).level
-        ):
-            return False
-        return text not in self._outer_labels
+        name = total["of"]
+        return bool(name) and not (_AREA_WORD.search(text) or locate(name, (DISTRICT, PROVINCE), self._provinces).level)
 
     @cached_property
     def _outer_labels(self) -> set[str]:
