@@ -239,9 +239,9 @@ sbom: $(VENV)/.ready ## write the software bill of materials to sbom.cdx.json (C
 	$(BIN)/python -m saanphaen.web.release.sbom
 
 .PHONY: fixture
-fixture: setup system ## save a release's databases for later upgrade tests (VERSION=1.2.3)
+fixture: setup system ## save a release's databases for later upgrade tests (VERSION=1.2.3; PARTS="steps records" selects)
 	@test -n "$(VERSION)" || { echo "Expected a version, but got none: make fixture VERSION=1.2.3"; exit 1; }
-	$(BIN)/python -m tests.upgrades.build $(VERSION)
+	$(BIN)/python -m tests.upgrades.build $(VERSION) $(PARTS)
 
 .PHONY: clean
 clean: ## remove what was built

@@ -1,9 +1,19 @@
-"""`make fixture VERSION=1.2.3`: builds a release's fixture databases, once, with that release's code.
+"""`make fixture VERSION=1.2.3 PARTS="steps records"`: builds a release's fixture databases, once, with its code.
 
-For SQLite and for PostgreSQL: instances at every kind of wait, a planning year at half-time, a plan with its documents,
-running cases on shipped and on edited diagrams, a province and its cluster with their records, an office with its own
-templates, diagrams from the step dialog, contracts beside sheets, and accepted offers. The fixture also holds the
-deployed files, an uploaded file, sealed letters and exchange files, and a manifest with the expected outcomes.
+Each part is built for SQLite and for PostgreSQL. Name only the parts whose stored form has changed since the earlier
+fixtures, which then supply the rest. Without `PARTS`, the fixture is complete and also holds the deployed files.
+
+| Part | What it holds |
+| --- | --- |
+| `waits` | Instances at every kind of wait. |
+| `planning` | A planning year at half-time. |
+| `documents` | A submitted plan with its documents. |
+| `cases`, `edited` | Running cases on the shipped diagrams, and on an office's versions of them. |
+| `steps` | Requests on diagrams from the step dialog. |
+| `customised` | An office's own templates. |
+| `funding` | Accepted offers within one installation. |
+| `records` | A province and its cluster with their records, sealed letters and exchange files. |
+| `corrections` | Corrected answers, allotment letters, confirmed funders, drafts and an absence. |
 
 - `manifest.json` describes the cases and records, with the release's own results. These include wrong ones, so a test
   that expects a corrected figure names it.
@@ -28,7 +38,9 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Callable
+from collections.abc import Callable, Collection
+from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import Any, Final
 
@@ -38,6 +50,7 @@ from saanphaen.engine import head_revision, open_database, sqlite3
 from tests.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from tests.upgrades import (
     cases,
+    corrections,
     customisations,
     dialog_steps,
     documents,
@@ -45,9 +58,9 @@ from tests.upgrades import (
     installations,
     json_output,
     planning,
-    spending,
     story,
 )
+from tests.upgrades.office import Office
 from tests.upgrades.promises import INTERFACE, PROMISES, promised
 from tests.upgrades.records import UNITS
 
@@ -59,35 +72,48 @@ RELEASES: Final = Path(__file__).resolve().parents[1] / "fixtures" / "releases"
 CHECKSUMS: Final = RELEASES.with_name("release_checksums.json")
 
 
-def build(version: str) -> Path:
-    """Write the fixture of a version.
+def build(version: str, parts: Collection[str] = ()) -> Path:
+    """Write the fixture of a version, with all parts unless some are named.
 
     Raises:
-        SystemExit: There is one already, or no PostgreSQL on this machine.
+        SystemExit: There is one already, a part is unknown, or this machine has no PostgreSQL.
     """
     logging.disable(logging.CRITICAL)  # the story has failures in it
     binaries = find_binaries()
     if binaries is None:
         raise SystemExit("Expected PostgreSQL's programs on this machine, but found none.")
+    if unknown := set(parts) - _PARTS.keys():
+        raise SystemExit(f"Expected parts among {list(_PARTS)}, but got {sorted(unknown)}.")
     folder = RELEASES / version
     if folder.exists():
-        raise SystemExit(
-            f"Expected a version that left nothing behind yet, but there is {folder}; it is never made anew."
-        )
+        raise SystemExit(f"Expected a version without a fixture, but there is {folder}.")
     with tempfile.TemporaryDirectory(prefix="saanphaen-fixture-") as place:
         unfinished = Path(place, version)  # A build that fails leaves nothing among the releases.
         unfinished.mkdir()
-        _fill(unfinished, binaries, Path(place))
+        manifest = {"version": version, "revision": head_revision()}
+        if parts:
+            manifest["supplements"] = _newest_complete_fixture().name
+        manifest |= _fill(unfinished, parts or _PARTS, binaries, Path(place))
+        if not parts:
+            for name in ("waits", "planning", "steps"):
+                _keep_files(f"sqlite:///{place}/{name}.db", unfinished / "files")
+        if missing := cases.processes_without_case([*read_manifests().values(), manifest]):
+            raise SystemExit(f"Expected a running case of every shipped process, but found none of {sorted(missing)}.")
+        _write_json(unfinished / "manifest.json", manifest)
         interface = Path(place, "interface")
-        json_output.record(unfinished, interface, Path(place, "commands"))
+        json_output.record(_newest_complete_fixture() if parts else unfinished, interface, Path(place, "commands"))
         promises = json.dumps(promised(), ensure_ascii=False, indent=1, sort_keys=True)
         (interface / PROMISES.name).write_text(promises + "\n", "utf-8")
         shutil.copytree(unfinished, folder)
         shutil.rmtree(INTERFACE)
         shutil.copytree(interface, INTERFACE)
-    checksums = json.loads(CHECKSUMS.read_text("utf-8")) | {version: checksum(folder)}
-    CHECKSUMS.write_text(json.dumps(checksums, indent=1) + "\n", "utf-8")
+    _write_json(CHECKSUMS, json.loads(CHECKSUMS.read_text("utf-8")) | {version: checksum(folder)})
     return folder
+
+
+def read_manifests() -> dict[str, dict[str, Any]]:
+    """Return the manifest of each fixture, by its name."""
+    return {folder.name: json.loads((folder / "manifest.json").read_bytes()) for folder in sorted(RELEASES.iterdir())}
 
 
 def checksum(folder: Path) -> str:
@@ -97,42 +123,63 @@ def checksum(folder: Path) -> str:
     return hashlib.sha256("".join(lines).encode()).hexdigest()
 
 
-def _fill(folder: Path, binaries: Path, place: Path) -> None:
+def _newest_complete_fixture() -> Path:
+    revisions = {name: each["revision"] for name, each in read_manifests().items() if "supplements" not in each}
+    return RELEASES / max(revisions, key=revisions.__getitem__)
+
+
+def _write_json(path: Path, content: object) -> None:
+    path.write_text(json.dumps(content, ensure_ascii=False, indent=1) + "\n", "utf-8")
+
+
+@dataclass(frozen=True)
+class _Target:
+    """One kind of database, on which the parts are written."""
+
+    kind: str
+    folder: Path  # of the fixture
+    create: Callable[[str], str]  # returns the URL of an empty database with this name
+    keep: Callable[[str, str], None]  # copies the database with this name and URL into the fixture
+
+
+def _fill(folder: Path, parts: Collection[str], binaries: Path, place: Path) -> dict[str, Any]:
+    """Write the parts on both databases, and return what they add to the manifest."""
     with throw_away_server(binaries) as admin:
         server = Postgres(admin)
-        manifests = {
-            "sqlite": _write(
-                lambda name: f"sqlite:///{place}/{name}.db",
-                lambda name, url: _keep_sqlite(url, folder / f"{name}.db.gz"),
-                folder,
-                "sqlite",
-            ),
-            "postgresql": _write(
-                lambda _name: server.create_empty(),
-                lambda name, url: _keep_postgresql(binaries, url, folder / f"{name}.sql.gz"),
-                folder,
-                "postgresql",
-            ),
-        }
-    for name in ("waits", "planning", "steps"):
-        _keep_files(f"sqlite:///{place}/{name}.db", folder / "files")
-    stored = {kind: one.pop("documents") for kind, one in manifests.items()}  # random ids make their hashes differ
-    (folder / documents.EXPECTED).write_text(json.dumps(stored, ensure_ascii=False, indent=1) + "\n", "utf-8")
-    if manifests["postgresql"] != manifests["sqlite"]:
+        sqlite = _Target(
+            "sqlite",
+            folder,
+            lambda name: f"sqlite:///{place}/{name}.db",
+            lambda name, url: _keep_sqlite(url, folder / f"{name}.db.gz"),
+        )
+        postgresql = _Target(
+            "postgresql",
+            folder,
+            lambda _name: server.create_empty(),
+            lambda name, url: _keep_postgresql(binaries, url, folder / f"{name}.sql.gz"),
+        )
+        results = {target.kind: {part: _PARTS[part](target) for part in parts} for target in (sqlite, postgresql)}
+    if "documents" in parts:  # Random IDs make their hashes differ between the databases.
+        _write_json(folder / documents.EXPECTED, {kind: result.pop("documents") for kind, result in results.items()})
+    if results["postgresql"] != results["sqlite"]:
         raise SystemExit("Expected the same story on both databases, but they differ.")
-    manifest = {"version": folder.name, "revision": head_revision(), **manifests["sqlite"]}
-    if missing := cases.processes_without_case(manifest):
-        raise SystemExit(f"Expected a running case of every shipped process, but found none of {sorted(missing)}.")
-    (folder / "manifest.json").write_text(json.dumps(manifest, ensure_ascii=False, indent=1) + "\n", "utf-8")
+    return {part: result for part, result in results["sqlite"].items() if result is not None}
 
 
-def _write(url_of: Callable[[str], str], keep: Callable[[str, str], None], folder: Path, kind: str) -> dict[str, Any]:
-    url = url_of("waits")
+def _write_database(name: str, write: Callable[[str], dict[str, Any]], target: _Target) -> dict[str, Any]:
+    url = target.create(name)
+    stored = write(url)
+    target.keep(name, url)
+    return stored
+
+
+def _write_waits(target: _Target) -> dict[str, Any]:
+    url = target.create("waits")
     stage = story.Stage(url)
     runs, job = story.begin(stage)
     moment, stands, acts = stage.clock.now().isoformat(), stage.told(runs), story.acts(job)
     stage.close()
-    keep("waits", url)
+    target.keep("waits", url)
     stage = story.Stage(url, moment)
     kept_runs = dict(runs)
     for act in acts:
@@ -140,46 +187,21 @@ def _write(url_of: Callable[[str], str], keep: Callable[[str, str], None], folde
     waits = {"moment": moment, "runs": kept_runs, "stands": stands, "acts": acts, "ends": stage.told(runs)}
     waits["whole"] = stage.whole()
     stage.close()
+    return waits
 
-    url = url_of("planning")
+
+def _write_planning(target: _Target) -> dict[str, Any]:
+    url = target.create("planning")
     planning.begin(url)
     stands = planning.standing(url)
-    keep("planning", url)
-    year = {"played": planning.HALF, "stands": stands, "ends": planning.go_on(url, planning.HALF)}
-
-    url = url_of("documents")
-    stored = documents.write(url)
-    keep("documents", url)
-
-    manifest = {"waits": waits, "planning": year, "documents": stored}
-    writers = {
-        "cases": cases.write_shipped,
-        "edited": cases.write_edited,
-        "spending": spending.write,
-        "funding": funding.write,
-    }
-    for name, write in writers.items():
-        url = url_of(name)
-        manifest[name] = write(url)
-        keep(name, url)
-
-    manifest["steps"] = _write_steps(url_of("steps"), keep)
-
-    _write_customised(url_of("customised"), keep, folder)
-
-    sealed = folder / "sealed" / kind
-    urls = {name: url_of(name) for name in UNITS}
-    with tempfile.TemporaryDirectory(prefix="saanphaen-fixture-") as data_dir:
-        manifest["records"] = installations.write(urls, Path(data_dir), sealed)
-        for name, url in urls.items():
-            keep(name, url)
-        manifest["records"]["results"] = installations.continue_work(urls, Path(data_dir), sealed, manifest["records"])
-    return manifest
+    target.keep("planning", url)
+    return {"played": planning.HALF, "stands": stands, "ends": planning.go_on(url, planning.HALF)}
 
 
-def _write_steps(url: str, keep: Callable[[str, str], None]) -> dict[str, Any]:
+def _write_steps(target: _Target) -> dict[str, Any]:
+    url = target.create("steps")
     stored = dialog_steps.write(url)
-    keep("steps", url)
+    target.keep("steps", url)
     with (
         tempfile.TemporaryDirectory(prefix="saanphaen-fixture-") as data_dir,
         dialog_steps.StepsOffice.opened(url, Path(data_dir), stored["moment"]) as office,
@@ -187,11 +209,47 @@ def _write_steps(url: str, keep: Callable[[str, str], None]) -> dict[str, Any]:
         return stored | {"results": dialog_steps.finish(office, stored["cases"])}
 
 
-def _write_customised(url: str, keep: Callable[[str, str], None], folder: Path) -> None:
+def _write_corrections(target: _Target) -> dict[str, Any]:
+    url = target.create("corrections")
+    stored = corrections.write(url)
+    target.keep("corrections", url)
+    with (
+        tempfile.TemporaryDirectory(prefix="saanphaen-fixture-") as data_dir,
+        Office.opened(url, Path(data_dir), stored["moment"]) as office,
+    ):
+        return stored | {"results": corrections.continue_work(office)}
+
+
+def _write_customised(target: _Target) -> None:
+    url = target.create("customised")
     with tempfile.TemporaryDirectory(prefix="saanphaen-fixture-") as data_dir:
-        moment = customisations.write(url, Path(data_dir), folder)
-        keep("customised", url)
-        customisations.record(url, Path(data_dir), folder, moment)
+        moment = customisations.write(url, Path(data_dir), target.folder)
+        target.keep("customised", url)
+        customisations.record(url, Path(data_dir), target.folder, moment)
+
+
+def _write_records(target: _Target) -> dict[str, Any]:
+    sealed = target.folder / "sealed" / target.kind
+    urls = {name: target.create(name) for name in UNITS}
+    with tempfile.TemporaryDirectory(prefix="saanphaen-fixture-") as data_dir:
+        stored = installations.write(urls, Path(data_dir), sealed)
+        for name, url in urls.items():
+            target.keep(name, url)
+        return stored | {"results": installations.continue_work(urls, Path(data_dir), sealed, stored)}
+
+
+_PARTS: Final[dict[str, Callable[[_Target], dict[str, Any] | None]]] = {
+    "waits": _write_waits,
+    "planning": _write_planning,
+    "documents": partial(_write_database, "documents", documents.write),
+    "cases": partial(_write_database, "cases", cases.write_shipped),
+    "edited": partial(_write_database, "edited", cases.write_edited),
+    "steps": _write_steps,
+    "customised": _write_customised,
+    "funding": partial(_write_database, "funding", funding.write),
+    "records": _write_records,
+    "corrections": _write_corrections,
+}
 
 
 def _keep_sqlite(url: str, target: Path) -> None:
@@ -229,4 +287,4 @@ def _keep_files(url: str, folder: Path) -> None:
 
 
 if __name__ == "__main__":
-    print(build(sys.argv[1]))
+    print(build(sys.argv[1], sys.argv[2:]))

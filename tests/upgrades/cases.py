@@ -108,15 +108,21 @@ def waits_at(engine, instance_id):
     return sorted({token.element_id for token in engine.tokens(instance_id)})
 
 
-def processes_without_case(manifest):
-    """Return the shipped processes of which a fixture has no running case.
+def processes_without_case(manifests):
+    """Return the shipped processes of which no fixture has a running case.
 
     The files in `pieces` are building blocks that an office inserts into a diagram, so they have no cases.
     """
     files = Path(definitions.__file__).parent.rglob("*.bpmn")
     shipped = {file.stem for file in files if file.parent.name != "pieces"}
-    states = {(case["process"], case["state"]) for case in manifest["cases"]["cases"]}
-    states |= {(process, state) for _key, process, state in manifest["planning"]["stands"]["runs"]}
+    states = set()
+    for manifest in manifests:
+        if "cases" in manifest:
+            states |= {(case["process"], case["state"]) for case in manifest["cases"]["cases"]}
+        if "planning" in manifest:
+            states |= {(process, state) for _key, process, state in manifest["planning"]["stands"]["runs"]}
+        if "corrections" in manifest:
+            states |= {(process, "active") for process in manifest["corrections"]["processes"]}
     return {process for process in shipped if (process, _STATES.get(process, "active")) not in states}
 
 

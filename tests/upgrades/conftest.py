@@ -20,13 +20,11 @@ import pytest
 from sqlalchemy import make_url
 
 from tests.support.speedups.sampling import IN_FULL, sample_cases
-from tests.upgrades.build import RELEASES
+from tests.upgrades.build import RELEASES, read_manifests
 from tests.upgrades.cases import Case
 from tests.upgrades.office import Office
 
-MANIFESTS = {
-    folder.name: json.loads((folder / "manifest.json").read_text("utf-8")) for folder in sorted(RELEASES.iterdir())
-}
+MANIFESTS = read_manifests()
 VERSIONS = [version for version, manifest in MANIFESTS.items() if "supplements" not in manifest]
 """The complete fixtures. A supplement holds only what its commit stores beyond another fixture."""
 BRIEF = ["c1dc1fab1", "1.0.0", "1.1.0"]
@@ -42,6 +40,11 @@ EARLY = ("0.1.0", "1a77777")
 early_releases = pytest.mark.parametrize(
     "long_released", [case for case in LONG_STORIES if case[1] in EARLY], indirect=True, ids="-".join
 )
+
+
+def versions_with(part: str) -> list[str]:
+    """Return the fixtures that have a part, such as `records`, including the supplements."""
+    return [version for version, manifest in MANIFESTS.items() if part in manifest]
 
 
 def on_both_databases(versions: list[str]) -> Callable[[Any], Any]:

@@ -158,7 +158,7 @@ class _Exchange:
         """Leave an offer in every state at the cluster, and let the province import the answers."""
         province = self.province
         cluster = self.cluster
-        province.receive(cluster.issue(f"call:{CLUSTER}:0"))  # Both sides use version 2 of the format from now on.
+        province.receive(cluster.issue(f"call:{CLUSTER}:0"))
         self._offer("taken", "merged", "declined", "returned", "referred", "gone", "withdrawn", "replaced", "open")
         self._send_offers()
         self._answer("taken", "taken", "ตรงกับประเด็นการพัฒนา")

@@ -12,10 +12,11 @@ from saanphaen.workflows.plans.seals.verification import check_file
 from tests.support.plans.paper_records import LoneOffice
 from tests.upgrades import records
 from tests.upgrades.build import RELEASES
-from tests.upgrades.conftest import MANIFESTS, VERSIONS, on_both_databases
+from tests.upgrades.conftest import MANIFESTS, on_both_databases, versions_with
 
-WITH_RECORDS = [version for version in VERSIONS if "records" in MANIFESTS[version]]
+WITH_RECORDS = versions_with("records")
 WITH_CONVERSATIONS = [version for version in WITH_RECORDS if "conversations" in MANIFESTS[version]["records"]]
+_FIRST_REVISION_WITH_AMOUNTS = "20270105_2150"  # Earlier exchange files do not state what their sender requests.
 
 
 @pytest.fixture
@@ -74,8 +75,9 @@ def test_offers_keep_their_answers_and_exchange_files_import(released, open_offi
     assert records.import_files(office, files) == expected["results"]["imported"][name]
     if name == "cluster":
         plan = expected["results"]["cluster_plan"]
-        # Its earlier files lack the amounts, so the cluster has a task to send a new one, whatever the release.
-        tasks = [*(task for task in plan["tasks"] if task != "settle_proposals"), "settle_proposals"]
+        tasks = plan["tasks"]
+        if released.manifest["revision"] < _FIRST_REVISION_WITH_AMOUNTS:  # The cluster gets a task to send a new file.
+            tasks = [*(task for task in tasks if task != "settle_proposals"), "settle_proposals"]
         assert records.continue_cluster_plan(office) == plan | {"tasks": sorted(tasks)}
     assert_sound(office)
 

@@ -1,4 +1,4 @@
-"""Steps from the dialog, contracts beside sheets and accepted offers are whole after an upgrade."""
+"""Steps from the dialog, contracts beside sheets, accepted offers and corrected records are whole after an upgrade."""
 
 import re
 from contextlib import ExitStack, closing
@@ -15,14 +15,15 @@ from saanphaen.workflows.install import deploy_definitions
 from saanphaen.workflows.notifications.models import Notification
 from tests.support.processes.request_runs import complete, ending_of, start
 from tests.support.product import Product
-from tests.upgrades import dialog_steps, funding, spending
+from tests.upgrades import corrections, dialog_steps, funding, spending
 from tests.upgrades.cases import waits_at
-from tests.upgrades.conftest import MANIFESTS, on_both_databases
+from tests.upgrades.conftest import on_both_databases, versions_with
 from tests.upgrades.office import UNIT, Office
 from tests.upgrades.schema import upgrade_database
 
-WITH_RULES = [version for version, manifest in MANIFESTS.items() if "steps" in manifest]
-_WITH_REFUSALS = [version for version in WITH_RULES if version != "2fb75b350"]  # That dialog drew no refusals.
+_WITH_REFUSALS = [
+    version for version in versions_with("steps") if version != "2fb75b350"
+]  # That dialog drew no refusals.
 _WITH_EARLIER_MONEY_RULES = {"2fb75b350"}  # The upgrade converts their totals and accepted offers.
 _CORRECTED_BAHT = {
     "2fb75b350": {
@@ -52,7 +53,7 @@ def open_office(released, tmp_path):
         yield open_upgraded
 
 
-@on_both_databases(WITH_RULES)
+@on_both_databases(versions_with("steps"))
 def test_the_dialog_reads_its_earlier_steps_and_their_cases_finish(released, open_office):
     expected = released.manifest["steps"]
     office = open_office("steps", dialog_steps.StepsOffice)
@@ -98,7 +99,7 @@ def test_a_request_on_an_earlier_diagram_shows_its_changes_and_its_refusal(relea
     assert re.search('data-request-state="refused".*data-changed.*80,000.*90,000', page, re.DOTALL)
 
 
-@on_both_databases(WITH_RULES)
+@on_both_databases(versions_with("spending"))
 def test_contracts_beside_sheets_keep_their_amounts_or_get_a_task(released, open_office):
     stored = released.manifest["spending"]["amounts"]
     corrected = _CORRECTED_BAHT.get(released.folder.name, {})
@@ -129,7 +130,7 @@ def test_contracts_beside_sheets_keep_their_amounts_or_get_a_task(released, open
     assert spending.amounts(office)["other-commitments"]["committed"] == 0
 
 
-@on_both_databases(WITH_RULES)
+@on_both_databases(versions_with("funding"))
 def test_accepted_offers_keep_their_amounts_and_events(released, open_office):
     expected = released.manifest["funding"]
     office = open_office("funding")
@@ -150,3 +151,14 @@ def test_accepted_offers_keep_their_amounts_and_events(released, open_office):
     notices = [row.facts for row in office.rows(Notification) if "pickable" in row.facts]
     expected_notices = [True] if released.folder.name in _WITH_EARLIER_MONEY_RULES else []
     assert ['requested twice · marked · with a ministry"' in facts for facts in notices] == expected_notices
+
+
+@on_both_databases(versions_with("corrections"))
+def test_corrected_records_are_kept_and_their_work_goes_on(released, open_office):
+    expected = released.manifest["corrections"]
+    office = open_office("corrections")
+
+    assert corrections.describe(office) == expected["stored"]
+    assert corrections.continue_work(office) == expected["results"]
+    assert office.engine.incidents() == []
+    assert office.engine.verify_audit().verified

@@ -47,8 +47,7 @@ from tests.upgrades.conftest import BRIEF, MANIFESTS, WITH_CASES, on_both_databa
 from tests.upgrades.office import ACTION_PLAN, COMMENT, MEETING_STEPS, PARTNERSHIP_STEPS, PLAN, UNIT, play
 
 with_cases = pytest.mark.parametrize("release", WITH_CASES, indirect=True)
-NEWEST = max(WITH_CASES + BRIEF, key=lambda version: MANIFESTS[version]["revision"])
-UNRELEASED_PROCESSES = {"publication-check", "survey-scores"}
+UNRELEASED_PROCESSES = set()
 """The processes that were added after the newest release. The next release's fixture needs a case of each."""
 
 
@@ -403,5 +402,5 @@ def test_every_case_in_the_fixture_has_a_test(release):
     assert processes <= {process for group in FINISHERS for process in group}
 
 
-def test_the_newest_release_has_a_case_of_every_shipped_process():
-    assert processes_without_case(MANIFESTS[NEWEST]) == UNRELEASED_PROCESSES
+def test_a_release_has_a_case_of_every_shipped_process():
+    assert processes_without_case(MANIFESTS.values()) == UNRELEASED_PROCESSES
