@@ -9,7 +9,6 @@ from __future__ import annotations
 import datetime as dt
 from collections import Counter
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
@@ -311,7 +310,8 @@ class MigrationBatches:
 
     def _migrate_as_previewed(self, batch: Row[Any], instance_id: str, promise_text: str | None) -> MigrationVerdict:
         """Migrate an instance that keeps its promise or, if it has none, any promise of its batch."""
-        migrate = partial(self._migrations.migrate, _parse_plan(batch), instance_id, reason=batch.reason, resume=True)
+        plan = _parse_plan(batch)
+        migrate = partial(self._migrations.migrate, plan, instance_id, reason=batch.reason, resume=True)
         if promise_text:
             return migrate(promise=MigrationPromise.from_text(promise_text))
         others = codec.loads(batch.plan).get("promises")
@@ -321,7 +321,7 @@ class MigrationBatches:
             verdict = migrate(promise=MigrationPromise.from_text(text))
             if BROKEN_PROMISES.isdisjoint(obstacle.code for obstacle in verdict.obstacles):
                 return verdict
-        return replace(verdict, obstacles=(Obstacle(ObstacleCode.NOT_PREVIEWED),))
+        return MigrationVerdict(instance_id, plan.id, (Obstacle(ObstacleCode.NOT_PREVIEWED),))
 
     def _load_batch_row(self, batch_id: int) -> Row[Any]:
         row = self._tx.connection.execute(

@@ -383,6 +383,35 @@ def test_an_agreement_on_a_parallel_path_makes_up_for_no_skipped_approval(produc
     assert skips(product, request_id) == ("finished", "", ("head",))
 
 
+@pytest.mark.parametrize(
+    ("is_repeated", "expected"), [(False, ("finished", "", ("all",))), (True, ("approved", "all", ()))]
+)
+def test_one_of_several_approvers_makes_up_for_no_skipped_colleague(product, is_repeated, expected):
+    key = f"several-{is_repeated}"
+    roles = f'=["{HEAD}", "{GOVERNOR}"]'
+    deploy(
+        product,
+        asking(key).user_task("all", name="all", groups="=role", form="decide", each=roles, item="role").end(),
+        end="approved",
+    )
+    request_id = sent(product, key)
+    first = next(token for token in product.engine.tokens(request_id) if token.task)
+    with product.engine.unit_of_work(product.holder(ADMIN).actor) as uow:
+        step = RepairStep(RepairAct.SKIP, (first.id,))
+        uow.repairs.approve(RepairPlan(request_id, (step,)), reason="absent", asked_by="another")
+    if is_repeated:
+        (whole,) = (token for token in product.engine.tokens(request_id) if token.whole)
+        with product.engine.unit_of_work(product.holder(ADMIN).actor) as uow:
+            plan = RepairPlan(request_id, (RepairStep(RepairAct.REPEAT, (whole.id,), to="all"),), {"all": "restart"})
+            uow.repairs.approve(plan, reason="back", asked_by="another")
+
+    for task in product.engine.tasks(instance_id=request_id):
+        actor = product.holder(task.candidate_groups[0]).actor
+        product.engine.complete(task.id, {"outcome": "approve"}, actor, outcome="approve")
+
+    assert skips(product, request_id) == expected
+
+
 def test_a_migration_that_removes_the_awaited_approval_approves_nothing(product):
     deploy(product, asking("shortened").user_task("head", groups=HEAD, form="decide").end(), end="approved")
     request_id = sent(product, "shortened")
