@@ -100,7 +100,6 @@ REPORTED = {
         "title_in_names",
         "ข้าวนาปี",
     ),
-    "a star without a note": (YEARS.format("*"), "mark_unused", "*"),
     "a star with another meaning": (f"{YEARS.format('*')};* ครึ่งปี", "mark_unused", "* ครึ่งปี"),
     "a note without its star": (f"{YEARS.format('')};* ค่าพยากรณ์", "note_unused", "* ค่าพยากรณ์"),
     "a note on another year": (f"ข้าว ปี 2567;{ROWS};หมายเหตุ: ใช้ปี 2565 แทน", "note_unused", "หมายเหตุ: ใช้ปี 2565 แทน"),
@@ -211,10 +210,16 @@ def test_the_user_can_give_a_mark_its_status():
     assert (found.lines[0].provisional, codes(found)) == ([2024], [])
 
 
-def test_an_unknown_word_in_a_column_of_statuses_is_reported():
-    found = read_statistics("ครู;ปี|จังหวัด|จำนวน|สถานะ;2567|ลำปาง|1|รอตรวจ", choices={"column:D": "status"})
+@pytest.mark.parametrize(
+    ("table", "choices", "mark"),
+    [(YEARS.format("*"), {}, "*"), ("ครู;ปี|จังหวัด|จำนวน|สถานะ;2567|ลำปาง|1|รอตรวจ", {"column:D": "status"}, "รอตรวจ")],
+)
+def test_a_mark_or_status_that_nothing_explains_is_asked_about(table, choices, mark):
+    (question,) = read_statistics(table, choices=choices).interpretation.questions
+    answered = read_statistics(table, choices={**choices, question.choice.key: "provisional"})
 
-    assert [(finding.code, finding.text) for finding in found.findings] == [("mark_unused", "รอตรวจ")]
+    assert (question.reason, question.facts["text"]) == ("unexplained_mark", mark)
+    assert (len(answered.lines[0].provisional), answered.interpretation.questions) == (1, [])
 
 
 def test_a_word_that_is_no_status_stays_in_the_name():

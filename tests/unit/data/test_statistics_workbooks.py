@@ -278,4 +278,5 @@ def test_a_value_gets_its_measure_unit_area_and_period(rows, expected):
         for line in found.lines
         for one in line.figures_by_date()
     ]
-    assert {finding.code for finding in found.findings} <= {"column_unused", "beside_year", "mark_unused"}
+    assert {finding.code for finding in found.findings} <= {"column_unused", "beside_year", "mark_unused", "question"}
+    assert {question.reason for question in found.interpretation.questions} <= {"unexplained_mark"}

@@ -58,6 +58,20 @@ def test_the_preview_asks_once_for_all_changed_projects(plan, answer, expected):
     assert money(plan) == expected
 
 
+def test_an_amount_with_an_extra_zero_waits_for_an_answer_too(plan):
+    planner, before = plan.browser(PLANNER), money(plan)
+    url = upload(planner, workbook(HEADINGS, ("ขุดสระ", 5_000_000))).location
+
+    page = take(planner, url)
+
+    (doubt,) = texts_at(page, f"{QUESTION}//li")
+    assert ("500,000 · 5,000,000" in doubt, money(plan)) == (True, before)
+    (answer,) = find_elements(page, f"{QUESTION}//input")
+    take(planner, url, "answer", **{answer.get("name"): answer.get("value")})
+    take(planner, url)
+    assert money(plan)["ขุดสระ"] == {2028: 5_000_000}
+
+
 def test_the_command_stores_nothing_until_its_printed_option_answers(plan, tmp_path):
     command = Command(plan.app.extensions[EXTENSION].settings.database_url, tmp_path)
     file, before = tmp_path / "list.xlsx", money(plan)

@@ -38,7 +38,7 @@ class Code(StrEnum):
     JOINED = "joined"  # a row was read as part of the record at `other`
     JUMP = "jump"  # the value `text` is many times larger or smaller than its neighbours
     LATE = "late"  # the expected end has passed, and the work is not done
-    MARK_UNUSED = "mark_unused"  # marked values were read as final; `text` is the note about the mark, or the mark
+    MARK_UNUSED = "mark_unused"  # marked values were read as final; `text` is the note about the mark
     MISSING = "missing"  # a row lacks a required field
     MONEY_LOST = "money_lost"  # the cells of a record or an unread row hold `difference` that is not imported
     NOTE_UNUSED = "note_unused"  # the note `text` speaks of provisional values or estimates, but of none that was read

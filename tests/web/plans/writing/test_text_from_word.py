@@ -297,6 +297,7 @@ def test_a_long_preview_keeps_the_choices_of_its_other_pages(drafting: Product, 
     first = press(planner, third, {"page": "1"})
     assert html.fromstring(first.text).xpath("//*[@checked]/@id") == ["override-1"]
     result = press(planner, first)
+    assert texts_at(first, "//*[@data-counts]") == texts_at(result, "//*[@data-counts]")
 
     assert [texts_of(drafting, uid) for uid in outline(drafting).values()] == [["เรื่องน้ำ"], ["เรื่องป่า"]]
     assert (list(outline(drafting).values()), len(texts_at(result, "//a[@rel='next']"))) == ([water, soil], 1)

@@ -199,6 +199,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     ),
     "period_doubtful": _l("The file mentions both %(text)s and %(other)s. Which period are the values for?"),
     "status_of_years": _l("The file does not say clearly which values are final. What is the status for %(text)s?"),
+    "unexplained_mark": _l("The file does not explain “%(text)s”. What is the status of the values that have it?"),
     "status_or_name": _l(
         "Does “%(text)s” in %(cell)s give the status of the values? Choose “Final values” if it is part of the name."
     ),
@@ -249,10 +250,10 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     ),
     "title_office": _l("Is “%(value)s” the office that is responsible for the projects below it?"),
     "first_budget_year": _l(
-        "The file gives different years. Which is the table's first fiscal year? Your answer moves all its years alike."
+        "The file gives different years. Which is the table's first fiscal year? Its later years follow your answer."
     ),
     "last_year": _l(
-        "The file gives different years. Which is the table's last year? Your answer moves all its years alike."
+        "The file gives different years. Which is the table's last year? Its earlier years follow your answer."
     ),
     "two_budget_years": _l("The file gives different years. Which fiscal year is right?"),
     "yearly_value": _l(

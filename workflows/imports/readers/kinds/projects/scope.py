@@ -121,7 +121,7 @@ def _check_row_years(drafts: Sequence[ProjectDraft], layout: Layout) -> int:
 
 
 def _shift_years(drafts: Sequence[ProjectDraft], layout: Layout, clues: Sequence[Clue], reason: str) -> int:
-    """Ask whether the table's earliest year is that of the first clue. Another answer moves all its years alike."""
+    """Ask whether the table's earliest year is that of the first clue. Another year shifts the later ones too."""
     options = [clue.value for clue in clues]
     shift = int(layout.guesses.weigh(Aspect.PERIOD, clues, reason, options=options)) - int(clues[0].value)
     amounts = [draft.money for draft in drafts] + [entry.money for draft in drafts for entry in draft.entries]

@@ -309,10 +309,14 @@ class ValueStatuses:
             source=None if clues else cell,
             options=_STATUSES,
         )
-        choice = self._weigh(proposal, mark, clues)
-        if not clues and choice.origin is not ChoiceOrigin.USER:
-            text = notes[0].text if notes else mark
-            self._findings.append(unused_row(RowLocation(cell.sheet, cell.row or 1), [text], Code.MARK_UNUSED))
+        if clues or notes:
+            choice = self._weigh(proposal, mark, clues)
+        else:
+            choice = self._interpreter.ask(
+                replace(proposal, origin=ChoiceOrigin.ASSUMED), "unexplained_mark", text=mark
+            )
+        if notes and not clues and choice.origin is not ChoiceOrigin.USER:
+            self._findings.append(unused_row(RowLocation(cell.sheet, cell.row or 1), [notes[0].text], Code.MARK_UNUSED))
         self._status_by_subject[subject] = choice.value
         return choice.value
 
