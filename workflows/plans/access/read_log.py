@@ -1,4 +1,8 @@
-"""Logs every view and download of a plan's files, for the people who are responsible for the plan."""
+"""Logs every view and download of a plan's files, for the people who are responsible for the plan.
+
+A proposal's evidence is recognised only within its own plan. The log does not follow a copy that somebody downloads and
+uploads elsewhere.
+"""
 
 from __future__ import annotations
 
