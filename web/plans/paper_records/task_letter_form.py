@@ -7,6 +7,7 @@ confirm the record, and this module also describes the request to them.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import cached_property
 from itertools import count
 from typing import Final
@@ -41,6 +42,7 @@ from saanphaen.web.processes.tasks.page_sections.older_forms import with_date_li
 from saanphaen.web.processes.tasks.page_sections.panel_answers import keys_answered_before
 from saanphaen.workflows.plans.documents.official_letters.facts import code_on_letters
 from saanphaen.workflows.plans.editions.lifecycle import get_document, get_edition
+from saanphaen.workflows.plans.editions.required_files import SIGN_INVITATION_STEP
 from saanphaen.workflows.plans.handover.shown_content import ShownEdition, parse_shown_editions
 from saanphaen.workflows.plans.paper_records.errors import PaperIncomplete
 from saanphaen.workflows.plans.paper_records.exchange.issuing import RecordSentFile
@@ -118,7 +120,10 @@ class TaskLetterForm(ApprovalForm):
     def _decorate(self, bound: BoundForm) -> BoundForm:
         """Mark the letter's number and date as needed, even if the task's form makes them optional."""
         for control in bound.walk():
-            control.needed = control.needed or control.field.key.endswith((LETTER_NUMBER_FIELD, LETTER_DATE_FIELD))
+            if control.field.key.endswith((LETTER_NUMBER_FIELD, LETTER_DATE_FIELD)):
+                control.needed = True
+                if self.task.element_id == SIGN_INVITATION_STEP:  # Its hints say that both may stay empty.
+                    control.field = replace(control.field, hint="")
         return bound
 
 

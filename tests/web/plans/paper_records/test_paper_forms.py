@@ -260,6 +260,16 @@ def test_earlier_work_is_recorded_and_confirmed(nan):
     assert (nan.open(), waits in planner.get(f"/plans/{nan.key}").text) == (["plan_meeting"], False)
 
 
+def test_the_form_for_a_signed_invitation_does_not_say_that_its_number_and_date_may_stay_empty(nan):
+    nan.start_after("draft")
+    nan.do("planner", "plan_meeting", meeting_date=ago(-20), place="ศาลากลาง", channel="onsite", invitations=[])
+    nan.allow_wet_signatures()
+
+    form = form_of(nan, nan.browser("secretary"), "sign_invitation").get_element_by_id("command-form")
+
+    assert ("v:document_number" in form.fields, "หากเว้นว่าง" in form.text_content()) == (True, False)
+
+
 def test_the_signers_task_leads_to_a_signature_on_paper_that_awaits_confirmation(nan):
     nan.start_after("committee")
     nan.allow_wet_signatures()
