@@ -11,7 +11,9 @@ import pytest
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.models import Consultation, Decision, PaperRecord, PlanFile, PlanStep
+from saanphaen.workflows.plans.paper_records.before_adoption import awaits_earlier_work
 from saanphaen.workflows.plans.states import CycleKind
 from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
 from tests.support.plans.registration import refusal
@@ -119,6 +121,19 @@ def test_an_approval_is_not_confirmed_on_files_that_changed_after_the_request(na
         nan.confirm(number)
 
     assert (raised.value.code, nan.open()) == ("plan_moved_on", ["work_plan"])
+
+
+def test_a_plan_does_not_wait_for_a_record_whose_first_stage_was_done_online(nan):
+    def waits():
+        with nan.engine.reading() as read:
+            return awaits_earlier_work(read, get_document(read.session, nan.key))
+
+    nan.submit(nan.earlier_work("draft"))
+    assert waits()
+
+    nan.do("planner", "work_plan", note="แผนงาน", questions="ข้อมูล")
+
+    assert not waits()
 
 
 def test_nothing_is_backdated_once_a_body_has_decided_here(nan):

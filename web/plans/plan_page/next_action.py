@@ -15,15 +15,14 @@ from saanphaen.web.core.text.dispatch import dispatch_instruction
 from saanphaen.web.plans.plan_page.status import Wait
 from saanphaen.workflows.core.hooks import Hook
 from saanphaen.workflows.organization.approvals.models import RequestState
-from saanphaen.workflows.organization.approvals.queries import latest_request_about, waiting_request_about
+from saanphaen.workflows.organization.approvals.queries import latest_request_about
 from saanphaen.workflows.plans.models import Document
-from saanphaen.workflows.plans.paper_records.before_adoption import earlier_work_subject
+from saanphaen.workflows.plans.paper_records.before_adoption import awaits_earlier_work
 from saanphaen.workflows.plans.paper_records.dispatch import signature_to_dispatch
 from saanphaen.workflows.plans.paper_records.options import LETTER_TASKS
 from saanphaen.workflows.plans.paper_records.recording import task_request_subject
 from saanphaen.workflows.plans.queries import PlanPage, StepView
 from saanphaen.workflows.plans.rules.paper_source import RECORD_LETTER
-from saanphaen.workflows.plans.states import DocumentState
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +44,7 @@ MEETING_ACTION: Final = Hook[Callable[[Reading, Document, PlanPage, StepView | N
 def next_action(read: Reading, document: Document, page: PlanPage, wait: Wait) -> NextAction | None:
     """Return what the plan's own office has to do before the step for which the plan waits."""
     step = next((step for step in page.waiting if step.task_id == wait.deadline_task_id), None)
-    if document.state == DocumentState.DRAFTING and waiting_request_about(read.session, earlier_work_subject(document)):
+    if awaits_earlier_work(read, document):
         text = _("The work done before adoption is recorded. The plan continues once a second person has confirmed it.")
         return NextAction(_("Confirm the record"), text)
     if step is None or step.element_id not in LETTER_TASKS:

@@ -23,8 +23,9 @@ from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.recorded_dates import EventDay, ensure_recorded_date
 from saanphaen.workflows.core.errors import N_
 from saanphaen.workflows.core.letter_numbers import is_blank_letter_number
-from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
+from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, command_of
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.approvals.queries import waiting_request_about
 from saanphaen.workflows.organization.bodies import DecisionOutcome
 from saanphaen.workflows.organization.structure.installation_scope import adopted_on
 from saanphaen.workflows.plans import commands
@@ -258,6 +259,16 @@ class RecordEarlierWork(Command):
 def earlier_work_subject(document: Document) -> str:
     """Return the subject of approval requests about the earlier work of a plan."""
     return f"before-adoption:{document.plan_key}"
+
+
+def awaits_earlier_work(read: UnitOfWork, document: Document) -> bool:
+    """Return whether a record of earlier work awaits confirmation, and none of its stages was done online since."""
+    if document.state != DocumentState.DRAFTING:
+        return False
+    request = waiting_request_about(read.session, earlier_work_subject(document))
+    if request is None or not isinstance(command := command_of(request), RecordEarlierWork):
+        return False
+    return {done.stage for done in command.stages} <= {stage.code for stage in recordable_stages(read, document)}
 
 
 def latest_edition_hash(read: UnitOfWork, document: Document) -> str:
