@@ -39,6 +39,7 @@ from saanphaen.workflows.core.calendar.period_changes import days_left, extend, 
 from saanphaen.workflows.core.calendar.periods import SAME_DAY, CalendarPeriod, CountedDate, read_period
 from saanphaen.workflows.core.calendar.reader import areas_with_own_hours, read_calendar, shipped_calendar
 from saanphaen.workflows.core.calendar.shipped_holidays import HolidayKind, SeedHoliday
+from saanphaen.workflows.core.calendar.statutory_waits import read_statutory_wait, write_statutory_wait
 from saanphaen.workflows.core.calendar.working_days import DaysOff, NonWorkingDay
 from saanphaen.workflows.core.calendar.working_hours import DEFAULT_HOURS, Hours
 
@@ -81,11 +82,13 @@ __all__ = [
     "period_due_moment",
     "read_calendar",
     "read_period",
+    "read_statutory_wait",
     "resume_period",
     "seed_holidays",
     "shipped_calendar",
     "urgency_sort_key",
     "was_overdue_on_arrival",
     "withdraw_holiday",
+    "write_statutory_wait",
     "year_date_range",
 ]

@@ -2,7 +2,7 @@
 
 `preview` reports which due dates a `Change` would move, and `announce` applies it. The scheduled job
 `DueDateRecalculationJob` then moves the due dates and their timers in batches, records their history and notifies the
-owners.
+owners. It also extends the waits for statutory periods.
 """
 
 from __future__ import annotations

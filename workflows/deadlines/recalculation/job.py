@@ -31,6 +31,7 @@ from saanphaen.workflows.deadlines.recalculation.affected_due_dates import (
 )
 from saanphaen.workflows.deadlines.recalculation.models import UNFINISHED, DeadlineRecalculation, RecalculatedDeadline
 from saanphaen.workflows.deadlines.recalculation.notifications import notify_recalculated_owners
+from saanphaen.workflows.deadlines.recalculation.statutory_waits import extend_statutory_waits
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -107,6 +108,7 @@ class DueDateRecalculationJob(ScheduledJob):
         if len(deadlines) < BATCH_SIZE:
             if moved or not is_final_pass:
                 notify_recalculated_owners(session, recalculation, self._positions, now=uow.now)
+            extend_statutory_waits(uow, _new_holidays_of(session, recalculation).days)
             _finish_pass(recalculation, uow.now)
         session.flush()
         return max(len(deadlines), 1)

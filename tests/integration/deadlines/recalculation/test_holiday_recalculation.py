@@ -6,18 +6,22 @@ import datetime as dt
 
 import pytest
 
-from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.engine import Actor, JobKind, NotAuthorized
 from saanphaen.workflows.core.calendar import (
+    BANGKOK,
     CalendarChange,
     DueDates,
     HolidayKind,
     Hours,
     SeedHoliday,
+    UnitCalendar,
     end_of,
     moment_of,
+    write_statutory_wait,
 )
 from saanphaen.workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
 from saanphaen.workflows.core.places.errors import UnknownUnit
+from saanphaen.workflows.core.places.geography import areas_or_nation
 from saanphaen.workflows.deadlines.due_dates.extensions import Order, Orders
 from saanphaen.workflows.deadlines.recalculation import job, preview
 from saanphaen.workflows.deadlines.recalculation.commands import NoteRequired
@@ -69,6 +73,25 @@ def test_withdrawing_the_day_brings_the_due_date_back(office: Announcements) -> 
 
     assert office.clock().due == end_of(DUE)
     assert [line.kind for line in office.clock().history] == ["opened", "moved", "moved"]
+
+
+@pytest.mark.both_databases
+def test_a_statutory_wait_whose_last_day_becomes_a_holiday_lasts_a_day_longer(office: Announcements) -> None:
+    office.driver.configure(zone=BANGKOK).plug(working_days=UnitCalendar(areas_or_nation))
+    engine = office.driver.engine
+    midnight = moment_of(SPECIAL + dt.timedelta(days=1), dt.time())
+    for name, time in (("statutory", write_statutory_wait(9)), ("fixed", midnight.isoformat())):
+        office.driver.deploy(process(name).start().catch("wait", date=time).end())
+    cases = (("statutory", "TH-52"), ("statutory", "TH-51"), ("fixed", "TH-52"))
+    for name, unit in cases:
+        engine.start(name, {"unit": unit})
+
+    office.announce(area="TH-52")
+    office.driver.pass_time(minutes=2)
+
+    with engine.reading() as read:
+        times = [timer.due_at for timer in read.jobs.find(kind=JobKind.TIMER)]
+    assert times == [midnight + dt.timedelta(days=1), midnight, midnight]
 
 
 def test_a_due_date_that_an_order_has_set_stays(office: Announcements) -> None:

@@ -9,6 +9,7 @@ import re
 from dataclasses import dataclass
 from typing import Final
 
+from saanphaen.workflows.core.calendar import read_statutory_wait, write_statutory_wait
 from saanphaen.workflows.core.places.geography import NATION
 from saanphaen.workflows.organization.assignees import AT_LEVEL, OFFICE_VARIABLE, role_at_level
 from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind, find_role, role_of
@@ -16,10 +17,6 @@ from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind, find_
 _PERIOD_DUE: Final = re.compile(r'="(working-days|calendar-days):([0-9]+)(?:@([\w-]+))?"', re.ASCII)
 _CYCLE_DUE: Final = re.compile(r'="cycle:(\w+)(?::((?:working|calendar)-days:-?[0-9]+))?"', re.ASCII)
 _DAYS: Final = re.compile(r"P([0-9]+)D")
-_STATUTORY_PERIOD_TEMPLATE: Final = '=add working days(today() + duration("P{}D"), 1, unit) + duration("P1D")'
-_STATUTORY_PERIOD_PATTERN: Final = re.compile(
-    re.escape(_STATUTORY_PERIOD_TEMPLATE).replace(re.escape("{}"), "([0-9]+)")
-)
 _OWN_UNIT: Final = re.compile(rf'="(\w+)@" \+ (?:unit|({OFFICE_VARIABLE}))', re.ASCII)
 _NAMED_UNIT: Final = re.compile(r'="(\w+)@([\w-]+)"|(\w+)@([\w-]+)', re.ASCII)
 CYCLE: Final = "cycle"
@@ -62,20 +59,15 @@ def write_due(due: Due) -> str:
 
 def read_wait(text: str) -> tuple[int, bool] | None:
     """Return how many days a timer waits, and whether an end on a holiday moves to the next working day."""
-    period = _STATUTORY_PERIOD_PATTERN.fullmatch(text.strip())
+    if period := read_statutory_wait(text):
+        return period, True
     days = _DAYS.fullmatch(text.strip())
-    if period is not None:
-        return int(period[1]) + 1, True
     return None if days is None else (int(days[1]), False)
 
 
 def write_wait(days: int, *, statutory: bool) -> str:
-    """Return a timer expression for a number of days or, with `statutory`, for a full statutory period.
-
-    A statutory period excludes its first day and does not end on a holiday, under the Administrative Procedure Act
-    (พ.ร.บ. วิธีปฏิบัติราชการทางปกครอง พ.ศ. 2539 มาตรา 64).
-    """
-    return _STATUTORY_PERIOD_TEMPLATE.format(days - 1) if statutory and days else f"P{days}D"
+    """Return a timer expression for a number of days or, with `statutory`, for a full statutory period."""
+    return write_statutory_wait(days) if statutory and days else f"P{days}D"
 
 
 def read_assignee(text: str) -> tuple[str, str] | None:
