@@ -235,8 +235,8 @@ def _due_moved(facts: Mapping[str, object], _unit: str) -> str:
     if count > 1:
         return str(
             ngettext(
-                "%(num)d of your due dates has changed: %(reason)s. The first is “%(task)s”, now due on %(date)s.",
-                "%(num)d of your due dates have changed: %(reason)s. The first is “%(task)s”, now due on %(date)s.",
+                "%(num)d of your due dates has changed: %(reason)s. The first, “%(task)s”, was moved to %(date)s.",
+                "%(num)d of your due dates have changed: %(reason)s. The first, “%(task)s”, was moved to %(date)s.",
                 count,
                 reason=_text(facts, "reason"),
                 task=_text(facts, "name"),
@@ -244,7 +244,7 @@ def _due_moved(facts: Mapping[str, object], _unit: str) -> str:
             )
         )
     sentence = _(
-        "“%(task)s” is now due on %(date)s: %(reason)s.",
+        "The due date of “%(task)s” was moved to %(date)s: %(reason)s.",
         task=_text(facts, "name"),
         date=_date(facts),
         reason=_text(facts, "reason"),

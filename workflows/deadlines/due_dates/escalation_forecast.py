@@ -124,7 +124,7 @@ def next_escalation(
         recipients = _expected_recipients(positions, ownership, policy, planned.step)
         others = (recipient for recipient in recipients if recipient.person != besides)
         if groups := [recipient.group for recipient in others if recipient.audience != Audience.OWNER]:
-            return planned.at, list(dict.fromkeys(groups))
+            return days_off.awake(planned.at), list(dict.fromkeys(groups))
         last_level = planned.step.days
     return None
 

@@ -58,12 +58,13 @@ def reminders(session: Session, task: engine.events.TaskCreated, until: dt.datet
     last_offset = None
     due = late_from(task.due_at, task.at)
     while (upcoming := next_step(policy.steps, due, days_off, last_fired_days=last_offset, since=task.at)) is not None:
-        if upcoming.at > until:
+        sent_at = days_off.awake(upcoming.at)
+        if sent_at > until:
             return
         last_offset = upcoming.step.days
         audiences = dict.fromkeys(audience for level, _time in upcoming.step.levels for audience in level.tells)
         if reached := tuple(audience for audience in audiences if _is_reached(positions, ownership, audience)):
-            yield Reminder(upcoming.at, task.name, last_offset, reached)
+            yield Reminder(sent_at, task.name, last_offset, reached)
 
 
 def _is_reached(positions: CachedPositions, ownership: Ownership, audience: str) -> bool:
