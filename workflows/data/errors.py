@@ -84,5 +84,5 @@ class BaselineUnitDiffers(DomainError):
     code = "baseline_unit_differs"
     user_message = N_(
         "The indicator's figures are in %(old)s, but this value is in %(new)s. To use it, first change the "
-        "indicator's unit and convert its targets."
+        "indicator's unit to %(new)s, and convert its figures if necessary."
     )

@@ -6,6 +6,8 @@ from decimal import Decimal
 
 import pytest
 
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.plans.content.baselines.catalogue import CatalogueValue
 from saanphaen.workflows.plans.content.baselines.commands import set_baseline_from_catalogue, unlink
 from saanphaen.workflows.plans.content.objects.kinds import Indicator, Issue
 from saanphaen.workflows.plans.content.objects.values import Baseline
@@ -57,6 +59,21 @@ def test_a_value_in_another_unit_than_the_targets_is_taken_only_after_the_unit_i
     save_object_form(planner, uid, {"unit": UNIT})
     OpenForm(planner, f"{DESK}/{uid}", containing="/baseline").send({"value": value})
     assert content_of(drafting).items[uid].body.baseline.value == 4321
+
+
+@pytest.mark.parametrize(
+    ("typed", "published", "differs"),
+    [
+        ("%", "ร้อยละ", False),
+        ("ล้าน บาท ", "ล้านบาท", False),
+        ("บาท/คน", "บาทต่อคน", False),
+        ("บาท/คน", "บาท", True),
+        ("ร้อยละ", "คน", True),
+    ],
+)
+def test_another_spelling_is_not_another_unit(typed, published, differs):
+    value = CatalogueValue(Measure(unit=published), None, None)
+    assert value.has_other_unit_than(Indicator(unit=typed, values=TARGETS)) is differs
 
 
 def test_unlinking_says_whether_there_was_a_link(drafting, uid):

@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import fold
 from saanphaen.workflows.core.places.geography import cluster_of
-from saanphaen.workflows.data.calculations.aggregation import aggregation_of
+from saanphaen.workflows.data.calculations.aggregation import PERCENT, aggregation_of
 from saanphaen.workflows.data.calculations.arithmetic import YearFigure
 from saanphaen.workflows.data.calculations.formulas import Formula
 from saanphaen.workflows.data.calculations.queries import calculate_figures
@@ -55,7 +55,7 @@ class CatalogueValue:
     def has_other_unit_than(self, indicator: Indicator) -> bool:
         """Return whether an indicator has targets or actual values in another unit than this value."""
         has_figures = any(year.target is not None or year.actual is not None for year in indicator.values)
-        return has_figures and bool(self.unit and indicator.unit) and fold(self.unit) != fold(indicator.unit)
+        return has_figures and bool(self.unit and indicator.unit) and _unit_key(self.unit) != _unit_key(indicator.unit)
 
     @property
     def is_part_year(self) -> bool:
@@ -64,6 +64,11 @@ class CatalogueValue:
         is_year_end = self.citation.period[5:] in {"09", "12", "Q4", "09-30", "12-31"}
         is_stock = aggregation_of(self.measure) == Aggregation.LAST
         return self.citation.period_kind not in YEARLY and not (is_stock and is_year_end)
+
+
+def _unit_key(unit: str) -> str:
+    """Return a unit without differences in spacing or case, or in how it writes "per cent" and "per" (ต่อ)."""
+    return fold(PERCENT.sub("%", unit)).replace(" ", "").replace("ต่อ", "/")
 
 
 def citation_key(citation: Citation) -> str:
