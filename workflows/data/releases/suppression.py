@@ -25,6 +25,8 @@ from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
 MIN_PUBLIC_COUNT: Final = 5
 HIDDEN: Final = "hidden"
 _THIRTEEN_DIGITS: Final = range(10**12, 10**13)
+_NEAR_A_TRILLION: Final = range(10**11, 10**14)
+_MILLION: Final = 10**6
 _BAHT: Final = re.compile("บาท|baht|thb", re.IGNORECASE)
 _SAMPLE_ROWS: Final = 24  # the number of rows in which to look for columns that add up
 _FEW_COLUMNS: Final = 10  # up to this number, every combination of columns is tried
@@ -96,12 +98,14 @@ def _is_person(label: str) -> bool:
 def citizen_numbers_among(numbers: Iterable[Decimal], unit: str) -> set[Decimal]:
     """Return the values of a measure that may be citizen numbers: those with 13 digits and a valid check digit.
 
-    One in ten amounts of trillions of baht has such a digit by chance. Amounts are therefore exempt if most of those
-    with 13 digits lack it.
+    One in ten amounts of trillions of baht has such a digit by chance. Whole millions are therefore exempt, and so is
+    a measure in baht if most of its values with 12 to 14 digits cannot be citizen numbers.
     """
-    candidates = {number for number in numbers if int(number) in _THIRTEEN_DIGITS and number == int(number)}
+    large = {number for number in numbers if int(number) in _NEAR_A_TRILLION}
+    whole = (number for number in large if number == int(number))
+    candidates = (number for number in whole if int(number) in _THIRTEEN_DIGITS and number % _MILLION)
     valid = {number for number in candidates if any(find_citizen_numbers(str(int(number))))}
-    are_amounts = _BAHT.search(unit) and 2 * len(valid) < len(candidates)
+    are_amounts = _BAHT.search(unit) and 2 * len(valid) < len(large)
     return set() if are_amounts else valid
 
 
