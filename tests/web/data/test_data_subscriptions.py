@@ -151,6 +151,10 @@ def test_a_figure_that_the_source_retracts_is_shown_once_and_stays(s):
     s.wait(days=7)
     assert (s.previews(), s.all(SeriesValue.number)) == ([], [120, 130])
 
+    s.publish(FIRST.replace("120", "-"))
+    s.wait(days=7)
+    assert len(s.previews()) == 1, "another figure is retracted, although their number is the same"
+
 
 def test_figures_that_left_the_catalogue_are_offered_by_a_later_subscription(s):
     s.subscribe(FIRST)

@@ -58,7 +58,7 @@ class FetchedTable:
 class _TableChanges(NamedTuple):
     lines: list[str]  # one for each change, regardless of the file's format
     rejected: int = 0  # cells that cannot be read
-    retracted: int = 0  # cells without a number, for which the catalogue has one
+    retracted: Sequence[str] = ()  # a hash for each cell without a number, for which the catalogue has one
 
 
 def fetch_dataset(
@@ -120,7 +120,7 @@ def _match_known_tables(known: list[TableStatus], resources: Sequence[Resource])
             table.answers = answers_of(status)
             if status.is_expired:
                 table.sha256 = ""
-                table.answers = replace(table.answers, rejected=0, retracted=0)
+                table.answers = replace(table.answers, rejected=0, retracted=[])
             if not table.is_ignored:
                 _forget_outdated_unit(table)
     return tables
@@ -156,8 +156,8 @@ def _read_table(read: UnitOfWork, catalogue: str, dataset: Dataset, table: Fetch
         with suppress(InvalidChoice):  # The preview then asks again.
             parsed = read_file(read.session, catalogue, content, options, answers.choices)
     lines, rejected, retracted = _changes_to_review(read, catalogue, resource.name, parsed)
-    if not lines and retracted > answers.retracted:  # Only a person can remove a stored number, so one must hear of it.
-        lines = [f"{retracted} retracted"]
+    if not lines:  # Only a person can remove a stored number, so one must hear of it.
+        lines = sorted(set(retracted) - set(answers.retracted))
     if not lines and rejected > answers.rejected:  # New figures that cannot be read must not look like no change.
         lines = [f"{rejected} rejected"]
     table.parsed = replace(parsed, sha256=table.sha256)
@@ -169,7 +169,7 @@ def _read_table(read: UnitOfWork, catalogue: str, dataset: Dataset, table: Fetch
         default_measure=options.default_measure,
         published_unit=resource.unit,
         rejected=rejected,
-        retracted=retracted,
+        retracted=list(retracted),
         unit_candidates=list(resource.unit_candidates),
     )
 
@@ -188,4 +188,6 @@ def _changes_to_review(read: UnitOfWork, catalogue: str, name: str, parsed: Pars
         repr(observation._replace(number=None if observation.number is None else observation.number.normalize()))
         for observation in written
     ]
-    return _TableChanges(lines, len(comparison.table.rejected), comparison.counts[RecordingOutcome.KEPT])
+    kept = (change.observation for change in comparison.changes.items if change.outcome == RecordingOutcome.KEPT)
+    retracted = [hashlib.sha256(repr(observation).encode()).hexdigest()[:16] for observation in kept]
+    return _TableChanges(lines, len(comparison.table.rejected), retracted)

@@ -51,8 +51,8 @@ class Answers:
     published_unit: str = ""
     rejected: int = 0
     """The number of unreadable cells that the owner has been shown."""
-    retracted: int = 0
-    """The number of cells without a number, for which the catalogue has one, that the owner has been shown."""
+    retracted: list[str] = field(default_factory=list)
+    """The hashes of the cells without a number, for which the catalogue has one, that the owner has been shown."""
     unit_candidates: list[str] = field(default_factory=list)
     """The units that the publisher's ambiguous description allowed."""
 
