@@ -27,8 +27,8 @@ class EngineError(Exception):
     status: ClassVar[HTTPStatus] = HTTPStatus.INTERNAL_SERVER_ERROR
 
     def __init__(self, message: str | None = None, **facts: object) -> None:
-        self.message = message or (type(self).__doc__ or "").strip().splitlines()[0]
-        self.facts = facts
+        self.message: str = message or (type(self).__doc__ or "").strip().splitlines()[0]
+        self.facts: dict[str, object] = facts
         super().__init__(self.message)
 
 
@@ -323,14 +323,14 @@ class StateUnreadable(DatabaseUnavailable):
 class DeploymentRejected(EngineError):
     """The files failed validation; fix them and deploy again.
 
-    The `problems` attribute lists the errors and warnings.
+    The files failed validation. The `problems` attribute lists the errors and warnings.
     """
 
     code = "deployment_rejected"
     status = HTTPStatus.UNPROCESSABLE_ENTITY
 
     def __init__(self, problems: Sequence[Problem]) -> None:
-        self.problems = tuple(problems)
+        self.problems: tuple[Problem, ...] = tuple(problems)
         blocking = [problem for problem in problems if problem.severity == "error"] or problems
         summaries = [problem.summary for problem in blocking[:_MAX_LISTED_PROBLEMS]]
         if len(blocking) > _MAX_LISTED_PROBLEMS:

@@ -202,7 +202,8 @@ class HandlerContext:
     element_name: str | None
     variables: Variables  #: The result of the input mappings, or all variables in scope if there are none.
     headers: Mapping[str, str]
-    after: FinishedTask | None = None  #: The user task whose completion led directly to this call, if any.
+    #: The user task whose completion led directly to this call, if any. A call after `CallAgain` has none.
+    after: FinishedTask | None = None
     process: Process | None = None  #: The parsed process version that the instance uses.
     process_of: Callable[[int], Process] | None = None  #: Returns the parsed process of another instance, given its ID.
 
@@ -211,17 +212,17 @@ class BpmnError(Exception):
     """A business error that a handler raises. A BPMN error event with the same `code` catches it."""
 
     def __init__(self, code: str, message: str = "", variables: Variables | None = None) -> None:
-        self.code = code
-        self.message = message
-        self.variables = dict(variables or {})
+        self.code: str = code
+        self.message: str = message
+        self.variables: dict[str, object] = dict(variables or {})
         super().__init__(f"{code}: {message}")
 
 
 class CallAgain(Exception):
     """A handler raises this after doing a part of long work, so that no transaction holds its locks for long.
 
-    The handler's writes are kept. The worker then calls it again with the same variables, in a new transaction and
-    without `after`, so the handler must store how far it has come. The rest of the instance goes on in the meantime.
+    The handler's writes are kept. The worker then calls it again with the same variables, in a new transaction, so the
+    handler must store how far it has come. The rest of the instance goes on in the meantime.
     """
 
 
@@ -405,7 +406,7 @@ class Ports:
     messages: Collection[str] = ()
     """The names of messages sent by the application or by separately deployed processes."""
     listeners: Sequence[EventListener] = ()  #: The functions that receive every event.
-    duties: Sequence[Duty] = ()
+    duties: Sequence[Duty] = ()  #: Scheduled jobs that the worker runs, such as `BatchedMigrations()`.
     reserved: Reserved | None = None  #: Names the steps and variables of formal decisions, which repairs must respect.
     inverses: Mapping[str, Inverse] = field(default_factory=dict)
     """The function that undoes each handler, by job type."""

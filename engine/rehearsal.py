@@ -86,7 +86,9 @@ class Rehearsal:
         self._instance: Instance | None = None
         # The rehearsal itself acts as the external worker, so the checks for missing workers are disabled.
         config = replace(config or EngineConfig(), unserved_after=None, lapsed_leases=None)
-        self.engine = ProcessEngine.open(url, clock=self._clock, ports=ports, config=config, engine_only=engine_only)
+        self.engine: ProcessEngine = ProcessEngine.open(
+            url, clock=self._clock, ports=ports, config=config, engine_only=engine_only
+        )
         try:
             for called in beside:
                 self.engine.deploy(called)

@@ -158,7 +158,7 @@ def _proposals(tx: Transaction, commands: Commands, unit: UnitOfWork) -> Proposa
 class UnitOfWork:
     """One database transaction, with the engine's operations grouped into services such as `tasks` and `instances`.
 
-    Open it with `ProcessEngine.unit_of_work`, `reading` or `trying`, and use it only in the thread that opened it.
+    Open it with `ProcessEngine.unit_of_work` or `reading`, and use it only in the thread that opened it.
     """
 
     tasks = _Service(lambda tx, commands, _: Tasks(tx, commands))

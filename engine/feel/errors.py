@@ -9,7 +9,7 @@ class FeelError(Exception):
     """A FEEL expression is invalid or exceeds a limit. Operations that DMN defines as null do not raise this."""
 
     def __init__(self, message: str) -> None:
-        self.message = message
+        self.message: str = message
         super().__init__(message)
 
 

@@ -211,6 +211,8 @@ def compile_expression(
 ) -> CompiledExpression:
     """Compile a FEEL expression. The result is cached unless `names` or `types` are given.
 
+    To get a value, call the result's `evaluate(variables, now=now, zone=zone)` with a timezone-aware `now`.
+
     Args:
         text: The expression, without the leading `=` used in diagrams.
         names: Variable names that contain operators or keywords. Other names are resolved during evaluation.

@@ -27,7 +27,7 @@ class Worker:
 
     It also runs the functions registered with `job`. A `with` block starts and stops the worker.
     `after_beat` is called with the current time after each poll, for example to record that the worker is alive.
-    The worker skips its hourly `ProcessEngine.tidy`, which deletes data by its age, while `may_tidy` returns false.
+    The worker skips its hourly clean-up, which deletes data by its age, while `may_tidy` returns false.
     """
 
     def __init__(

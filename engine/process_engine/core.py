@@ -334,7 +334,7 @@ class ProcessEngine(Verbs):
         return outcome
 
     def earliest_due(self) -> dt.datetime | None:
-        """Return the next time at which an internal job or a `Duty` is due, or None if nothing is scheduled."""
+        """Return the next time at which an internal job or one of `Ports.duties` is due, or None if there is none."""
         return self._next_due_time(self._poll_due_work(None))
 
     def tidy(self) -> None:

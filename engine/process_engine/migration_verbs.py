@@ -14,7 +14,7 @@ class MigrationVerbs(Units):
     """The `ProcessEngine` methods that migrate running instances to another process version."""
 
     def plan_migration(self, process_id: str, source: int, target: int) -> MigrationPlan:
-        """Return a suggested migration plan between two version numbers. See :meth:`.Migrations.between`."""
+        """Return a suggested migration plan between two version numbers. See :meth:`.Migrations.propose`."""
         return self._read(lambda uow: uow.migrations.between(process_id, source, target))
 
     def try_migration(self, plan: MigrationPlan, instance_id: str) -> MigrationVerdict:

@@ -87,7 +87,7 @@ class Repairs:
             self._tx.approves = False
 
     def carry_out(self, plan: RepairPlan, *, reason: str) -> RepairVerdict:
-        """Apply a repair plan and return its effects. Inside `ProcessEngine.trying`, this is a preview.
+        """Apply a repair plan and return its effects. `ProcessEngine.preview_repair` gives a preview.
 
         Tasks that the repair ends are cancelled with `reason`. A moved token starts its target element normally.
 

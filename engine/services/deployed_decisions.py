@@ -38,7 +38,7 @@ class Decisions:
         self._tx = tx
 
     def evaluate(self, decision: str | int, variables: Mapping[str, object] | None = None) -> DecisionEvaluation:
-        """Evaluate a decision. If it fails, `outcome.failures` says why.
+        """Evaluate a decision. The result's `outcome` is an `Outcome`, whose `failures` say why it failed.
 
         Args:
             decision: The decision's `id` in the DMN file for its latest version, or the integer ID of a version.

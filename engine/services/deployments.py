@@ -118,8 +118,8 @@ class Deployments:
     ) -> Deployment:
         """Validate and deploy files. Each process whose files differ from its latest version gets a new version.
 
-        What the application's `Ports` refuse in a draft is refused here too. That includes the warnings in
-        `need_grounds`, because only a proposal can justify them.
+        What the application's `Ports` refuse in a draft is refused here too. That includes the warnings that only a
+        proposal can justify.
 
         Args:
             files: The content of the diagrams, forms, decisions and texts, by file name.

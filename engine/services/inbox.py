@@ -93,7 +93,7 @@ class InboxFilter:
     person: str
     groups: frozenset[str] = frozenset()
     task_id: str | None = None
-    text: str = ""  #: Search words. Each must match the task's name, subject (`describe_subjects`), number, or `named`.
+    text: str = ""  #: Search words. Each must match the task's name, subject or number, or an entry of `named`.
     named: tuple[Named, ...] = ()  #: The people, groups and steps that the search words match.
     process_id: str = ""
     due_from: dt.datetime | None = None
@@ -189,7 +189,7 @@ class Inbox:
         return TaskPage(tuple(tasks[:limit]), _format_cursor(tasks[limit - 1], which) if len(tasks) > limit else None)
 
     def count(self, which: TaskList, wanted: InboxFilter) -> int:
-        """Count the tasks in an inbox list, stopping at `COUNT_LIMIT + 1`."""
+        """Count the tasks in an inbox list, stopping at 1,000."""
         return self.counts({which: COUNT_LIMIT}, wanted)[which]
 
     def counts(self, limits: Mapping[TaskList, int], wanted: InboxFilter) -> dict[TaskList, int]:

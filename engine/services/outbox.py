@@ -54,7 +54,10 @@ class Outbox:
         self._tx.connection.execute(_PUT, {"topic": topic, "payload": text, "at": self._tx.now})
 
     def take(self, limit: int = 100) -> list[OutboxEntry]:
-        """Lock and return the oldest entries. They become available again unless this transaction calls `sent`."""
+        """Lock and return the oldest entries. They become available again unless this transaction calls `sent`.
+
+        Each entry has an `id`, a `topic` such as an event's name, a `payload` mapping and its time `at`.
+        """
         rows = self._tx.connection.execute(_TAKE, {"count": bounded_page_size(self._tx, limit)})
         return [OutboxEntry(row.id, row.topic, codec.loads(row.payload), row.at) for row in rows]
 

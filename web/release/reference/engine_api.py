@@ -117,12 +117,13 @@ def _type_and_default(name: str, member: Member) -> str:
 
 def _meaning(name: str, member: Member) -> str:
     if isinstance(member.declaration, ast.FunctionDef):
-        return _markdown(ast.get_docstring(member.declaration) or "")
+        return _markdown(ast.get_docstring(member.declaration) or "").replace("Raises:\n\n- ", "Raises ")
     return _markdown(attribute_docstring(member.owner.__module__, member.owner.__name__, name))
 
 
 def _call(name: str, function: ast.FunctionDef) -> Iterator[str]:
     parameters = re.sub(r"^(self|cls)\b(, )?", "", ast.unparse(function.args)).replace("=", " = ")
+    parameters = re.sub(r"= _\w+", "= ...", parameters)  # The name of a private default tells the reader nothing.
     result = f" -> {ast.unparse(function.returns)}" if function.returns and function.name != "__init__" else ""
     if is_decorated(function, "contextmanager"):
         result = result.replace("Iterator", "AbstractContextManager")
