@@ -20,7 +20,7 @@ from saanphaen.engine import (
     expressions_in,
 )
 from saanphaen.workflows.processes.conditional_steps import guards_of
-from saanphaen.workflows.processes.deploy_rules.outcomes import fields_of
+from saanphaen.workflows.processes.form_fields import fields_of
 from saanphaen.workflows.processes.step_conditions import read_clauses
 
 if TYPE_CHECKING:

@@ -10,6 +10,7 @@ from typing import Final
 from saanphaen.engine import Rule, form_ids
 from saanphaen.workflows.core.form_values import mapping
 from saanphaen.workflows.core.typed_values.safe_patterns import SafePattern, UnsafePattern
+from saanphaen.workflows.processes.form_fields import field_key, field_kind, is_outcome_field
 
 FORM_SHAPE: Final = Rule(
     "form_shape",
@@ -82,36 +83,19 @@ def form_problems(form: Mapping[str, object]) -> _Findings:
         fields += siblings
         for field in siblings:
             yield from _field_problems(field, keys, in_list=in_list)
-            if _kind(field) in _CONTAINERS:
-                is_list = _kind(field) == "dynamiclist"
+            if field_kind(field) in _CONTAINERS:
+                is_list = field_kind(field) == "dynamiclist"
                 pending.append((field.get("components", []), depth + 1, is_list, set() if is_list else keys))
     if len(fields) > MAX_FORM_FIELDS:
         yield FORM_SHAPE, {"reason": f"it has more than {MAX_FORM_FIELDS} fields"}
     for field in list(filter(is_outcome_field, fields))[1:]:
-        yield FORM_SHAPE, {"reason": "it has more than one outcome field", "key": _key(field)}
-
-
-def is_outcome_field(field: Mapping[str, object]) -> bool:
-    """Return whether a field's options become the form's submit buttons."""
-    role = mapping(field.get("saanphaen")).get("role")
-    return role == "outcome" or (role is None and _key(field) == "outcome" and _kind(field) in {"radio", "select"})
-
-
-def _kind(field: Mapping[str, object]) -> str:
-    """Return a field's type. A field that chooses a record counts as a text field, whatever type it names."""
-    extensions = mapping(field.get("saanphaen"))
-    return "textfield" if extensions.get("reference") or extensions.get("search") else str(field.get("type"))
-
-
-def _key(field: Mapping[str, object]) -> str:
-    key = field.get("path" if _kind(field) == "dynamiclist" else "key")
-    return key if isinstance(key, str) else ""
+        yield FORM_SHAPE, {"reason": "it has more than one outcome field", "key": field_key(field)}
 
 
 def _field_problems(field: Mapping[str, object], keys: set[str], *, in_list: bool) -> _Findings:
     """Yield the problems of one field, and add its key to `keys`."""
-    kind = _kind(field)
-    key = _key(field)
+    kind = field_kind(field)
+    key = field_key(field)
     named_type = str(field.get("type"))
     if named_type not in FIELD_TYPES or (in_list and named_type == FILE_PICKER):
         yield FORM_FIELD_TYPE, {"field": named_type}
@@ -128,7 +112,7 @@ def _field_problems(field: Mapping[str, object], keys: set[str], *, in_list: boo
 
 
 def _unsupported_settings(field: Mapping[str, object]) -> Iterator[tuple[str, object]]:
-    if _kind(field) == "group" and field.get("path"):
+    if field_kind(field) == "group" and field.get("path"):
         yield "path", field["path"]
     if not isinstance(field.get("values", []), list):
         yield "values", field["values"]

@@ -29,6 +29,7 @@ from saanphaen.engine import (
 from saanphaen.workflows.organization.assignees import has_task_per_role
 from saanphaen.workflows.organization.bodies import DecisionOutcome
 from saanphaen.workflows.processes.decision_tasks import DECISION_INPUTS
+from saanphaen.workflows.processes.form_fields import fields_of
 from saanphaen.workflows.processes.stances import Stance, stance_of
 
 if TYPE_CHECKING:
@@ -380,19 +381,6 @@ def _condition(task: Element, field: Form, option: Form) -> str:
         elif isinstance(value, list) and value and task.multi_instance is not None:
             pending.append((f"some answer in {name} satisfies answer", value[0]))
     return ""
-
-
-def fields_of(form: Form) -> Iterator[Form]:
-    """Yield the fields of a form that have a key, without those in rows of lists."""
-    pending: list[object] = [form]
-    while pending:
-        component = pending.pop()
-        if isinstance(component, Mapping) and component.get("type") != "dynamiclist":
-            children = component.get("components")
-            if isinstance(children, list):
-                pending += children
-            if isinstance(component.get("key"), str):
-                yield component
 
 
 def outcome_field(task: Element, forms: Mapping[str, Form]) -> Form | None:

@@ -13,7 +13,7 @@ from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.organization.safeguards.excluded_people import excluded_steps
 from saanphaen.workflows.processes.contracts import shipped_process
 from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
-from saanphaen.workflows.processes.deploy_rules.outcomes import fields_of
+from saanphaen.workflows.processes.form_fields import fields_of
 
 if TYPE_CHECKING:
     from saanphaen.engine import Definitions, Element, Process

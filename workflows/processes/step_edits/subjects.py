@@ -14,13 +14,14 @@ from saanphaen.workflows.core.places.geography import clusters, provinces, regio
 from saanphaen.workflows.organization.assignees import PROCESSES_FOR_BOTH_LEVELS, UNIT_VARIABLE, unit_kinds_of
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
-from saanphaen.workflows.processes.deploy_rules.outcomes import Form, fields_of
+from saanphaen.workflows.processes.deploy_rules.outcomes import Form
 from saanphaen.workflows.processes.deploy_rules.step_settings.answer_variables import (
     kind_of,
     label_of,
     options_of,
     variables_of,
 )
+from saanphaen.workflows.processes.form_fields import fields_of
 from saanphaen.workflows.processes.step_conditions import ORDERINGS, VARIABLE_PATH, Condition
 from saanphaen.workflows.processes.step_edits.outline import SelectedStep
 from saanphaen.workflows.processes.step_edits.templates import result_key

@@ -30,7 +30,7 @@ from saanphaen.workflows.plans.models import PlanStep
 from saanphaen.workflows.plans.rules.registry_numbers import numbered_completions
 from saanphaen.workflows.processes import definitions
 from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
-from saanphaen.workflows.processes.deploy_rules.outcomes import fields_of
+from saanphaen.workflows.processes.form_fields import fields_of
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
