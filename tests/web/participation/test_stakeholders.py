@@ -7,6 +7,7 @@ from io import BytesIO
 import pytest
 from lxml import html
 from sqlalchemy import select
+from werkzeug.datastructures import MultiDict
 
 from saanphaen.engine import SYSTEM, NotAuthorized, NotFound, TaskFilter
 from saanphaen.web.participation.stakeholders.labels import KINDS
@@ -303,6 +304,33 @@ def test_planning_names_who_is_missing_and_creates_no_work_for_invitees_without_
     office.do("governor", "sign_invitation", "sign")
     with office.engine.reading() as read:
         assert not read.tasks.find(TaskFilter(element_id="give_opinion"))
+
+
+def test_the_choice_of_invitees_keeps_the_ticks_of_its_other_pages(office, monkeypatch):
+    monkeypatch.setattr("saanphaen.web.participation.stakeholders.invitees._PAGE_SIZE", 10)
+    office.start_after("draft")
+    with office.engine.unit_of_work() as uow:
+        fill_register(uow, NAN, 12)
+    task = f"/tasks/{office.task('plan_meeting').id}"
+    url = page(office, task).xpath("//a[contains(@href, '/invitees/')]/@href")[0]
+
+    def untick_first(shown, **button):
+        (form,) = shown.xpath("//form[.//*[@name='office']]")
+        box = form.xpath(".//input[@type='checkbox']")[0]
+        box.checked = False
+        sent = MultiDict(form.form_values()).to_dict(flat=False) | button
+        return box.get("value"), office.client.post(form.action, sent)
+
+    def chosen():
+        return set(page(office, url).xpath("//input[@name='office'][@checked or @type='hidden']/@value"))
+
+    everybody = chosen()
+    first, second_page = untick_first(page(office, url), page="2")
+    assert (len(page(office, url).xpath("//input[@name='office'][@type='checkbox']")), chosen()) == (10, everybody)
+    second, saved = untick_first(html.fromstring(second_page.text))
+
+    assert (saved.status_code, len({first, second})) == (303, 2)
+    assert chosen() == everybody - {first, second}
 
 
 def test_a_name_that_states_its_place_is_one_office_with_all_its_email_addresses(office):

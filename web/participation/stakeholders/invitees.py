@@ -18,7 +18,8 @@ from saanphaen.engine import Task, TaskFilter
 from saanphaen.web.core.composition import Reading, composition, current_access, present_user, reading, unit_of_work
 from saanphaen.web.core.error_pages.field_errors import specific_error_message
 from saanphaen.web.core.http.request_limits import takes_long_form
-from saanphaen.web.core.inputs import Action, Many, Parameter, RecordId
+from saanphaen.web.core.inputs import Action, Code, Many, Parameter, RecordId
+from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -43,6 +44,7 @@ from saanphaen.workflows.processes.tasks.drafts import Draft, StaleDraft
 
 # A task form names the inputs of a list "v:<list>:<row>:<field>", and lists its row IDs under "row".
 _INVITATIONS_PREFIX: Final = "v:invitations:"
+_PAGE_SIZE: Final = 200  # A usual register fits on one page.
 
 
 class InviteeSelection(Action):
@@ -52,6 +54,8 @@ class InviteeSelection(Action):
     selected_sector = Parameter(str, name="all")
     cleared_sector = Parameter(str, name="none")
     draft_version = RecordId()
+    page = Code()  # The button for another page, which saves nothing.
+    seen_page = Code()
 
     def chosen_from(self, entries: Iterable[Stakeholder]) -> list[Stakeholder]:
         """Return the selected entries of the register."""
@@ -82,7 +86,7 @@ def invitees(unit: str, consultation_id: int) -> str:
     return _invitees_page(unit, consultation_id)
 
 
-def _invitees_page(unit: str, consultation_id: int, refused: InviteeSelection | None = None) -> str:
+def _invitees_page(unit: str, consultation_id: int, unsaved: InviteeSelection | None = None) -> str:
     frame = unit_frame(unit)
     with reading() as read:
         consultation, task = _find_consultation_and_task(read, unit, consultation_id)
@@ -93,10 +97,13 @@ def _invitees_page(unit: str, consultation_id: int, refused: InviteeSelection | 
         planning = task if task and frame.may_write and _may_plan_meeting(read, task) else None
         draft = _form_draft(read, planning) if planning else None
         chosen = (
-            {entry.code for entry in refused.chosen_from(matcher.entries)}
-            if refused
+            {entry.code for entry in unsaved.chosen_from(matcher.entries)}
+            if unsaved
             else set(map(matcher.identity, invited))
         )
+        sent_page = {"page": unsaved.page or unsaved.seen_page} if unsaved else None
+        page = offset_page("page", len(matcher.entries), size=_PAGE_SIZE, values=sent_page)
+        version = draft.version if draft else 0
         return render_template(
             "stakeholders/invitees.html",
             frame=frame,
@@ -105,17 +112,22 @@ def _invitees_page(unit: str, consultation_id: int, refused: InviteeSelection | 
             coverage=coverage_of(read.session, matcher, invited, previous),
             chosen=chosen,
             others=[name for name in invited if not matcher.find(name)],
-            draft_version=draft.version if draft else 0,
+            page=page,
+            shown_codes={entry.code for entry in page.slice(matcher.entries)},
+            # Turning a page must not hide that the draft has changed since the ticks were loaded.
+            draft_version=(unsaved.draft_version or 0) if unsaved and unsaved.page else version,
         )
 
 
 @signed_in
 @takes_long_form
 @describe_route(_l("Choose from the register"), expect.UNIT_PLANNERS_AND_SECRETARY.conflict)
-def choose(unit: str, consultation_id: int) -> Response | tuple[str, int]:
+def choose(unit: str, consultation_id: int) -> Response | str | tuple[str, int]:
     """Put the ticked organisations into the task's draft. Invitees from outside the register stay."""
     writable_frame(unit)
     selection = InviteeSelection()
+    if selection.page:
+        return _invitees_page(unit, consultation_id, selection)
     try:
         return _save_selection(unit, consultation_id, selection)
     except StakeholderChanged as error:
@@ -135,7 +147,9 @@ def _save_selection(unit: str, consultation_id: int, selection: InviteeSelection
         _save_invitees_in_draft(uow, task, invited, selection.draft_version or 0)
     flash(_("Invitees: %(count)s", count=len(invited)), "done")
     if sector := selection.selected_sector or selection.cleared_sector:
-        return redirect(url_for(".invitees", unit=unit, consultation_id=consultation_id, _anchor=sector[:20]), 303)
+        page = selection.seen_page or None
+        url = url_for(".invitees", unit=unit, consultation_id=consultation_id, page=page, _anchor=sector[:20])
+        return redirect(url, 303)
     return redirect(url_for("tasks.show", task_id=task.id), 303)
 
 
