@@ -11,7 +11,7 @@ from lxml import html
 
 from saanphaen.engine import TaskFilter
 from saanphaen.web.core.composition import EXTENSION
-from saanphaen.web.plans.projects.importing import word_preview
+from saanphaen.web.plans.projects.importing import word_import, word_preview
 from saanphaen.workflows.plans.content.imports.paragraphs import text_of
 from saanphaen.workflows.plans.content.new_plan.default_chapters import numbered_chapters
 from saanphaen.workflows.plans.documents import forms
@@ -271,7 +271,7 @@ def press(browser, page, choices=None):
     values = [(name, value) for name, value in form.form_values() if name != "csrf_token"]
     sent = {name: [value for other, value in values if other == name] for name, _value in values}
     for name, value in (choices or {}).items():
-        sent.setdefault(name, []).append(value)
+        sent[name] = [value] if name.startswith("level-") else [*sent.get(name, []), value]
     return browser.get(browser.post(form.action, sent).location.partition("#")[0])
 
 
@@ -301,6 +301,27 @@ def test_a_long_preview_keeps_the_choices_of_its_other_pages(drafting: Product, 
 
     assert [texts_of(drafting, uid) for uid in outline(drafting).values()] == [["เรื่องน้ำ"], ["เรื่องป่า"]]
     assert (list(outline(drafting).values()), len(texts_at(result, "//a[@rel='next']"))) == ([water, soil], 1)
+
+
+def test_turning_a_page_of_the_outline_saves_its_levels_and_imports_nothing(drafting: Product, monkeypatch) -> None:
+    monkeypatch.setattr(word_import, "_OUTLINE_PAGE_SIZE", 2)
+    add_content_object(drafting, chapter("ดิน"))
+    planner = drafting.browser(PLANNER)
+    body = (part for name in ("น้ำ", "ป่า", "ถนน", "ไฟ") for part in (p(name, style=1), p(f"เรื่อง{name}")))
+    first = planner.get(upload(planner, *body).location)
+    levels = "//*[@data-outline]/ul//select/@name"
+
+    second = press(planner, first, {"level-3": "2", "outline_page": "2"})
+    second = press(planner, second, {"level-7": "2", "act": "show"})
+    assert [html.fromstring(page.text).xpath(levels) for page in (first, second)] == [
+        ["level-1", "level-3"],
+        ["level-5", "level-7"],
+    ]
+    first = press(planner, second, {"outline_page": "1"})
+    assert list(outline(drafting)) == ["1 ดิน"]
+    press(planner, first)
+
+    assert list(outline(drafting)) == ["1 ดิน", "2 น้ำ", "2.1 ป่า", "3 ถนน", "3.1 ไฟ"]
 
 
 @pytest.mark.parametrize("button", [{"page": "3"}, {}])

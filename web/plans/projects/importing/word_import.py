@@ -3,6 +3,7 @@
 The user chooses a chapter for the whole text (`into`) or for each of its chapters (`target`), which are identified by
 their position (`at`). The fields `seen`, `seen_into` and `seen_target` say what the preview showed, so that nothing is
 imported unseen. A long preview has pages, and each one sends the choices of the others as hidden inputs.
+A long outline has its own pages, and turning one saves its levels.
 `sent_id` in a URL is the stored import's ID.
 """
 
@@ -12,7 +13,7 @@ import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 from flask import flash, url_for
 from flask_babel import gettext as _
@@ -25,6 +26,7 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, composition
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.inputs import Action, ByKey, Code, Many, Parameter, Query
+from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -44,6 +46,8 @@ from saanphaen.workflows.plans.content.imports.applying import preview_text
 
 if TYPE_CHECKING:
     from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices, TextProposal
+
+_OUTLINE_PAGE_SIZE: Final = 100
 
 
 class ChapterChoices(Action):
@@ -65,6 +69,8 @@ class ChapterChoices(Action):
     seen_targets = Many(str, name="seen_target")
     seen_page = Code()
     page = Code()
+    seen_outline_page = Code()
+    outline_page = Code()
 
 
 class ChapterQuery(ChapterChoices, Query):
@@ -136,6 +142,8 @@ class TextImporter(PlanImporter):
         text = proposal.text
         summary = word_preview.summarise_text_import(proposal)
         texts = {chapter.at: chapter.text for chapter in proposal.chapters}
+        headings = outline_of(text, levels)
+        outline_page = offset_page(ChapterChoices.outline_page.name, len(headings), size=_OUTLINE_PAGE_SIZE)
         return self._page(
             counts=Counter(
                 chapter.state for chapter in self._with_ticks(read, proposal, proposal.choices, query).chapters
@@ -148,7 +156,9 @@ class TextImporter(PlanImporter):
             questions=word_questions,
             texts=texts,
             targets=proposal.choices.targets,
-            outline=outline_of(text, levels),
+            outline=dict(outline_page.slice(list(headings.items()))),
+            outline_page=outline_page,
+            has_turned_outline=bool(query.outline_page),
             possible_headings=possible_headings(text, levels),
             level_labels=word_preview.level_labels(text),
             is_outline_open=outline.is_open(original),
@@ -188,7 +198,7 @@ class TextImporter(PlanImporter):
             self._resumed = _resume(form, proposal, changed)
             return  # Preview the new outline, target chapters or pairs before importing.
         self._resumed = _resume(form, proposal, proposal)
-        if form.act in {"show", "confirm"} or form.like or form.page:
+        if form.act in {"show", "confirm"} or form.like or form.page or form.outline_page:
             return
         if outline.is_open(original):
             raise QuestionsOpen
@@ -278,7 +288,8 @@ def _resume(form: ChapterChoices, before: TextProposal, after: TextProposal) -> 
         "seen": after.stamp,
         "override": sorted(overriding),
         "page": form.page or form.seen_page or None,
-        "_anchor": "chapters" if form.page else None,
+        "outline_page": form.outline_page or form.seen_outline_page or None,
+        "_anchor": "chapters" if form.page else "outline" if form.outline_page else None,
     }
 
 
