@@ -7,7 +7,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import select, update
 from sqlalchemy.orm import Session, undefer
 
 from saanphaen.engine import UnitOfWork
@@ -162,16 +162,21 @@ def _store_projects(
     for uids in ([row.uid for row in rows], [activity.uid for row in rows for activity in _activity_rows(row)]):
         if len(set(uids)) != len(uids):
             raise InvalidEntry(field="uid")
-    query = select(YearProject).where(YearProject.year_id == year_id).options(undefer(YearProject.brief))
+    absent_state = ProjectState.CANCELLED if amending else ProjectState.DROPPED
+    is_listed = YearProject.uid.in_([row.uid for row in rows])
+    absent = select(YearProject.id).where(YearProject.year_id == year_id, ~is_listed)
     if replaces is not None:
-        query = query.where(YearProject.uid.in_([*replaces, *(row.uid for row in rows)]))
+        absent = absent.where(YearProject.uid.in_(replaces))
+    _drop_projects(
+        session, session.scalars(absent if amending else absent.where(~YearProject.amended)).all(), absent_state
+    )
+    if not rows:
+        return
+    query = select(YearProject).where(YearProject.year_id == year_id, is_listed).options(undefer(YearProject.brief))
     stored = session.scalars(query.execution_options(populate_existing=True)).all()
     amended_uids = {project.uid for project in stored if project.amended and not amending}
     projects = {project.uid: project for project in stored if project.uid not in amended_uids}
     rows = [row for row in rows if row.uid not in amended_uids]
-    # Every project is dropped first, and the next loop restores those that the rows list.
-    for project in projects.values():
-        project.state = ProjectState.DROPPED
     for row in (row for row in rows if row.uid in projects):
         project = projects[row.uid]
         unchanged = [name for name in row.from_plan if getattr(project, _COLUMNS[name]) in {None, getattr(row, name)}]
@@ -190,8 +195,15 @@ def _store_projects(
         if row.uid not in projects
     ]
     insert_rows(session, YearProject, added)
-    absent_state = ProjectState.CANCELLED if amending else ProjectState.DROPPED
     _store_activities(session, year_id, rows, state, {project.id: absent_state for project in projects.values()})
+
+
+def _drop_projects(session: Session, project_ids: Sequence[int], activity_state: ProjectState) -> None:
+    """Drop projects, and give their active activities a state."""
+    if project_ids:
+        session.execute(update(YearProject).where(YearProject.id.in_(project_ids)).values(state=ProjectState.DROPPED))
+        active = update(YearActivity).filter_by(state=ProjectState.ACTIVE)
+        session.execute(active.where(YearActivity.project_id.in_(project_ids)).values(state=activity_state))
 
 
 def _activity_rows(row: ProjectRow) -> Sequence[ActivityRow]:
