@@ -57,7 +57,7 @@ def with_activities(row: ListRow, listed: Sequence[ListRow]) -> ListRow:
     budgets = [each.cells_by_year(MONEY) for each in (row, *listed)]
     if row.incomplete or any(isinstance(amount, str) for budget in budgets for amount in budget.values()):
         return row
-    rest = {}
+    rest: dict[int, int | None] = {}
     for year in budgets[0]:
         whole, *parts = (int(budget.get(year) or 0) for budget in budgets)
         rest[year] = whole - sum(parts) or None
@@ -99,7 +99,7 @@ def apply_activity_rows(
         _project, body = with_money(own_row, Project(), shared, own)
         outcome.doubts |= {name: doubt for name, doubt in own.doubts.items() if name.startswith(MONEY)}
         activities.append(replace(item, body=body))
-    following = None
+    following: str | None = None
     for activity, old in zip(reversed(activities), reversed(paired), strict=True):
         if old:
             following = old.uid

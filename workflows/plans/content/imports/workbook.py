@@ -237,7 +237,7 @@ def _with_listed_activities(lines: Sequence[ListRow], findings: list[ReaderFindi
 def _with_next_uids(lines: Sequence[ListRow]) -> list[ListRow]:
     """Tell each activity which one follows it, so that an inserted row keeps its place."""
     placed = []
-    following = None
+    following: str | None = None
     for line in reversed(lines):
         is_activity = line.kind is ListKind.ACTIVITIES
         placed.append(replace(line, next_uid=following) if is_activity else line)
