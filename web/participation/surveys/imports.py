@@ -34,7 +34,7 @@ from saanphaen.workflows.participation.surveys.imports.applying import (
     read_file,
     save_choices,
 )
-from saanphaen.workflows.participation.surveys.imports.mapping import DISTRICT, SECTOR, ColumnUse
+from saanphaen.workflows.participation.surveys.imports.mapping import DISTRICT, SECTOR, UNDECIDED, ColumnUse
 from saanphaen.workflows.participation.surveys.queries import surveys_of
 
 
@@ -96,6 +96,8 @@ class ReplyImporter(Importer):
         draft = {"title": title} | draft_of(stored)
         preview = ReplyImportPreview(read.session, stored)
         targets = {"": _("Skip this column"), DISTRICT: _("District"), SECTOR: _("Sector")}
+        if any(use.target == UNDECIDED for use in preview.uses):
+            targets = {UNDECIDED: _("Choose an existing or a new question")} | targets
         targets |= {kind.value: f"{_('Add a question')}: {name}" for kind, name in labels.KINDS.items()}
         for number, question in enumerate(preview.survey.questions if preview.survey else (), 1):
             targets[str(question.key)] = f"{_('Question number')} {number}: {shortened(question.text, 80)}"
@@ -112,7 +114,7 @@ class ReplyImporter(Importer):
             else ColumnUse(**saved)
             for index, saved in enumerate(draft_of(stored)["uses"])
         ]
-        save_choices(stored, uses, title=choices.title or "", invited=choices.invited)
+        save_choices(uow.session, stored, uses, title=choices.title or "", invited=choices.invited)
         if not choices.only_checks:
             with_known = choices.repeats == "add" if choices.repeats else None
             apply_replies(uow, stored, revision=choices.survey_revision, with_known=with_known)

@@ -94,6 +94,15 @@ class ColumnRepeated(DomainError):
     user_message = N_("Two columns are imported as the same thing. Change or skip one of them.")
 
 
+class ColumnUndecided(DomainError):
+    """Expected a decision on a column whose heading is either a new question or rewords one of the survey's."""
+
+    code = "survey_column_undecided"
+    user_message = N_(
+        "The survey does not know a heading of this file. Choose the question that it rewords, or add a question."
+    )
+
+
 class RepeatsUndecided(DomainError):
     """Expected a decision on the rows of a file that look like replies from an earlier import."""
 

@@ -207,7 +207,7 @@ def test_a_paper_file_that_repeats_an_import_in_part_is_asked_about(office, plan
     corrected = [[*row[:1], row[1] % 5 + 1, *row[2:]] if row[0] == 7 else row for row in rows]
     renumbered = [[row[0] - 1, *row[1:]] for row in rows[1:]]
     for file in (paper_file(corrected), paper_file(renumbered), paper_file(rows, "1. ท่านพอใจถนนเพียงใด")):
-        assert submit(planner, upload(planner, file, "1").location).status_code == 422
+        assert submit(planner, upload(planner, file, "1").location, **{"use-0": "1"}).status_code == 422
     assert results_of(office).replies == 40
 
     others = [rows[0], *paper_rows(45, seed=2)[1:]]
@@ -224,6 +224,47 @@ def test_a_paper_file_that_repeats_an_import_in_part_is_asked_about(office, plan
     results = results_of(office, survey.id)
     assert results.total(results.questions[0]).average * 40 == pytest.approx(sum(row[1] for row in corrected), abs=1)
     assert results.replies == 40
+
+
+@pytest.mark.parametrize("earlier_count", [0, 40])
+def test_a_correction_of_the_only_row_that_an_import_added_is_asked_about(office, planner, earlier_count):
+    *earlier, last = paper_rows(earlier_count + 1)
+    if earlier:
+        imported(planner, paper_file(earlier))
+    imported(planner, paper_file([*earlier, last]), "1" if earlier else "")
+    changed = [*earlier, [last[0], last[1] % 5 + 1, *last[2:]]]
+
+    url = upload(planner, paper_file(changed), "1").location
+    assert submit(planner, url).status_code == 422
+    submit(planner, url, repeats="add")
+    assert results_of(office).replies == earlier_count + 2
+
+    imported(planner, paper_file([*changed, [99, 3, "น้ำ", "ปัว"]]), "1")
+    assert results_of(office).replies == earlier_count + 3
+
+
+@pytest.mark.parametrize(("target", "answered"), [("2", [30, 30]), ("single", [30, 20, 10])])
+def test_a_heading_that_may_reword_a_question_is_asked_about(office, planner, target, answered):
+    imported(planner, paper_file(paper_rows(20)))
+    batch = csv_file([["ลำดับ", "1. ความพอใจต่อถนน", "เรื่องที่เดือดร้อน", "อำเภอ"], *paper_rows(30, seed=2)[20:]])
+
+    url = upload(planner, batch, "1").location
+    assert submit(planner, url).status_code == 422
+    submit(planner, url, **{"use-1": target})
+
+    results = results_of(office)
+    assert [results.total(question).answered for question in results.questions] == answered
+    assert set(results.questions[-1].options) == {"ถนน", "น้ำ", "ขยะ"}
+
+
+def test_a_column_that_is_moved_to_a_question_does_not_add_its_numbers_as_options(office, planner):
+    imported(planner, csv_file([["ลำดับ", "ปัญหา"], [1, "ถนน"], [2, "ถนน"], [3, "น้ำ"], [4, "น้ำ"]]))
+    batch = csv_file([["ลำดับ", "ปัญหา", "รหัสปัญหา"], [5, "น้ำ", 2], [6, "น้ำ", 2]])
+    imported(planner, batch, "1", **{"use-0": "", "use-1": "1"})
+
+    results = results_of(office)
+    (question,) = results.questions
+    assert (question.options, results.total(question).counts[2]) == (("ถนน", "น้ำ"), 4)
 
 
 @pytest.mark.parametrize(

@@ -21,15 +21,19 @@ from saanphaen.workflows.imports.readers.kinds.participation.survey_replies.read
 from saanphaen.workflows.imports.store import ParsedFile, mark_applied, options_of
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.participation.surveys.commands import create_survey, lock_survey, set_questions
-from saanphaen.workflows.participation.surveys.errors import ImportedMeanwhile, RepeatsUndecided
+from saanphaen.workflows.participation.surveys.errors import ColumnUndecided, ImportedMeanwhile, RepeatsUndecided
 from saanphaen.workflows.participation.surveys.imports.mapping import (
     DISTRICT,
     SECTOR,
+    UNDECIDED,
     ColumnUse,
     convert_replies,
+    needs_other_options,
     require_distinct,
     suggest_uses,
+    use_as,
     with_reworded_questions,
+    with_undecided_columns,
 )
 from saanphaen.workflows.participation.surveys.imports.repeats import compare, stored_keys_of, survey_with_rows
 from saanphaen.workflows.participation.surveys.models import Survey, SurveyReply
@@ -66,11 +70,6 @@ class ReplyImportPreview:
         """The number of replies that repeat or edit imported ones."""
         return len(self.converted.replies) - len(self.comparison.new)
 
-    @property
-    def doubtful_count(self) -> int:
-        """The number of rows that look like imported replies, but can come from other people."""
-        return len(self.comparison.edited) if self.file.has_timestamps else self.known_count
-
 
 def read_file(session: Session, content: bytes, unit: str, survey: Survey | None) -> ParsedFile:
     """Read an upload. If no survey is given, it goes to the survey that has its earlier rows, or else to a new one."""
@@ -84,9 +83,19 @@ def read_file(session: Session, content: bytes, unit: str, survey: Survey | None
     return ParsedFile(dump(file), options={"survey": survey and survey.id, "draft": draft}, rows=len(file.keys))
 
 
-def save_choices(stored: StoredImport, uses: Sequence[ColumnUse], *, title: str, invited: bool) -> None:
-    """Store the user's choices on a preview."""
+def save_choices(
+    session: Session, stored: StoredImport, uses: Sequence[ColumnUse], *, title: str, invited: bool
+) -> None:
+    """Store the user's choices on a preview. A column with another target gets the options that suit it."""
     require_distinct(uses)
+    uses = list(uses)
+    pairs = zip(build(draft_of(stored)["uses"], list[ColumnUse]), uses, strict=True)
+    if retargeted := [index for index, pair in enumerate(pairs) if needs_other_options(*pair)]:
+        file = build(parse(stored.content), ReplyFile)
+        survey_id = options_of(stored)["survey"]
+        questions = get_survey(session, survey_id).questions if survey_id else []
+        for index in retargeted:
+            uses[index] = use_as(uses[index].target, file, index, questions)
     update_draft(stored, uses=uses, title=title, invited=invited)
 
 
@@ -96,6 +105,7 @@ def apply_replies(
     """Import the new replies. `with_known` says whether the rows that look like earlier ones are added too.
 
     Raises:
+        ColumnUndecided: The user has not said whether a column is a new question or a reworded one.
         RepeatsUndecided: `with_known` is None, and the file may either correct an import or hold other replies.
         ImportedMeanwhile: The file was to create a survey, but another import has since created one with its rows.
     """
@@ -107,17 +117,19 @@ def apply_replies(
     comparison = preview.comparison
     if preview.survey is None and survey_with_rows(uow.session, stored.scope, preview.file):
         raise ImportedMeanwhile
+    if any(use.target == UNDECIDED for use in preview.uses):
+        raise ColumnUndecided
     if comparison.is_ambiguous and with_known is None:
         raise RepeatsUndecided
     draft = draft_of(stored)
     questions = preview.converted.questions
     replies = comparison.new
-    if with_known and preview.file.has_timestamps:
-        replies = [*replies, *comparison.edited]
-    elif with_known:
+    if with_known:
+        added_keys = {reply.key for reply in (*comparison.new, *comparison.doubtful)}
         replies = [
             replace(reply, key=f"{reply.key}.{stored.id}") if reply.key in comparison.stored_keys else reply
             for reply in preview.converted.replies
+            if reply.key in added_keys
         ]
     survey = preview.survey or create_survey(uow, stored.scope, draft.get("title", ""), questions)
     if replies:
@@ -148,6 +160,7 @@ def _repeated_uses(session: Session, file: ReplyFile, survey: Survey) -> list[Co
         use if use.target.isdecimal() else replace(use, target=targets.get(column.heading, use.target))
         for column, use in pairs
     ]
-    stored_keys = stored_keys_of(session, survey)
-    is_imported = [key in stored_keys for key in file.keys]
-    return with_reworded_questions(file, uses, survey.questions, is_imported) if file.has_timestamps else uses
+    if file.has_timestamps:
+        stored_keys = stored_keys_of(session, survey)
+        uses = with_reworded_questions(file, uses, survey.questions, [key in stored_keys for key in file.keys])
+    return with_undecided_columns(uses, survey.questions)

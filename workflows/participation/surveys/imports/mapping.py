@@ -62,6 +62,8 @@ _MAX_WRAPS: Final = 3  # line breaks within one option
 
 DISTRICT: Final = "district"
 SECTOR: Final = "sector"
+UNDECIDED: Final = "undecided"
+"""The target of a column that may be either a new question or a reworded one. The user must choose."""
 SECTOR_ORDER: Final = tuple(sector.value for sector in reversed(Sector))
 """The order of the sectors on the forms, which gives them their numbers on paper."""
 # A group column holds the respondent's district or sector, by which results are broken down.
@@ -195,7 +197,7 @@ def _inseparable_pairs(rows: Sequence[Sequence[str]]) -> set[tuple[str, str]]:
 class ColumnUse:
     """The way in which a column is imported."""
 
-    target: str  # `district`, `sector`, a question's key, the kind of a new question, or empty to skip it
+    target: str  # `district`, `sector`, a question's key, a new question's kind, `UNDECIDED`, or empty to skip it
     options: tuple[str, ...] = ()  # the options to add to the question
 
 
@@ -211,7 +213,7 @@ class ConvertedReplies:
 def suggest_uses(file: ReplyFile, unit: str, questions: Sequence[SurveyQuestion]) -> list[ColumnUse]:
     """Return the likely use of each column: an existing question, a group of respondents, none, or a new question."""
     uses: list[ColumnUse] = []
-    has_ticks = any(_holds_ticks(column.cells) and not all(column.cells) for column in file.columns)
+    has_ticks = _has_ticks(file)
     has_answers = file.has_answers
     for column in file.columns:
         used_targets = {use.target for use in uses}
@@ -246,9 +248,33 @@ def with_reworded_questions(
     result = list(uses)
     if len(reworded) == len(unmatched):
         for index, question in zip(reworded, unmatched, strict=True):
-            column = _with_tick_answers(question, file.columns[index], file.has_answers)
-            result[index] = ColumnUse(str(question.key), _new_options(question, column))
+            result[index] = use_as(str(question.key), file, index, questions)
     return result
+
+
+def with_undecided_columns(uses: Sequence[ColumnUse], questions: Sequence[SurveyQuestion]) -> list[ColumnUse]:
+    """Leave unknown headings to the user while a question lacks a column, because one of them may reword it.
+
+    Similar wording would prove nothing: "Satisfaction with roads" also resembles "Satisfaction with water".
+    """
+    lacks_column = {str(question.key) for question in questions} - {use.target for use in uses}
+    return [ColumnUse(UNDECIDED) if lacks_column and use.target in _KINDS else use for use in uses]
+
+
+def use_as(target: str, file: ReplyFile, index: int, questions: Sequence[SurveyQuestion]) -> ColumnUse:
+    """Return a column's use for a given target, with the options that its answers add to that target."""
+    column = file.columns[index]
+    if question := next((question for question in questions if str(question.key) == target), None):
+        return ColumnUse(target, _new_options(question, _with_tick_answers(question, column, file.has_answers)))
+    if target in _KINDS:
+        return replace(_use_as_new_question(column, file, has_ticks=_has_ticks(file)), target=target)
+    return ColumnUse(target)
+
+
+def needs_other_options(earlier: ColumnUse, chosen: ColumnUse) -> bool:
+    """Return whether the user has changed a column's target, but left the options that suited the earlier one."""
+    is_retargeted = chosen.target != earlier.target and not {chosen.target, earlier.target} <= _KINDS
+    return is_retargeted and chosen.options == earlier.options
 
 
 def _question_with_heading(heading: str, questions: Iterable[SurveyQuestion]) -> SurveyQuestion | None:
@@ -275,7 +301,7 @@ def _use_as_new_question(column: ReplyColumn, file: ReplyFile, *, has_ticks: boo
 
 def require_distinct(uses: Sequence[ColumnUse]) -> None:
     """Raise `ColumnRepeated` if two columns have the same target."""
-    targets = [use.target for use in uses if use.target and use.target not in _KINDS]
+    targets = [use.target for use in uses if use.target not in {"", UNDECIDED, *_KINDS}]
     if len(set(targets)) < len(targets):
         raise ColumnRepeated
 
@@ -306,6 +332,10 @@ def convert_replies(
     rows = zip(file.keys, answers, groups[DISTRICT], groups[SECTOR], strict=True)
     result.replies = [NewReply(*row) for row in rows if row[1]]
     return result
+
+
+def _has_ticks(file: ReplyFile) -> bool:
+    return any(_holds_ticks(column.cells) and not all(column.cells) for column in file.columns)
 
 
 def _holds_ticks(cells: Sequence[str]) -> bool:

@@ -31,8 +31,9 @@ class Comparison:
 
     stored_keys: frozenset[str]
     new: list[NewReply]
-    # The rows that share a timestamp with an imported reply which the file lacks.
-    edited: list[NewReply]
+    # The rows that look like imported replies, but can come from other people. With timestamps, they are those that
+    # share a timestamp with an imported reply which the file lacks.
+    doubtful: list[NewReply]
     # Whether a file without timestamps repeats an import in part. It may correct it, or hold other people's replies.
     is_ambiguous: bool = False
 
@@ -68,7 +69,7 @@ def compare(session: Session, survey: Survey | None, file: ReplyFile, replies: S
     for reply in replies:
         if reply.key not in stored_keys:
             minute = _minute_of(reply.key)
-            (comparison.edited if minute and missing[minute] > 0 else comparison.new).append(reply)
+            (comparison.doubtful if minute and missing[minute] > 0 else comparison.new).append(reply)
             missing[minute] -= 1
     return comparison
 
@@ -86,17 +87,32 @@ def _compare_paper_replies(
     for import_id, key, choices in session.execute(query.where(SurveyReply.import_id > 0).order_by(SurveyReply.id)):
         # A repeated row that was imported as another person's has the import's ID after its key.
         choices_by_import[import_id][".".join(key.split(".")[:2])] = choices
-    file_keys = {reply.key for reply in replies}
+    row_numbers = {reply.key: number for number, reply in enumerate(replies, 1)}
     continued_keys = set[str]()
     retyped_keys = set[str]()
+    last_known_row = 0
     for choices_by_key in choices_by_import.values():
-        if choices_by_key.keys() <= file_keys:
+        imported_choices = list(choices_by_key.values())
+        if choices_by_key.keys() <= row_numbers.keys():
             continued_keys.update(choices_by_key)
-        else:
-            retyped_keys |= _retyped_keys(list(choices_by_key.values()), replies)
-    repeated_keys = (stored_keys & file_keys) | retyped_keys
+        elif len(imported_choices) >= _RUN:
+            retyped_keys |= _retyped_keys(imported_choices, replies)
+        else:  # The import is too short for a run, so its rows are looked for in the place that they had in the list.
+            pairs = zip(imported_choices, replies[last_known_row:], strict=False)
+            retyped_keys.update(reply.key for choices, reply in pairs if continued_keys or _is_alike(choices, reply))
+        last_known_row = max((row_numbers[key] for key in continued_keys | retyped_keys), default=0)
+    repeated_keys = stored_keys.intersection(row_numbers) | retyped_keys
+    ambiguous_keys = repeated_keys - continued_keys
+    doubtful_keys = ambiguous_keys or repeated_keys
     new = [reply for reply in replies if reply.key not in repeated_keys]
-    return Comparison(stored_keys, new, [], is_ambiguous=bool(repeated_keys - continued_keys))
+    doubtful = [reply for reply in replies if reply.key in doubtful_keys]
+    return Comparison(stored_keys, new, doubtful, is_ambiguous=bool(ambiguous_keys))
+
+
+def _is_alike(imported_choices: str, reply: NewReply) -> bool:
+    """Return whether a reply differs from an imported one in only one question, or in at most half of its questions."""
+    differences = set(imported_choices.split()).symmetric_difference(encode_choices(reply).split())
+    return len({token.partition(".")[0] for token in differences}) <= max(1, len(reply.answers) // 2)
 
 
 def _retyped_keys(imported_choices: Sequence[str], replies: Sequence[NewReply]) -> set[str]:
