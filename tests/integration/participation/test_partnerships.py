@@ -216,3 +216,16 @@ def test_a_signed_agreement_is_not_recorded_again_in_other_words(office):
         recorded(uow, office.unit, pledge(uow, description="สมทบค่าอุปกรณ์"), is_public=False)
 
     assert len(office.rows(Partnership)) == 2
+
+
+@pytest.mark.parametrize("change", [{"partner": "มูลนิธิสมมติ"}, {"description": "สมทบค่าอุปกรณ์"}])
+def test_the_follow_up_task_names_the_corrected_commitment(office, change):
+    with acting(office) as uow:
+        partnership = recorded(uow, UNIT)
+        changed = pledge(uow, id=partnership.commitments[0].id, **change)
+        commands.correct(uow, partnership.id, terms(uow, changed), proof(uow), "พิมพ์ผิด")
+
+    assert steps(office) == ["follow_commitment"]
+    with office.engine.reading() as read:
+        case = read.instances.get(office.task("follow_commitment").instance_id)
+    assert f"{changed.partner}: {changed.description}" in case.business_key

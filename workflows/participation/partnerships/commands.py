@@ -189,7 +189,7 @@ def withdraw(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
 
 def _assignment_of(commitment: Commitment) -> tuple[object, ...]:
     """Return the facts with which a commitment's task starts, and whose correction needs a new task."""
-    return commitment.due_on, commitment.owner_code, commitment.partner_code
+    return commitment.due_on, commitment.owner_code, commitment.partner_code, commitment.description
 
 
 def _is_same_entry(uow: UnitOfWork, existing: Partnership, signature: Proof | None, offer_id: int | None) -> bool:
