@@ -33,7 +33,7 @@ from saanphaen.workflows.plans.documents.models import (
 )
 from saanphaen.workflows.plans.documents.print_data import file_name
 from saanphaen.workflows.plans.documents.print_orders import PRINTINGS, SETTLED, list_generated_documents
-from saanphaen.workflows.plans.documents.remaining_forms import RemainingFormRenderer
+from saanphaen.workflows.plans.documents.remaining_forms import REMAINING_FORM_ERRORS
 from saanphaen.workflows.plans.documents.requested_forms import is_outdated
 from saanphaen.workflows.plans.editions.lifecycle import find_document, find_edition, has_content
 from saanphaen.workflows.plans.editions.required_files import ACTION_PLAN_RESOLUTION_STEP, UNIT_DECISION_STEPS
@@ -145,8 +145,8 @@ def load_generated_documents(session: Session, cycle: str, unit: str, file_id: i
     is_ready = printing is not None and printing.state == PrintState.READY
     stored = list_generated_documents(session, file_id) if is_ready else ()
     documents = GeneratedDocuments(cycle, unit, file_id, printing, stored)
-    job = RemainingFormRenderer.find(session, str(file_id)) if documents.lacks_remaining_forms else None
-    return replace(documents, remaining_forms_failure=_describe_failure(job.error)) if job and job.error else documents
+    errors = REMAINING_FORM_ERRORS.of(session, str(file_id)) if documents.lacks_remaining_forms else ()
+    return replace(documents, remaining_forms_failure=_describe_failure(errors[0])) if errors else documents
 
 
 @dataclass(frozen=True, slots=True)

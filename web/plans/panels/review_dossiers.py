@@ -21,6 +21,7 @@ from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcom
 from saanphaen.workflows.organization.roles import split_group
 from saanphaen.workflows.plans.access.visibility import seen_plans
 from saanphaen.workflows.plans.documents.print_orders import GENERATED_DOCUMENTS, PRINTINGS
+from saanphaen.workflows.plans.documents.remaining_forms import REMAINING_FORM_ERRORS
 from saanphaen.workflows.plans.editions.lifecycle import find_document
 from saanphaen.workflows.plans.handover.shown_content import editions_shown_by_task
 from saanphaen.workflows.plans.queries.rejection_answers import answer_to_rejection, explanation_since
@@ -60,6 +61,7 @@ def dossier_rows(read: Reading, task: Task) -> dict[str, str]:
     # Each row links to its printed forms, so read them for all rows at once.
     for register in (PRINTINGS, GENERATED_DOCUMENTS):
         register.of_each(read.session, contents)
+    REMAINING_FORM_ERRORS.of_each(read.session, [str(file_id) for file_id in contents])
     return {dossier.plan_key: render_row(dossier, _unit_responses(read, dossier)) for dossier in dossiers}
 
 

@@ -8,12 +8,14 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
+from operator import itemgetter
 from types import MappingProxyType
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import ColumnElement
+from sqlalchemy import ColumnElement, select
 from typing_extensions import override
 
+from saanphaen.workflows.core.database.registers import Register, mapped_register
 from saanphaen.workflows.core.jobs.backoff import DEFAULT_BACKOFF
 from saanphaen.workflows.core.jobs.leases import MAX_ATTEMPTS, Lease, Save
 from saanphaen.workflows.core.jobs.models import QueuedJob
@@ -117,6 +119,14 @@ class RemainingFormRenderer(QueueRunner[RemainingFormsOrder]):
             self._release(lease, DEFAULT_BACKOFF.after(lease.attempt), error=cause)
         else:
             self._finish(lease, error=cause)
+
+
+REMAINING_FORM_ERRORS: Final[Register[str, str]] = mapped_register(
+    select(QueuedJob.error).where(QueuedJob.kind == RemainingFormRenderer.kind, QueuedJob.has_failed()),
+    QueuedJob.key,
+    itemgetter(0),
+)
+"""Why the remaining forms failed, by the content file's ID as text. A file has at most one error."""
 
 
 def retry_forms(uow: UnitOfWork, file: PlanFile) -> None:
