@@ -1,7 +1,7 @@
 """Finds the approvals that lie behind an instance although it has not done them.
 
-An approval is a user task, or a call activity whose process has one. An automatic step that does work outside the
-instance is treated like one, because nothing else would show that the work is missing.
+An approval is a user task, or a call activity whose process has one. An automatic step is treated like one,
+because nothing else would show that its work is missing, or that a variable which it was to change has its old value.
 
 The instance's *way* is what it would have passed if it had always run on the version. The history decides each choice
 that the instance has already made in the same form, and the variables decide the others. If neither can tell, the
@@ -14,7 +14,7 @@ from collections.abc import Collection, Iterator, Mapping
 from functools import cached_property
 from typing import Final, NamedTuple
 
-from saanphaen.engine.bpmn.model import Element, ElementKind, Process, SequenceFlow
+from saanphaen.engine.bpmn.model import Element, ElementKind, Expression, Process, SequenceFlow
 from saanphaen.engine.bpmn.walks import walk_from
 from saanphaen.engine.interpreter.expressions import names_in
 from saanphaen.engine.migration.paths import exits_of
@@ -23,7 +23,15 @@ from saanphaen.engine.migration.settled_conditions import Evaluate
 from saanphaen.engine.migration.version_analysis import VersionAnalysis
 
 JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
-_WORK: Final = frozenset({ElementKind.SERVICE_TASK, ElementKind.SEND_TASK, ElementKind.CALL_ACTIVITY})
+_AUTOMATIC_STEPS: Final = frozenset(
+    {
+        ElementKind.SERVICE_TASK,
+        ElementKind.SEND_TASK,
+        ElementKind.SCRIPT_TASK,
+        ElementKind.BUSINESS_RULE_TASK,
+        ElementKind.CALL_ACTIVITY,
+    }
+)
 _SINGLE_CHOICES: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
 
 
@@ -87,17 +95,17 @@ class Way:
 
     @cached_property
     def _undone_work(self) -> list[str]:
-        """The automatic steps with outside effects that the instance has not entered."""
+        """The automatic steps that the instance has not entered."""
         known = {*self._visited, *self._undone}
-        steps = (element for element in self._elements.values() if element.kind in _WORK and element.id not in known)
-        return [step.id for step in steps if not self._only_feeds_gateway(step)]
+        steps = (step for step in self._elements.values() if step.kind in _AUTOMATIC_STEPS and step.id not in known)
+        return [step.id for step in steps if not self._only_initialises(step)]
 
-    def _only_feeds_gateway(self, step: Element) -> bool:
-        """Return whether a step fetches what the gateway after it tests. Its paths are then asked about instead."""
-        flows = self._version.process.flows
-        exits = (flows[flow] for outgoing in step.outgoing for flow in self._elements[flows[outgoing].target].outgoing)
-        tested = {name.partition(".")[0] for flow in exits if flow.condition for name in names_in(flow.condition)}
-        return not tested.isdisjoint(self._version.declared_results(step.id))
+    def _only_initialises(self, step: Element) -> bool:
+        """Return whether a step is a script that gives an unset variable a fixed value, such as a cleared flag."""
+        script = step.script
+        if script is None or not (script.result_variable or "").isidentifier() or names_in(script.expression):
+            return False
+        return self._evaluate(Expression(f"{script.result_variable} = null", is_feel=True)) is True
 
     @cached_property
     def elements(self) -> set[str]:

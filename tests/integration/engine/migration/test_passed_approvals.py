@@ -275,3 +275,31 @@ def test_passed_automatic_work_needs_a_choice_too(memory_driver, choice, jobs):
     driver.engine.run_due()
 
     assert [token.element_id for token in driver.engine.tokens(run)] == (jobs or ["sign"])
+
+
+@pytest.mark.parametrize(("choice", "amount"), [("go_back", 107), ("skip", 100)])
+def test_a_passed_calculation_needs_a_choice_though_its_variable_has_a_value(memory_driver, choice, amount):
+    driver = memory_driver
+    taxed = process("p").start().user_task("draft").script("tax", "=amount * 1.07", "amount").exclusive("g")
+    new = taxed.flow_if("=amount > 500").end("refused").at("g").otherwise().user_task("sign").end()
+    undecided = plan(driver, line("draft", "sign"), new)
+    run = start(driver, "draft")
+    driver.engine.set_variables(run, {"amount": 100})
+    assert driver.engine.migrate(undecided, run).undecided_approvals == ("tax",)
+
+    assert driver.engine.migrate(undecided.edited(approvals={"tax": choice}), run).moves
+    driver.engine.run_due()
+
+    assert driver.engine.variables(run)["amount"] == amount
+
+
+@pytest.mark.parametrize(("variables", "asked"), [({"other": 1}, ()), ({"flag": "set"}, ("clear",))])
+def test_a_passed_script_with_a_fixed_value_needs_a_choice_only_if_it_would_replace_one(
+    memory_driver, variables, asked
+):
+    new = process("p").start().user_task("draft").script("clear", '="none"', "flag").user_task("sign").end()
+    undecided = plan(memory_driver, line("draft", "sign"), new)
+    run = start(memory_driver, "draft")
+    memory_driver.engine.set_variables(run, variables)
+
+    assert memory_driver.engine.migrate(undecided, run).undecided_approvals == asked
