@@ -9,15 +9,21 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from sqlalchemy import update
 
-from saanphaen.engine import Actor
+from saanphaen.engine import Actor, RepairAct, RepairPlan, RepairStep
+from saanphaen.web.notifications.delivery.worker import Courier
+from saanphaen.workflows.notifications.channels import Channel
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import list_notifications
 from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.models import Person
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
 from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.processes.repairs import ask_for_repair
 from tests.support.core.conversions import run_conversion
 from tests.support.engine.bpmn import process
+from tests.support.processes.office_pages import MailServer
 from tests.support.processes.statutory_step import files_of
 from tests.support.product import Product
 from tests.support.web import Browser
@@ -181,3 +187,26 @@ def test_the_author_is_told_of_a_comment_and_who_asked_of_its_answer(
         [0, 1],
     )
     assert "มีคำตอบแล้ว: ตามระเบียบ" in second.get("/notifications").text
+
+
+@pytest.mark.parametrize("is_done", [False, True])
+def test_no_email_asks_to_approve_a_repair_of_a_step_that_a_colleague_has_done(product, administrators, is_done):
+    author, other = administrators
+    engine, sent = product.engine, []
+    courier = Courier(engine, {Channel.EMAIL: MailServer(sent.append)}, lambda: product.app)
+    engine.deploy(FILES)
+    run = engine.start("small").id
+    with engine.unit_of_work() as uow:
+        uow.session.execute(update(Person).values(email=Person.id + "@example.go.th"))
+    skip = RepairStep(RepairAct.SKIP, (engine.tokens(run)[0].id,))
+    with engine.unit_of_work(Actor(author, ADMIN, frozenset({ADMIN}))) as uow:
+        ask_for_repair(uow, RepairPlan(run, (skip,)), reason="ผู้รับผิดชอบลา")
+    if is_done:
+        engine.complete(engine.tasks(instance_id=run)[0].id)
+
+    for _ in range(16):  # The next working morning comes within four days.
+        product.clock.advance(hours=6)
+        courier.deliver(Channel.EMAIL)
+
+    emails = [(parcel.person, message.kind) for parcel in sent for message in parcel.messages]
+    assert emails == [(author, MessageKind.PROPOSAL_DECIDED) if is_done else (other, MessageKind.PROPOSAL_WAITS)]

@@ -51,6 +51,7 @@ from saanphaen.workflows.notifications.delivery.log import encode_failure
 from saanphaen.workflows.notifications.kinds import is_security_notice, is_sent_after_departure
 from saanphaen.workflows.notifications.models import Address
 from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.processes.repairs import close_outdated_requests
 
 log = logging.getLogger(__name__)
 
@@ -135,6 +136,8 @@ class Courier(Runner):
             return parcels
 
     def _lease(self, channel: Channel, delivery_ids: Sequence[int]) -> list[Parcel]:
+        with self._engine.unit_of_work() as uow:  # It takes other locks than leasing, so it commits first.
+            close_outdated_requests(uow)
         with self._engine.unit_of_work() as uow:
             return lease_due_parcels(uow.session, channel, now=uow.now, only=delivery_ids)
 

@@ -21,6 +21,7 @@ from saanphaen.engine import InstanceState, NotAuthorized, RepairPlan, RepairVer
 from saanphaen.workflows.organization.approvals.changes import RequesterNotAuthorized
 from saanphaen.workflows.organization.approvals.lifecycle import RequestNotFound, RequestQueue, as_requester
 from saanphaen.workflows.organization.approvals.models import RequestState
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
 from saanphaen.workflows.organization.safeguards.two_person_rule import (
     ALWAYS_TWO_PERSON,
     actions_needing_approval,
@@ -157,15 +158,18 @@ def approve_request(uow: UnitOfWork, request_id: int, *, revision: int | None) -
     may_approve_alone = is_exempt_from_approval(uow.session, uow.actor.id)
     verdict = uow.repairs.approve(plan, reason=request.reason, asked_by=request.asked_by, single=may_approve_alone)
     offer_unassignable_tasks(uow, plan.instance_id, reason=request.reason)
-    _close_overtaken_requests(uow, plan.instance_id)
+    close_outdated_requests(uow, instance_id=plan.instance_id)
     return verdict
 
 
-def _close_overtaken_requests(uow: UnitOfWork, instance_id: str) -> None:
-    """Close the other requests that a repair has made outdated, so that nobody is reminded to approve them."""
-    for other in list_repair_requests(uow.session, waiting=True, instance_id=instance_id):
-        if not with_current_state(uow, other).is_waiting:
-            request = uow.session.get_one(RepairRequest, other.id)
+def close_outdated_requests(uow: UnitOfWork, *, instance_id: str = "") -> None:
+    """Close the requests whose step or instance has ended, so that nobody is reminded to approve them."""
+    for listed in list_repair_requests(uow.session, waiting=True, instance_id=instance_id):
+        if with_current_state(uow, listed).is_waiting:
+            continue
+        lock_administration(uow.session)  # The step may have ended because somebody has just approved this request.
+        request = uow.session.get_one(RepairRequest, listed.id, populate_existing=True)
+        if request.is_waiting:
             _QUEUE.settle(uow.session, request, RequestState.OUTDATED, uow.now)
             _QUEUE.notify(uow, request, {request.asked_by})
 
