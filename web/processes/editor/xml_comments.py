@@ -23,7 +23,8 @@ def _restore_comments(diagram: bytes, stored: bytes) -> bytes:
     except etree.XMLSyntaxError:  # Validation reports an unreadable file.
         return diagram
     elements = {element.get("id"): element for element in root.iterfind(".//*[@id]")}
-    kept = {comment.text for comment in (*root.itersiblings(preceding=True), *root.iter(etree.Comment))}
+    around = (*root.itersiblings(preceding=True), *root.itersiblings())
+    kept = {comment.text for comment in (*around, *root.iter(etree.Comment))}
     above = list(stored_root.itersiblings(etree.Comment, preceding=True))
     for comment in (*reversed(above), *stored_root.itersiblings(etree.Comment)):
         if comment.text not in kept:
