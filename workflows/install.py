@@ -75,6 +75,7 @@ from saanphaen.workflows.plans.tracking.progress import WorkingDays
 from saanphaen.workflows.processes.area import AREA as PROCESSES
 from saanphaen.workflows.processes.bindings.listener import action_listener
 from saanphaen.workflows.processes.contracts import Contract
+from saanphaen.workflows.processes.decision_tables.contracts import CONTRACTS as TABLE_CONTRACTS
 from saanphaen.workflows.processes.definitions import bundle, messages
 from saanphaen.workflows.processes.deploy_rules.added_roles import added_roles
 from saanphaen.workflows.processes.deploy_rules.added_steps import find_bypassed_steps
@@ -305,6 +306,7 @@ def open_with(
         not_approved=NOT_APPROVED,
         refuse_stuck=True,
         proposal_rules=(default_outcomes, playable_findings),
+        decision_owners={key: contract.process for key, contract in TABLE_CONTRACTS.items()},
         tenancy=TENANCY,
         optional_variables=optional_variables,
         start_refusal=why_not_start,

@@ -16,7 +16,7 @@ from saanphaen.engine.services.decision_versions import newest_decision_matches
 from saanphaen.engine.services.version_rules import Versions
 from saanphaen.engine.store import DefinitionRow
 from saanphaen.engine.validation import GateResult, executable_processes, is_decision
-from saanphaen.engine.validation.catalogue.structure import DECISION_BREAKS_PROCESS
+from saanphaen.engine.validation.catalogue.structure import DECISION_BREAKS_PROCESS, DECISION_WITHOUT_PROCESS
 
 _DEFINITION: Final = DefinitionRow.__table__.c
 _LATEST: Final = select(func.max(_DEFINITION.id)).group_by(_DEFINITION.key).order_by(_DEFINITION.key)
@@ -28,13 +28,16 @@ Check = Callable[[Files], tuple[GateResult, Sequence[Problem]]]
 def find_problems_of_users(
     tx: Transaction, versions: Versions, result: GateResult, files: Files, check: Check
 ) -> Iterator[Problem]:
-    """Yield an error for each process outside `files` that the decisions in `files` would newly break."""
+    """Yield an error for each process outside `files` that the decisions in `files` would newly break or not reach."""
     tables = {name: content for name, content in files.items() if is_decision(name)}
     hashes = {hashlib.sha256(content).hexdigest() for content in tables.values()}
     changed = {
         key: file for key, file in _files_by_decision(result).items() if not newest_decision_matches(tx, key, hashes)
     }
     drafted = {process.id for definitions in result.definitions for process in executable_processes(definitions)}
+    owners = tx.ports.decision_owners
+    for key in () if drafted else sorted(changed.keys() & owners.keys()):
+        yield DECISION_WITHOUT_PROCESS.problem(element_id=key, file=changed[key], line=None, process=owners[key])
     for definition_id in tx.connection.scalars(_LATEST).all() if changed else ():
         process = versions.process(definition_id)
         callers = _callers_of_latest(process)

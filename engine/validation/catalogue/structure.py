@@ -186,6 +186,11 @@ DECISION_BREAKS_PROCESS = Rule(
     "Process `{process}` uses this decision, and would then fail at `{name}`.",
     "Change the decision in a draft of that process, which explains the problem and lets you correct both.",
 )
+DECISION_WITHOUT_PROCESS = Rule(
+    "decision_without_process",
+    "Process `{process}` uses its own copy of this decision, so changing the decision alone would have no effect.",
+    "Change the decision in a draft of that process, or deploy it together with the files of that process.",
+)
 CONDITION_MISSING = Rule(
     "condition_missing",
     "Every flow out of a gateway that decides has a condition or is its default, but {flow} has none.",

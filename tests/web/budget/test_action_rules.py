@@ -9,7 +9,7 @@ import orjson
 import pytest
 from lxml import html
 
-from saanphaen.engine import NotAuthorized
+from saanphaen.engine import DeploymentRejected, NotAuthorized
 from saanphaen.workflows.budget.action_plans.rules import overrides, table_upgrade
 from saanphaen.workflows.budget.action_plans.rules.checks import RulesBlock, edition_checks
 from saanphaen.workflows.budget.action_plans.rules.envelope import envelope_range
@@ -198,3 +198,13 @@ def test_an_upgrade_keeps_a_customised_table(office):
         assert (uow.drafts.files(kept.draft.id), kept.conflicts) == (edited(STRICTER, wider), ())
         both = upgrade(uow, "action-plan", edited(("saanphaen-eligibility.dmn", b"500000", b"600000")))
         assert both.conflicts == ("saanphaen-eligibility.dmn",)
+
+
+def test_a_changed_table_is_refused_without_its_process(office):
+    name = STRICTER[0]
+
+    with pytest.raises(DeploymentRejected) as refusal:
+        office.engine.deploy({name: edited(STRICTER)[name]})
+
+    assert [problem.rule for problem in refusal.value.problems] == ["decision_without_process"]
+    assert not office.engine.deploy({name: edited()[name]}).created

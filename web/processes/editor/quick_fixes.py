@@ -303,6 +303,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "action_repeated": _CHANGE,
     "process_closed": _REMOVE,
     "decision_breaks_process": Remedy(FixAction.NONE),
+    "decision_without_process": Remedy(FixAction.NONE),
     "stuck_in_other_process": Remedy(FixAction.NONE),  # It is fixed in a draft of the other process.
     "step_with_basis_gone": Remedy(FixAction.NONE),  # This only informs the approver.
     "step_on_one_way": _REDIRECT_BYPASSES,

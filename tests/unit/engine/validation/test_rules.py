@@ -30,6 +30,8 @@ ELSEWHERE = {
     # proposals only: tests/integration/engine/deployment/test_stuck_versions.py
     "decision_breaks_process",
     "stuck_in_other_process",
+    # needs `Ports.decision_owners`: tests/web/budget/test_action_rules.py
+    "decision_without_process",
 }
 
 

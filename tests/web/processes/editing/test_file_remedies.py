@@ -163,6 +163,7 @@ def test_no_rule_is_without_an_example() -> None:
         "not_by_unknown_step",
         "step_with_basis_gone",
         "decision_breaks_process",
+        "decision_without_process",
         "stuck_in_other_process",
         "task_doubled",
         "needed_step_missing",
