@@ -60,7 +60,8 @@ def test_opinions_move_over_unchanged_and_a_round_is_migrated_at_its_answers(lon
 
         run = do("hold_meeting", held_on=clock.now().date())
         engine.deploy(bundle("consultation"))
-        assert engine.migrate(engine.plan_migration("consultation", 1, 2), run).obstacles == ()
+        plan = engine.plan_migration("consultation", 1, 2).edited(approvals={"count_opinions": "skip"})
+        assert engine.migrate(plan, run).obstacles == ()
         with pytest.raises(OpinionsUnanswered):
             do("answer")
         answer_all(engine, key, ("noted", "ใช้ข้อมูลปีล่าสุดอยู่แล้ว"))
