@@ -15,6 +15,8 @@ from saanphaen.web.organization.accounts.credentials.one_time_links import Purpo
 from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
 from saanphaen.web.organization.accounts.models import Account
 from saanphaen.web.organization.accounts.service import any_account, create_account, disable_account, enable_account
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.preference_commands import add_address, addresses_of
 from saanphaen.workflows.organization.models import Person
 from saanphaen.workflows.organization.positions.appointments import record_departure
 from saanphaen.workflows.organization.positions.reversals import undo_departure
@@ -89,6 +91,27 @@ def test_nothing_lets_somebody_in_who_has_left(staffed: StaffedInstallation) -> 
     assert [sign_in(staffed, name)[0] for name in (ADDRESS, NUMBER, "482 710")] == [422] * 3
     assert [set_password(staffed.visitor(), each) for each in links] == [422] * 2
     assert staffed.visitor().get(feed).status_code == 404
+
+
+@pytest.mark.parametrize("way", ["link", "own page"])
+def test_a_new_password_removes_an_intruder_s_feed_and_addresses(staffed: StaffedInstallation, way: str) -> None:
+    _status, intruder = sign_in(staffed, NUMBER)
+    feed = re.findall(r"http://localhost(/feeds/[\w-]+\.ics)", intruder.post("/notifications/settings/feed").text)[0]
+    with staffed.engine.unit_of_work(SYSTEM) as uow:
+        for person in ("kanda", "wipa"):
+            add_address(uow.session, person, Channel.LINE, lookup=person, address=person, now=uow.now)
+    assert staffed.visitor().get(feed).status_code == 200
+    new = "ดอกฝ้าย บานที่เขลางค์ 2569"
+
+    if way == "link":
+        set_password(staffed.visitor(), link(staffed, "kanda", Purpose.NEW_PASSWORD), new)
+    else:
+        _status, owner = sign_in(staffed, NUMBER)
+        owner.post("/account/password", {"password": PASSWORD, "new_password": new, "again": new})
+
+    assert staffed.visitor().get(feed).status_code == 404
+    with staffed.engine.reading() as read:
+        assert [len(addresses_of(read.session, person)) for person in ("kanda", "wipa")] == [0, 1]
 
 
 def test_a_closed_account_has_no_calendar_feed_even_after_it_is_reopened(staffed: StaffedInstallation) -> None:

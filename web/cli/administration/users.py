@@ -140,6 +140,7 @@ def set_password(*, login: str, from_stdin: bool, reason: str) -> None:
             report_account_action(uow, account, AccountChangeKind.PASSWORD, by=uow.actor.id, reason=reason)
             service.change_password(uow.session, account, password_hash, must_choose=True, now=uow.now)
     print_line(f"{login} has a new password; open sessions have ended.")
+    print_line("Any calendar feed and any LINE, push or webhook address must be set up again.")
     print_line("The next sign-in asks for another password.")
 
 

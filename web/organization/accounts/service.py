@@ -61,13 +61,14 @@ def change_password(
     keeping: int | None = None,
     must_choose: bool = False,
 ) -> None:
-    """Store a new password, and end the account's links and all its sessions except `keeping`.
+    """Store a new password, and end the account's links, feed, notification addresses and sessions except `keeping`.
 
     Pass `must_choose` if somebody else set the password, so that the owner replaces it at the next sign-in.
     """
     account.password_hash = password_hash
     account.must_choose = must_choose
     revoke_links_and_sessions(session, [account], EndReason.PASSWORD_CHANGED, now=now, keeping=keeping)
+    _remove_addresses(session, account)
 
 
 def upgrade_password_hash(account: Account, password_hash: str | None) -> None:
@@ -90,8 +91,13 @@ def disable_account(session: Session, account: Account, *, now: dt.datetime) -> 
 
 
 def enable_account(session: Session, account: Account) -> None:
-    """Reopen a closed account, without the feeds and notification addresses that an intruder may have added."""
+    """Reopen a closed account, without its feed and notification addresses."""
     account.disabled_at = None
+    _remove_addresses(session, account)
+
+
+def _remove_addresses(session: Session, account: Account) -> None:
+    """Remove the calendar feed and the notification addresses, because an intruder may have added them."""
     session.execute(delete(Address).filter_by(person_id=account.person_id))
 
 

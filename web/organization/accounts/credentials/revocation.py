@@ -1,6 +1,7 @@
 """Ends an account's old ways in. Every change of its password, address or second factor, and its closing, calls this.
 
-Work accounts, recovery codes and calendar feeds are left alone, because their owner or an administrator removes them.
+Work accounts and recovery codes are left alone, because their owner or an administrator removes them. Calendar feeds
+and notification addresses are removed by `service`, with a new password or a reopening.
 """
 
 from __future__ import annotations
