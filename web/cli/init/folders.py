@@ -27,6 +27,7 @@ _PRIVATE_FILE_MODE: Final = 0o600
 _INSTALLATION_ENTRY: Final = re.compile(
     r"files|files\.lock|saanphaen.*\.(?:db|backup)(?:-.*|\..*)?|office-key\.pem|lost\+found"
     r"|file-store|copied-elsewhere|address-log|signed-anchors\.txt|installation-id|moved-backup"
+    r"|uploads-copied|database-copied"
 )
 
 
