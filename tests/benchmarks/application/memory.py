@@ -32,7 +32,7 @@ from tests.benchmarks.application.clients import MeasuredApplication, take_turns
 from tests.benchmarks.application.http import baseline_side, product_side
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
-from tests.benchmarks.served import NotServed
+from tests.benchmarks.served import SECRET, NotServed
 from tests.benchmarks.workloads import installation
 
 _MB: Final = 1e6
@@ -102,6 +102,7 @@ def _running_worker(url: str) -> Iterator[subprocess.Popen[bytes]]:
         settings = {
             "SAANPHAEN_DATABASE_URL": url,
             "SAANPHAEN_DATA_DIR": folder,
+            "SAANPHAEN_SECRET_KEY": SECRET,
             "SAANPHAEN_LOG_LEVEL": "WARNING",
         }
         process = subprocess.Popen(
