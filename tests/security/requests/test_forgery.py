@@ -7,9 +7,10 @@ from collections.abc import Iterator
 from typing import Any, Final
 
 import pytest
-from itsdangerous import URLSafeTimedSerializer
+from flask import Flask
 from werkzeug.test import TestResponse
 
+from saanphaen.web.core.http.csrf_tokens import token_signer
 from saanphaen.web.core.permissions.access_terms import AccessTarget, Route
 from saanphaen.workflows.plans.documents.models import PrintedFile
 from saanphaen.workflows.plans.models import FileRead
@@ -85,8 +86,9 @@ NOTHING_TO_SHOW: Final = {"findings.pins": 409, "processes.step_dialog": 422}
 
 def forged(permission_site: PermissionSite, who: str) -> dict[str, str | None]:
     """Return tokens that are none of the own session; None is not sent at all."""
-    elsewhere = URLSafeTimedSerializer("another secret of forty characters, at least", salt="wtf-csrf-token")
-    signed = elsewhere.dumps("x")
+    elsewhere = Flask("elsewhere")
+    elsewhere.secret_key = "another secret of forty characters, at least"
+    signed = token_signer(elsewhere).dumps("x")
     assert isinstance(signed, str)
     return {
         "without": None,

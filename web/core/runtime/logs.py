@@ -63,7 +63,6 @@ def configure_logging(settings: Settings, stream: TextIO | None = None) -> None:
     # These libraries only repeat what the engine logs, and SQLAlchemy's log would show row data.
     for library in ("apscheduler", "alembic", "sqlalchemy"):
         logging.getLogger(library).setLevel(logging.WARNING)
-    logging.getLogger("flask_wtf").setLevel(logging.WARNING)  # it duplicates `csrf_rejected`
 
 
 def _format_exception(exc_info: structlog.typing.ExcInfo) -> str:
