@@ -263,6 +263,7 @@ def test_a_waiting_signature_is_checked_again_and_expires_when_the_governor_sign
 
     assert changed.value.code == "shown_changed"
     assert nan.rows(ApprovalRequest)[-1].state == "outdated"
+    assert "ระบบปิดรายการที่ท่านบันทึกจากเอกสาร" in nan.browser("secretary").get("/notifications").text
     assert [one.paper_id for one in nan.rows(Decision, Decision.body == "governor")] == [None]
 
 

@@ -211,6 +211,20 @@ def test_a_request_is_withdrawn_from_its_page(office):
     assert (office.state(change), office.money("reserved")) == ("withdrawn", {})
 
 
+def test_the_recorder_is_told_when_an_online_decision_closes_the_paper_record(office):
+    change, planner = office.send(CUT), office.browser("planner")
+    office.approve(change, until=ProjectChangeStep.COMMITTEE)
+    task, page = office.task_of(change), planner.get(f"/project-changes/{change.id}")
+    (url,) = texts_at_xpath(page, "//@href[contains(., '/from-paper')]")
+    letter = {"document_number": "21/2569", "document_date": office.decision_day(task), "scan": (A_PDF, "มติ.pdf")}
+    send_drawn_form(planner, url, "/from-paper", outcome="approve", **letter)
+
+    office.approve(change, until=ProjectChangeStep.TRANSFER)
+
+    assert office.rows(ApprovalRequest)[-1].state == "outdated"
+    assert planner.get("/notifications").text.count("ระบบปิดรายการที่ท่านบันทึกจากเอกสาร") == 1
+
+
 def test_a_resolution_is_recorded_from_paper_and_confirmed(office):
     change, planner = office.send(CUT), office.browser("planner")
     office.approve(change, until=ProjectChangeStep.COMMITTEE)

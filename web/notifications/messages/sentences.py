@@ -306,6 +306,7 @@ _CONFIRMATIONS: dict[str, LazyString] = {
     ),
     "approved": _l("Your paper record was confirmed: %(plan)s"),
     "refused": _l("Your paper record was returned for correction: %(plan)s (%(reason)s)"),
+    "outdated": _l("Your paper record was closed without confirmation, because its task has ended: %(plan)s"),
 }
 _REQUEST_RESULTS: dict[str, LazyString] = {
     "approved": _l("Your request was approved and applied: %(act)s"),

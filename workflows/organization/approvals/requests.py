@@ -67,7 +67,7 @@ class _ConfirmationQueue(RequestQueue[ApprovalRequest]):
 
     @override
     def facts(self, _uow: UnitOfWork, request: ApprovalRequest, /) -> Mapping[str, object]:
-        return {"confirmation": request.id, "name": request.title} | ({"api": True} if is_from_system(request) else {})
+        return _facts_of(request)
 
     @override
     def requesters(self, request: ApprovalRequest, /) -> set[str]:
@@ -81,8 +81,20 @@ class _ConfirmationQueue(RequestQueue[ApprovalRequest]):
     def may_answer(self, uow: UnitOfWork, request: ApprovalRequest, /) -> bool:
         return may_confirm(uow.session, request, uow.actor, uow.now)
 
+    def expire(self, session: Session, request: ApprovalRequest, now: dt.datetime) -> None:
+        """Close a request that nobody needs to answer any more, and tell its recorder."""
+        state = RequestState.OUTDATED
+        self.settle(session, request, state, now)
+        facts = {**_facts_of(request), "result": str(state), "note": ""}
+        notice = RequestNotice(self._notification_key(request), state, self.requesters(request), facts)
+        NOTIFY_OF_REQUEST.get()(session, notice, now)
+
 
 _QUEUE: Final = _ConfirmationQueue()
+
+
+def _facts_of(request: ApprovalRequest) -> Mapping[str, object]:
+    return {"confirmation": request.id, "name": request.title} | ({"api": True} if is_from_system(request) else {})
 
 
 def submit(uow: UnitOfWork, command: Command) -> ApprovalRequest:
@@ -179,9 +191,9 @@ def withdraw(uow: UnitOfWork, number: int) -> ApprovalRequest:
 
 
 def expire(session: Session, subject: str, now: dt.datetime) -> None:
-    """Close the waiting request about a subject, because the work was done in another way."""
+    """Close the waiting request about a subject because the work was done in another way, and tell its recorder."""
     if (request := waiting_request_about(session, subject)) is not None:
-        _QUEUE.settle(session, request, RequestState.OUTDATED, now)
+        _QUEUE.expire(session, request, now)
 
 
 def _store_and_apply(
