@@ -282,7 +282,8 @@ def test_the_content_of_words_text_boxes_follows_their_paragraph(editor: Editor)
 
     editor.open()
     vision = box("<p><span style='font-weight:bold'>วิสัยทัศน์</span></p><p>เมืองน่าอยู่</p>")
-    paste(editor.page, f"<p><span>ก่อน{vision}</span>และหลัง{box('<p>พันธกิจ</p>')}</p><p>ถัดไป</p>")
+    unseen = f"<del>{box('<p>ลบแล้ว</p>')}</del><span style='display:none'><b>{box('<p>ซ่อนไว้</p>')}</b></span>"
+    paste(editor.page, f"<p><span>ก่อน{vision}</span>และหลัง{box('<p>พันธกิจ</p>')}</p><p>ถัดไป{unseen}</p>")
 
     blocks = editor.saved()
     assert [run_text(block) for block in blocks] == ["ก่อนและหลัง", "วิสัยทัศน์", "เมืองน่าอยู่", "พันธกิจ", "ถัดไป"]

@@ -14,11 +14,21 @@ const NOTES = 'div[id^="ftn"], div[id^="edn"], div[id^="sdfootnote"], div[id^="s
 const NOTE_LINK = /#(?:_((?:ftn|edn)\d+)|(sd(?:foot|end)note\d+)sym)$/;
 const BACK_LINK = /#(_(ftn|edn)ref\d+|sd(foot|end)note\d+anc)$/;
 
+/** Return why an element is no part of the visible text, or false if it is. */
+function whyInvisible(element, style) {
+  return (
+    ((element.matches("del, .msoDel") || "mso-table-deleted" in style) && "deleted") ||
+    (element.matches(".msocomanchor, comment") && "comment") ||
+    ((style.display === "none" || style["mso-hide"] === "all") && "hidden")
+  );
+}
+
 /** Word keeps the content of text boxes in conditional comments. Put it after the paragraph that holds the box. */
-function unpackTextBoxes(body) {
+function unpackTextBoxes(body, styleOf) {
+  const isVisible = (element) => !element || (!whyInvisible(element, styleOf(element)) && isVisible(element.parentElement));
   const [comments, iterator] = [[], body.ownerDocument.createNodeIterator(body, NodeFilter.SHOW_COMMENT)];
   for (let comment; (comment = iterator.nextNode()); ) if (comment.data.startsWith("[if gte vml")) comments.unshift(comment);
-  for (const comment of comments) {
+  for (const comment of comments.filter(({ parentElement }) => isVisible(parentElement))) {
     const boxes = [...comment.data.matchAll(/<v:textbox(?:\s[^<>]*[^/<>])?>([^]*?)<\/v:textbox>/g)];
     const html = boxes.map(([, box]) => `<div>${box.replace(/<!\[if !mso\]>[^]*?<!\[endif\]>/g, "")}</div>`).join("");
     if (html) (comment.parentElement.closest("p, h1, h2, h3, h4, h5, h6") ?? comment).after(...parseHtml(html).body.childNodes);
@@ -39,7 +49,7 @@ export class HtmlReader {
     this.doubtfulList = this.labels.size === 0 && /content="LibreOffice|id="docs-internal-guid/.test(html) && this.body.querySelector("ol");
     this.notes = new Map([...this.body.querySelectorAll(NOTES)].map((note) => [note.id, note]));
     for (const note of this.notes.values()) note.remove();
-    unpackTextBoxes(this.body);
+    unpackTextBoxes(this.body, this.styleOf);
   }
 
   read() {
@@ -95,10 +105,7 @@ export class HtmlReader {
   /** Return whether an element is excluded from the visible text, and report any content that is lost. */
   isLeftOut(element, style) {
     if (element.matches(NOT_CONTENT) || style["mso-list"] === "ignore" || style["mso-special-character"] === "comment") return true;
-    const kind =
-      ((element.matches("del, .msoDel") || "mso-table-deleted" in style) && "deleted") ||
-      (element.matches(".msocomanchor, comment") && "comment") ||
-      ((style.display === "none" || style["mso-hide"] === "all") && "hidden");
+    const kind = whyInvisible(element, style);
     const note = kind === "comment" && element.hash && element.ownerDocument.getElementById(element.hash.replace("#_mso", "_"));
     const text = kind && (note || element).textContent.replace(/\s+/g, " ").trim();
     if (text) this.lose(kind, text);
