@@ -111,9 +111,9 @@ class Upload:
     sha256: str
     uploaded_at: dt.datetime
 
-    def came_after(self, signed_at: dt.datetime | None) -> bool:
-        """Return whether the file was uploaded after a signature, and so is not part of what was signed."""
-        return signed_at is not None and self.uploaded_at > signed_at
+    def came_after(self, submitted_at: dt.datetime | None) -> bool:
+        """Return whether the file was uploaded after a submission, and so is not part of it."""
+        return submitted_at is not None and self.uploaded_at > submitted_at
 
 
 def upload_of(file: PlanFile) -> Upload:
