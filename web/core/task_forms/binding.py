@@ -10,8 +10,10 @@ import datetime as dt
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 
+from flask_babel import gettext as _
+
 from saanphaen.web.core.task_forms.answer_checks import AnswerChecker
-from saanphaen.web.core.task_forms.bound_form import BoundForm
+from saanphaen.web.core.task_forms.bound_form import BoundForm, FormError
 from saanphaen.web.core.task_forms.bulk_entry.fill_rows import apply_common_answers
 from saanphaen.web.core.task_forms.bulk_entry.mark_all import mark_all
 from saanphaen.web.core.task_forms.bulk_entry.outcome_for_all import apply_outcome_to_all
@@ -25,6 +27,7 @@ from saanphaen.web.core.task_forms.filled_texts import render_form_text
 from saanphaen.web.core.task_forms.parsed_form import FormSources, ParsedForm, References
 from saanphaen.web.core.task_forms.personal_data_check import find_personal_data
 from saanphaen.web.core.task_forms.record_search import Records
+from saanphaen.web.core.task_forms.row_pages import PAGE_BUTTON
 from saanphaen.web.core.task_forms.schema import FieldType, FormSchema
 from saanphaen.web.core.task_forms.values import RawInputs
 from saanphaen.web.core.task_forms.widgets import WidgetFinder, Widgets
@@ -128,9 +131,10 @@ class TaskForm:
         """Validate the input and return a form with either errors or the values of all visible fields."""
         declared_inputs = self.keep_declared(typed)
         parsed = self._parse(variables, declared_inputs)
-        # After a bulk entry or a button of a widget, the form is shown again for review instead of being submitted.
+        # After a bulk entry or the button of a page or a widget, the form is shown again instead of being submitted.
         return (
             self._apply_bulk_entries(parsed, declared_inputs)
+            or _turn_page(parsed, typed)
             or _submit_widgets(parsed, typed)
             or self._validate(parsed, read_confirmed_fingerprints(typed))
         )
@@ -211,6 +215,18 @@ class TaskForm:
         opened = self._parse(variables, None)
         shown = {node.field.key for node in opened.tree.walk() if node.id not in opened.hidden and not node.field.scope}
         return keys if keys <= shown else keys & (shown | self._answered_before())
+
+
+def _turn_page(parsed: ParsedForm, typed: RawInputs) -> BoundForm | None:
+    """Return the unchecked form if the user has only asked for another page of a table."""
+    names = [name.removeprefix(PAGE_BUTTON) for name in typed if name.startswith(PAGE_BUTTON)]
+    if not names:
+        return None
+    bound = bind_submission(parsed, Feedback())
+    html_id = next((control.field.html_id for control in bound.walk() if control.field.name in names), "content")
+    notice = _("Your answers on the other pages are kept. Nothing has been sent yet.")
+    bound.errors = (FormError(html_id, notice, filled=True),)
+    return bound
 
 
 def _submit_widgets(parsed: ParsedForm, typed: RawInputs) -> BoundForm | None:

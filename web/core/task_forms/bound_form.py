@@ -19,6 +19,7 @@ from saanphaen.web.core.task_forms.bulk_entry.pasting import Filled
 from saanphaen.web.core.task_forms.decisions import DECISION, OBSERVATIONS, OUTCOMES_LIST, is_decision, is_outcomes_list
 from saanphaen.web.core.task_forms.filled_texts import format_for_display
 from saanphaen.web.core.task_forms.record_search import Lookup
+from saanphaen.web.core.task_forms.row_pages import RowPage, row_page
 from saanphaen.web.core.task_forms.schema import CHOSEN, Field, FieldType, FormSchema, Option
 from saanphaen.web.core.task_forms.widgets import WidgetState
 from saanphaen.web.core.text.translated_names import translated
@@ -139,6 +140,22 @@ class Control:
         empty_inputs = {name for name in inputs if not "".join(self.shown.get(name, ())).strip()} if remarks else set()
         return [remark for remark in remarks if not remark.about or empty_inputs.intersection(remark.about)]
 
+    def sent_inputs(self) -> list[tuple[str, str]]:
+        """Return the names and texts that this control and those inside it submit, except empty ones."""
+        inputs = (control._own_inputs() for control in self.walk())  # noqa: SLF001 (of the same class)
+        return [(name, text) for by_name in inputs for name, texts in by_name.items() for text in texts if text]
+
+    def _own_inputs(self) -> Mapping[str, Sequence[str]]:
+        field = self.field
+        if self.widget:
+            return self.widget.inputs
+        if self.row:
+            return {f"{field.name}:row": [self.row]}
+        if field.type is FieldType.LIST:
+            return {f"{field.name}:pasted": [self.value("pasted")]}
+        is_submitted = field.has_value and field.text_kind != "password"
+        return {name: self.shown.get(name, ()) for name in field.names()} if is_submitted else {}
+
     def is_ticked(self, row: Control) -> bool:
         """Return whether a row of this table is selected to receive the common answer."""
         return row.row in self.shown.get(f"{self.field.name}:{TICKED}", ())
@@ -240,6 +257,10 @@ class BoundForm:
                 is_unnamed = control.lookup is not None and control.field.label not in control.error
                 name = row_labels.get(id(control), control.field.label if is_unnamed else "")
                 yield control, f"{name}: {control.error}" if name else control.error
+
+    def row_pages(self) -> dict[str, RowPage]:
+        """Return the page to show of each long table, by the table's name."""
+        return {control.field.name: page for control in self.walk() if (page := row_page(control))}
 
     def errors_in(self, answer: Control) -> list[FormError]:
         """Return the errors of one field, list or widget, without the questions about it."""

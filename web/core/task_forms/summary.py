@@ -69,20 +69,7 @@ def first_error(answer: Control) -> str:
 def hidden_inputs(form: BoundForm, editing: Control | None = None) -> list[tuple[str, str]]:
     """Return the names and texts that the whole form would submit, except those of the answer being edited."""
     answers = (answer for answer in answer_controls(form.controls) if answer is not editing)
-    inputs = (_inputs_of(control) for answer in answers for control in answer.walk())
-    return [(name, text) for by_name in inputs for name, texts in by_name.items() for text in texts if text]
-
-
-def _inputs_of(control: Control) -> Mapping[str, Sequence[str]]:
-    field = control.field
-    if control.widget:
-        return control.widget.inputs
-    if control.row:
-        return {f"{field.name}:row": [control.row]}
-    if field.type is FieldType.LIST:
-        return {f"{field.name}:pasted": [control.value("pasted")]}
-    is_submitted = field.has_value and field.text_kind != "password"
-    return {name: control.shown.get(name, ()) for name in field.names()} if is_submitted else {}
+    return [sent_input for answer in answers for sent_input in answer.sent_inputs()]
 
 
 def _summary_line(control: Control, checked: Control) -> SummaryLine:

@@ -17,6 +17,8 @@ export function startLists() {
   });
   document.addEventListener("paste", pasteLines);
   document.addEventListener("paste", pasteText);
+  // A later page of a long table continues the numbers of the rows.
+  for (const rows of document.querySelectorAll("[data-rows-before]")) rows.style.counterReset = `row ${rows.dataset.rowsBefore}`;
 }
 
 function pasteText(event) {
@@ -52,7 +54,7 @@ function moveUp(button) {
 
 export function addRow(list) {
   const rows = list.querySelector("[data-list-rows]");
-  const ids = [...rows.querySelectorAll('input[type="hidden"][name$=":row"]')].map((input) => Number(input.value.slice(1)));
+  const ids = [...list.querySelectorAll('input[type="hidden"][name$=":row"]')].map((input) => Number(input.value.slice(1)));
   const next = `n${Math.max(-1, ...ids) + 1}`;
   const copy = document.createElement("template");
   copy.innerHTML = list.querySelector("template").innerHTML.replaceAll(ROW_ID_PLACEHOLDER, next);
