@@ -18,6 +18,7 @@ from saanphaen.workflows.budget.monitoring.signals.withdrawal import withdraw_de
 from saanphaen.workflows.budget.monitoring.year_end.commands import extend_carry_over, release_leftover, settle_year
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.notifications.models import Notification
+from tests.support.budget.excerpts import excerpts_and_whole
 from tests.support.budget.ledger import MILLION, PROJECTS, funded_year
 from tests.support.budget.progress import report
 from tests.support.budget.signals import SignalOffice, stored_signal
@@ -146,6 +147,9 @@ def test_a_recall_from_a_shared_line_does_not_lapse_before_it_is_divided(office,
         settle_year(uow, office.year.id, unknown_is_zero=True)
         total = load_year_position(uow.session, office.year.id).total
     assert (total.returned, total.lapsed) == (MILLION, 11 * MILLION)
+    with office.engine.reading() as read:
+        excerpts, whole = excerpts_and_whole(read.session, office.year.id, day_of(read.now))
+    assert excerpts == whole
 
 
 def test_commitments_are_listed_although_nobody_has_recorded_the_year_end(office):

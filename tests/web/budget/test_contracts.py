@@ -166,6 +166,7 @@ def test_a_contract_above_the_budget_continues_next_year(office, budgets):
         form |= {chosen: form[unchosen], unchosen: "", "reason": "เลือกกิจกรรม"}
         assert agency.post(f"{PAGE}/contracts/1", form).status_code == 303
     assert (millions(office, later.id), ledger(office, later.id).contracts.uncovered) == ((0, 9, 0), [])
+    assert ledger(office, later.id).spending_days == [dt.date(2027, 1, 4)]  # The later year has not begun.
     assert "data-contract" in agency.get(f"/budget/{later.id}/projects/{later.projects['next']}").text
     assert "<strong>9,000,000" not in agency.get(PAGE).text
     assert f"/budget/{later.id}/projects/2#contracts" in agency.get(f"{PAGE}/contracts/1?came_from=2").text

@@ -98,12 +98,16 @@ def _needs_whole_year(excerpt: YearPosition, activity_ids: set[int], sample: Row
         money.unpaid and (money.paid is None or (money.stated_committed is None and key in excerpt.reported))
         for key, money in positions.items()
     )
+    # An undivided recall is withheld from the lapses of the activities that share its line, in their order.
+    _recalled, sharing_ids = excerpt.shared_recalls
+    shares_recall = excerpt.year_end and not activity_ids.isdisjoint(sharing_ids)
     # Leftover money cannot be changed once all the year's money is spent.
     may_be_used_up = not (excerpt.leftover or excerpt.has_year_end) and any(
         money.released for money in positions.values()
     )
     return bool(
         may_be_withheld
+        or shares_recall
         or may_be_used_up
         or _shares_spending(excerpt, activity_ids)
         or not _shows_what_is_known(excerpt, sample)

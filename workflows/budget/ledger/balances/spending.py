@@ -24,6 +24,7 @@ from saanphaen.workflows.budget.ledger.reconciliation import (
     is_report_outdated,
 )
 from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.core.fiscal_years import fiscal_year_start
 
 
 def derive_spending(year: YearPosition) -> None:
@@ -102,9 +103,24 @@ def _apply_office_figures(year: YearPosition, activity_id: int, remainders: Sequ
     if is_report_outdated(remainders, activity_id, figure._replace(as_of=last_day), imported):
         return
     year.figures[activity_id] = figure
+    if spending.shares and not spending.figures:
+        year.figures[activity_id] = figure._replace(as_of=_day_of_shares(year, spending, figure.as_of))
     deduct_overlap(remainders, activity_id, figure, imported)
     if disagreement:
         year.disagreements[activity_id] = disagreement
+
+
+def _day_of_shares(year: YearPosition, spending: ActivitySpending, last_change: dt.date) -> dt.date:
+    """Return the date of a figure that has only contracts: their last change, or the day on which they began to count.
+
+    They count from the year's first day, or from the date of its budget if that is earlier. The result is therefore
+    never in the future, even in a year that has not begun.
+    """
+    first_day = fiscal_year_start(spending.shares[0].key.fiscal_year)
+    if last_change > first_day:
+        return last_change
+    changes = (day for share in spending.shares for day in share.contract.days if day <= first_day)
+    return max(min(first_day, year.dates.get("budget", first_day)), *changes)
 
 
 def year_end_amounts(year: YearPosition, decision: YearEndDecision) -> dict[int | None, YearEndAmounts]:
@@ -135,7 +151,7 @@ def year_end_amounts(year: YearPosition, decision: YearEndDecision) -> dict[int 
         is_undecided = amounts.is_undecided and money.unpaid > withheld
         results[key] = amounts._replace(lapsed=amounts.lapsed - withheld, withheld=withheld, is_undecided=is_undecided)
     recalled = min(recalled, undivided)
-    for key in year.spending_positions_of(sorted(sharing_ids)):
+    for key in year.spending_positions_of(sorted(sharing_ids & year.activities.keys())):  # An excerpt has only some.
         amounts = results[key]
         withheld = min(recalled, amounts.lapsed - amounts.lapsed_contract)
         recalled -= withheld
