@@ -223,10 +223,10 @@ class RecordObjectionReply(_CommandWithFile):
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
         objection = self._require_objection(uow)
-        if objection.outcome:
-            return  # The agency's reply stays, and `withdrawals_after_replies` finds this request.
         if self.outcome == WITHDRAWN:
-            OBJECTION.withdraw(uow, objection, self.letter)
+            OBJECTION.withdraw(uow, objection, self.letter)  # An office may have added steps after the reply.
+            if objection.outcome in REPLY.outcomes:
+                return  # The agency's reply stays, and `withdrawals_after_replies` finds this request.
         elif task := OBJECTION.open_task(uow, objection, REPLY):
             answers = {"outcome": self.outcome, "comment": self.reply}
             with uow.as_system():
