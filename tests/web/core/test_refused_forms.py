@@ -38,6 +38,15 @@ def test_numbers_and_single_words_can_be_copied_but_tokens_cannot() -> None:
     assert SentForm(list((internal | typed).items()), {}).texts == list(typed.values())
 
 
+def test_the_value_of_a_button_is_no_text_to_copy() -> None:
+    templates = (Path(web.__file__).parent / "templates").rglob("*.html")
+    sources = "".join(path.read_text("utf-8") for path in templates)
+    buttons = [(name, "approve") for name in re.findall(r'<button\b[^>]*?\bname="([\w:]+)"', sources)]
+    also_typed = {"address", "answer", "comment", "key", "name", "value"}
+
+    assert {name for name, value in buttons if SentForm([(name, value)], {}).texts} == also_typed
+
+
 def test_a_refusal_stands_at_its_field_also_the_second_time(product: Product) -> None:
     admin = product.browser(product.holder("system_admin@TH").actor.id, "system_admin@TH")
     with product.app.test_request_context():

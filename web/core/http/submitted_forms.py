@@ -46,6 +46,14 @@ _CODE_FIELD = re.compile(
     r"(.+[:_-])?(id|uid|kind|outcome|token|revision|version|kept|shown|attached)|promise:.+"
     r"|about|act|auth|batch|capacity|district|edition|fingerprint|mark|newest|run|secret|step|task|which"
 )
+# Matches the names of buttons, whose value is a code. A name that a text field also has, such as `value`, is left out.
+_BUTTON = re.compile(
+    r"action|add_again|add_field|again|all|allowed|apart|attach_file|back|before|changed|check|choose|close"
+    r"|correct_attendance|decline|delete|do|draft_keep|drop|effects_(find|leave)|element|enter|figures_load|finish|form"
+    r"|from|identity|ignore|language|like|none|of|over|page|person|play_(finding|step)|presence|preview|refresh|reissue"
+    r"|remove|reopen|revoke|same|sample|scenario|search|send_again|session|shortcuts|show|slip|stay|subscribe|template"
+    r"|then|unlink|usual|way|withdraw|.+:mark-all"
+)
 _INTERNAL_FIELD = re.compile(
     r"base|draft_base|draft_version|began|ways|once|shown|seen|seen_name|effects|check_answers|sure|sure_before|next"
     r"|back_\w+|(base|was|paste_report|version):.+"
@@ -113,7 +121,8 @@ def looks_typed(name: str, value: str) -> bool:
         return False
     if " " in value.strip() or not value.isascii():
         return True
-    return bool(value.strip()) and not (_CODE_FIELD.fullmatch(name) or _TOKEN.fullmatch(value))
+    is_code = _CODE_FIELD.fullmatch(name) or _BUTTON.fullmatch(name) or _TOKEN.fullmatch(value)
+    return bool(value.strip()) and not is_code
 
 
 def form_source_url() -> str:
