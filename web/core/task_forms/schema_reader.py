@@ -22,8 +22,8 @@ from saanphaen.workflows.processes.deploy_rules.form_rules import (
     FORM_FIELD_TYPE,
     IGNORED_TYPES,
     form_problems,
-    is_outcome_field,
 )
+from saanphaen.workflows.processes.form_fields import is_outcome_field
 
 _ALIASES = {"taglist": FieldType.CHECKLIST, FILE_PICKER: FieldType.REFERENCE}
 _EXTENSION_TYPES = frozenset({FieldType.REFERENCE, FieldType.SEARCH})
