@@ -78,7 +78,9 @@ _COMMAND_LINES = {
 }
 """The command lines for each database. They run in this order, so an export shows what an import has added."""
 _UPGRADE_STEPS = {
-    f"content import inputs/projects.csv --plan {PLAN}": "--choose doubt:sum_mismatch/1fe5e6c6=accept",
+    f"content import inputs/projects.csv --plan {PLAN}": (
+        "--choose doubt:sum_mismatch/1fe5e6c6=accept --choose doubt:other_province/ae8e2e78=accept"
+    ),
 }
 """The options that the changelog tells a script to add to these command lines."""
 

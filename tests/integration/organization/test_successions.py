@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from functools import partial
 
+import pytest
 from sqlalchemy import select
 
 from saanphaen.engine import SYSTEM, ProcessEngine
@@ -16,8 +17,12 @@ from saanphaen.workflows.organization.positions.acting_orders import ActingKind,
 from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment, register_person
 from saanphaen.workflows.organization.positions.capacities import capacities_of, holders_of
 from saanphaen.workflows.organization.positions.departures import orders_ending_with, settle_dependent_terms
-from saanphaen.workflows.organization.positions.reversals import correct_appointment
-from saanphaen.workflows.organization.positions.successions import appoint_successor
+from saanphaen.workflows.organization.positions.reversals import (
+    correct_appointment,
+    undo_appointment,
+    undo_appointment_end,
+)
+from saanphaen.workflows.organization.positions.successions import appoint_successor, transfer_person
 from saanphaen.workflows.organization.structure.offices import close_office
 from tests.integration.organization.conftest import CLERK, NOW
 from tests.support.clock import ManualClock
@@ -268,6 +273,37 @@ def test_a_governors_corrected_dates_move_the_head_of_the_cluster(session):
     moments = (start - dt.timedelta(hours=1), start, end)
     heads = [[one.person for one in holders_of(session, "cluster_head@NU1", moment)] for moment in moments]
     assert heads == [[first], [second], []]
+
+
+def cluster_heads(session, moment):
+    return [holder.person for holder in holders_of(session, "cluster_head@NU1", moment)]
+
+
+@pytest.mark.parametrize("next_position", [None, "governor@TH-52", "governor@TH-57"])
+def test_a_governor_without_a_successor_stops_heading_the_cluster_until_the_end_is_undone(session, next_position):
+    person, end = register_person(session, "นายก้อง สมมติ").id, NOW + dt.timedelta(days=30)
+    governorship = appoint(session, person, "governor@TH-50", start=NOW, actor=CLERK, now=NOW)
+
+    if next_position:
+        transfer_person(session, governorship.id, next_position, at=end, reason="ย้าย", actor=CLERK, now=end)
+    else:
+        end_appointment(session, governorship.id, end=end, reason="พ้นตำแหน่ง", actor=CLERK, now=end)
+
+    assert [cluster_heads(session, moment) for moment in (NOW, end)] == [[person], []]
+    undo_appointment_end(session, governorship.id, actor=CLERK, now=end)
+    assert cluster_heads(session, end) == [person]
+    assert holders_of(session, "cluster_head@NU2", end) == []
+
+
+def test_undoing_a_governors_appointment_gives_the_cluster_back_to_the_predecessor(session):
+    first, second = (register_person(session, name).id for name in ("นายก้อง สมมติ", "นางบุญ สมมติ"))
+    start = NOW + dt.timedelta(days=30)
+    appoint(session, first, "governor@TH-50", start=NOW, actor=CLERK, now=NOW)
+    mistake = appoint_successor(session, "governor@TH-50", second, start=start, reason="ย้าย", actor=CLERK, now=NOW)
+
+    undo_appointment(session, mistake.id, reason="ผิดคน", actor=CLERK, now=NOW)
+
+    assert cluster_heads(session, start) == [first]
 
 
 def test_the_tasks_of_a_closed_office_go_back_to_its_position(staffed_engine: ProcessEngine) -> None:

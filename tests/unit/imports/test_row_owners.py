@@ -165,7 +165,7 @@ def test_budget_units_divide_only_the_own_province(reader):
 
 
 @pytest.mark.parametrize(("province", "warnings"), [("TH-55", ["จ.สุรินทร์"]), ("TH-32", [])])
-def test_a_years_sheet_in_the_districts_of_another_province_gets_a_warning(province, warnings):
+def test_a_years_sheet_in_the_districts_of_another_province_needs_an_answer(province, warnings):
     file = open_file(table("อำเภอบัวเชด", "อ.ชุมพลบุรี", "อ.สังขะ", "", heading="พื้นที่ดำเนินการ"))
 
     for reading in (
@@ -174,3 +174,5 @@ def test_a_years_sheet_in_the_districts_of_another_province_gets_a_warning(provi
     ):
         assert rows(reading) == [2, 3, 4, 5]
         assert [finding.text for finding in reading.findings if finding.code == "other_province"] == warnings
+        asked = [question for question in reading.interpretation.questions if question.reason == "doubt_other_province"]
+        assert len(asked) == len(warnings)

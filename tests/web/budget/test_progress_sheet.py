@@ -20,7 +20,7 @@ from tests.support.budget.proposals import register_plan
 from tests.support.budget.spending import import_report
 from tests.support.imports.account import OPEN, send_account
 from tests.support.imports.list_files import workbook
-from tests.support.imports.project_lists import QUESTION, send_sheet_form
+from tests.support.imports.project_lists import QUESTION, answer_sheet_question, send_sheet_form
 from tests.support.pages.page_text import find_elements
 
 
@@ -54,6 +54,17 @@ def progress(office):
         return [
             (one.percent, str(one.expected_end)) for one in reported_statuses(read.session, [1], dt.date.max).values()
         ]
+
+
+def test_a_sheet_of_another_province_waits_for_an_answer(office):
+    rows = [["โครงการ", "พื้นที่", "งบประมาณ", "เบิกจ่าย"], [WEIR, "อ.สังขะ", 900_000, 1000], [FAIR, "อ.บัวเชด", 650_000, 3000]]
+    url = upload(office, rows)
+    page = office.client.get(url)
+
+    assert find_elements(page, f"{OPEN}/@data-account-question") == ["doubt_other_province"]
+    assert not find_elements(answer_sheet_question(office.client, page, "accept"), OPEN)
+    assert submit(office, url) == 303
+    assert money(office) == [1000, 3000, 4000]
 
 
 def test_one_upload_registers_the_year_and_can_be_undone(office):

@@ -72,6 +72,20 @@ def test_an_amount_with_an_extra_zero_waits_for_an_answer_too(plan):
     assert money(plan)["ขุดสระ"] == {2028: 5_000_000}
 
 
+def test_a_list_of_another_province_waits_for_an_answer(plan):
+    planner, before = plan.browser(PLANNER), money(plan)
+    url = upload(planner, workbook(("บัญชีโครงการจังหวัดร้อยเอ็ด",), HEADINGS, ("สร้างฝาย", 90_000))).location
+
+    page = take(planner, url)
+
+    (doubt,) = texts_at(page, f"{QUESTION}//li")
+    assert ("ร้อยเอ็ด" in doubt, money(plan)) == (True, before)
+    (answer,) = find_elements(page, f"{QUESTION}//input")
+    take(planner, url, "answer", **{answer.get("name"): answer.get("value")})
+    take(planner, url)
+    assert money(plan)["สร้างฝาย"] == {2028: 90_000}
+
+
 def test_the_command_stores_nothing_until_its_printed_option_answers(plan, tmp_path):
     command = Command(plan.app.extensions[EXTENSION].settings.database_url, tmp_path)
     file, before = tmp_path / "list.xlsx", money(plan)

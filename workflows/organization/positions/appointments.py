@@ -31,6 +31,7 @@ from saanphaen.workflows.organization.positions.cluster_head import (
     CLUSTER_HEAD_ROLE,
     NEW_GOVERNOR_REASON,
     appoint_cluster_heads,
+    end_with_headship,
 )
 from saanphaen.workflows.organization.positions.corrections import logging_in_bulk, stage_corrections
 from saanphaen.workflows.organization.positions.endings import end_term
@@ -376,7 +377,7 @@ def end_appointment(
 ) -> PositionAppointment:
     """End an appointment at a moment. An existing end can be made earlier, but never later.
 
-    If `end` is in the past, pass the time of recording as `now`.
+    A governor stops heading the cluster too. If `end` is in the past, pass the time of recording as `now`.
 
     Raises:
         UnknownRecord: There is no such appointment.
@@ -384,8 +385,7 @@ def end_appointment(
     """
     enforce_two_person_rule(session, actor, "dismiss")
     appointment = get_appointment(session, appointment_id)
-    end_term(appointment, end, reason, actor, now=now)
-    session.flush()
+    end_with_headship(session, appointment, end, reason, actor, now=now)
     return appointment
 
 

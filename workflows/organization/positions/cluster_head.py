@@ -1,4 +1,4 @@
-"""Makes the governor of a cluster's leading province the head of the cluster, from the same day."""
+"""Makes the governor of a cluster's leading province the head of the cluster, for the same period."""
 
 from __future__ import annotations
 
@@ -6,11 +6,12 @@ import datetime as dt
 from collections.abc import Callable, Iterable, Sequence
 from typing import Final
 
-from sqlalchemy import or_, select
+from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor
 from saanphaen.workflows.organization.models import ClusterMembership, PositionAppointment, covers
+from saanphaen.workflows.organization.positions.endings import end_term
 from saanphaen.workflows.organization.roles import group, split_group
 
 CLUSTER_HEAD_ROLE: Final = "cluster_head"
@@ -76,17 +77,46 @@ def appoint_cluster_heads(
         session.flush()
 
 
+def end_with_headship(
+    session: Session,
+    appointment: PositionAppointment,
+    end: dt.datetime,
+    reason: str,
+    actor: Actor,
+    *,
+    now: dt.datetime | None,
+) -> None:
+    """End an appointment like `end_term`. A governor stops heading the cluster at the same moment."""
+    headship = headship_of(session, appointment)
+    end_term(appointment, end, reason, actor, now=now)
+    if headship is not None and (headship.valid_to is None or headship.valid_to > end):
+        end_term(headship, end, reason, actor, now=now)
+    session.flush()
+
+
+def headship_ended_with(session: Session, appointment: PositionAppointment) -> PositionAppointment | None:
+    """Return the appointment as head of a cluster that the end of a governorship ended too."""
+    if split_group(appointment.position)[0] != _GOVERNOR or appointment.ended_by is None:
+        return None
+    headships = _headships(appointment).filter_by(
+        valid_to=appointment.valid_to, ended_by=appointment.ended_by, ended_at=appointment.ended_at
+    )
+    return session.scalars(headships).first()
+
+
 def headship_of(session: Session, appointment: PositionAppointment) -> PositionAppointment | None:
     """Return the appointment as head of a cluster that began with a governorship. Other appointments have none."""
     if split_group(appointment.position)[0] != _GOVERNOR:
         return None
-    headships = select(PositionAppointment).where(
-        PositionAppointment.person_id == appointment.person_id,
+    return session.scalars(_headships(appointment).where(_IS_NOT_CANCELLED)).first()
+
+
+def _headships(governorship: PositionAppointment) -> Select[tuple[PositionAppointment]]:
+    return select(PositionAppointment).where(
+        PositionAppointment.person_id == governorship.person_id,
         PositionAppointment.position.startswith(group(CLUSTER_HEAD_ROLE, "")),
-        PositionAppointment.valid_from == appointment.valid_from,
-        _IS_NOT_CANCELLED,
+        PositionAppointment.valid_from == governorship.valid_from,
     )
-    return session.scalars(headships.limit(1)).first()
 
 
 def _appointments_lasting_past(session: Session, position: str, start: dt.datetime) -> Sequence[PositionAppointment]:

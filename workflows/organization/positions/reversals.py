@@ -35,7 +35,7 @@ from saanphaen.workflows.organization.positions.appointments import (
     get_person,
     record_departure,
 )
-from saanphaen.workflows.organization.positions.cluster_head import headship_of
+from saanphaen.workflows.organization.positions.cluster_head import end_with_headship, headship_ended_with, headship_of
 from saanphaen.workflows.organization.positions.corrections import apply_corrections
 from saanphaen.workflows.organization.positions.endings import acted_until, end_term
 from saanphaen.workflows.organization.positions.term_history import TermChangeKind, logging_term_change, was_ended_once
@@ -178,6 +178,8 @@ def undo_appointment_end(
 ) -> PositionAppointment:
     """Undo the end of an appointment. If the end was part of a transfer, undo the transfer too.
 
+    A governor heads the cluster again, unless somebody else has become its head.
+
     Raises:
         UnknownRecord: There is no such appointment.
         PeriodRefused: Nobody has ended the appointment.
@@ -191,7 +193,10 @@ def undo_appointment_end(
     for new_appointment in transfer_destinations(session, appointment):
         end_term(new_appointment, new_appointment.valid_from, appointment.end_reason or "–", actor, now=now)
     session.flush()
+    headship = headship_ended_with(session, appointment)
     _resume_term(session, appointment, actor, now)
+    if headship is not None and why_not_resume(session, headship, now) is None:
+        _resume_term(session, headship, actor, now)
     person = get_person(session, appointment.person_id)
     if person.left_at is not None:
         apply_corrections(session, person, {"left_at": None}, reason="", actor=actor, now=now)
@@ -259,8 +264,7 @@ def undo_appointment(
 
     The `displaced_predecessor` returns too, and a departure that the appointment cleared applies again.
 
-    The predecessor's acting orders are not restored. A governor's appointment as head of a cluster must be undone
-    separately.
+    The predecessor's acting orders are not restored. A governor's appointment as head of a cluster is undone too.
 
     Returns:
         The previous appointments that were resumed, and those whose position is no longer available.
@@ -304,8 +308,9 @@ def _departure_cleared_by(session: Session, cancelled: PositionAppointment, pers
 
 def terms_ended_by_appointment(session: Session, appointment: PositionAppointment) -> Sequence[PositionAppointment]:
     """Return the appointments that resume when this one is undone."""
-    predecessor = displaced_predecessor(session, appointment)
-    return [*transfer_origins(session, appointment), *([predecessor] if predecessor else [])]
+    undone = filter(None, (appointment, headship_of(session, appointment)))
+    predecessors = filter(None, (displaced_predecessor(session, term) for term in undone))
+    return [*transfer_origins(session, appointment), *predecessors]
 
 
 def displaced_predecessor(session: Session, appointment: PositionAppointment) -> PositionAppointment | None:
@@ -358,8 +363,7 @@ def cancel_appointment(
     """
     enforce_two_person_rule(session, actor, "dismiss")
     appointment = get_appointment(session, appointment_id)
-    end_term(appointment, appointment.valid_from, reason, actor, now=now)
-    session.flush()
+    end_with_headship(session, appointment, appointment.valid_from, reason, actor, now=now)
     return appointment
 
 

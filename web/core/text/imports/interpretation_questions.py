@@ -133,6 +133,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "They are read as written, so 236.000 is 236. Is that right?"
     ),
     "doubt_money_lost": _l("Some rows hold money that would not be imported. Is that right?"),
+    "doubt_other_province": _l("This file seems to be about another province. Are its rows right for this area?"),
     "doubt_possible_total": _l("Some rows look like totals, but are counted as items. Are they items?"),
     "doubt_small_amounts": _l("The file states no unit, and its amounts are very small. Are they really baht?"),
     "doubt_sum_mismatch": _l("In some rows, the years do not add up to the total. Are the years right?"),

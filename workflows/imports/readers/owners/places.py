@@ -14,7 +14,7 @@ def provinces_of_places(
 ) -> dict[RowLocation, str]:
     """Return the province of each place that lies in one, if any place lies outside the unit.
 
-    The result is empty for a list that is wholly another province's, because the import warns about such a file.
+    The result is empty for a list that is wholly another province's, because the import asks about such a file.
     """
     codes = {}
     for row, text in places.items():

@@ -8,7 +8,7 @@ user has not seen. The user either accepts the figures, or corrects their cells 
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -46,18 +46,41 @@ def with_doubt_questions(result: Interpretation, findings: Sequence[ReaderFindin
         if not answered.cover(finding):
             causes.setdefault(finding.code, []).append(finding)
     questions = [_with_wrong_totals(question, causes) for question in questions]
-    for code, cause in causes.items():
-        if not cause:
-            continue
-        choice = doubt_choice(code, cause, (READ_AS_EMPTY if code is Code.UNCOMPUTED else ACCEPT,))
-        if choices.get(choice.key) in choice.options:
-            decided.append(replace(choice, origin=ChoiceOrigin.USER))
-        else:
-            questions.append(InterpretationQuestion(choice=choice, reason=f"doubt_{code}", findings=cause))
-    return replace(result, choices=decided, questions=questions)
+    doubts = (finding for cause in causes.values() for finding in cause)
+    return with_doubts(replace(result, choices=decided, questions=questions), doubts, choices)
 
 
-def doubt_choice(code: Code, findings: Sequence[ReaderFinding], options: Sequence[str]) -> InterpretationChoice:
+def doubt_question(
+    findings: Sequence[ReaderFinding], options: Sequence[str], answers: Choices
+) -> InterpretationQuestion:
+    """Return the question about findings of one cause. Its choice has the user's answer, if there is one for them."""
+    code = findings[0].code
+    choice = _doubt_choice(code, findings, options)
+    if (answer := answers.get(choice.key, "")) in options:
+        choice = replace(choice, value=answer, origin=ChoiceOrigin.USER)
+    return InterpretationQuestion(choice=choice, reason=f"doubt_{code}", findings=findings)
+
+
+def ask_about_causes(findings: Iterable[ReaderFinding], answers: Choices) -> list[InterpretationQuestion]:
+    """Return one question for each code of these findings, whether it is answered or not."""
+    causes: dict[Code, list[ReaderFinding]] = {}
+    for finding in findings:
+        causes.setdefault(finding.code, []).append(finding)
+    return [
+        doubt_question(cause, (READ_AS_EMPTY if code is Code.UNCOMPUTED else ACCEPT,), answers)
+        for code, cause in causes.items()
+    ]
+
+
+def with_doubts(result: Interpretation, findings: Iterable[ReaderFinding], answers: Choices) -> Interpretation:
+    """Return an interpretation that also has the open questions about these findings, and the answers to the others."""
+    asked = ask_about_causes(findings, answers)
+    answered = [question.choice for question in asked if question.choice.origin is ChoiceOrigin.USER]
+    unanswered = [question for question in asked if question.choice.origin is not ChoiceOrigin.USER]
+    return replace(result, choices=[*result.choices, *answered], questions=[*result.questions, *unanswered])
+
+
+def _doubt_choice(code: Code, findings: Sequence[ReaderFinding], options: Sequence[str]) -> InterpretationChoice:
     """Return the choice that answers for exactly these findings."""
     facts = [
         (finding.at, finding.other, finding.field, finding.text, finding.difference, finding.computed, finding.quote)

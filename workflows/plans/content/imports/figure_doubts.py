@@ -1,4 +1,4 @@
-"""Asks about the doubtful figures that no reader of lists can see: those of an edited export, and sudden increases.
+"""Finds the doubtful figures that no reader of lists can see: those of an edited export, and sudden increases.
 
 An export is not read like an office's list, and only the cells that somebody has edited are in doubt. An increase shows
 only in comparison with the plan. As with a reader's doubts, each cause is one question.
@@ -6,42 +6,17 @@ only in comparison with the plan. As with a reader's doubts, each cause is one q
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from decimal import Decimal
 
 from saanphaen.workflows.core.money import is_implausible, to_baht
 from saanphaen.workflows.core.numbers import format_trimmed
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, quote_figures
-from saanphaen.workflows.imports.readers.interpretation.choices import ChoiceOrigin, Choices
-from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
-from saanphaen.workflows.imports.readers.pipeline.doubts import ACCEPT, READ_AS_EMPTY, doubt_choice
 from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG
 from saanphaen.workflows.imports.readers.values.outliers import find_outliers
 from saanphaen.workflows.plans.content.imports.lines import MONEY, TARGETS, TOTAL, VALUES, ListRow, Value
 from saanphaen.workflows.plans.content.imports.row_stamps import changed_since
-
-
-def doubt_question(
-    findings: Sequence[ReaderFinding], options: Sequence[str], answers: Choices
-) -> InterpretationQuestion:
-    """Return the question about findings of one cause. Its choice has the user's answer, if there is one for them."""
-    code = findings[0].code
-    choice = doubt_choice(code, findings, options)
-    if (answer := answers.get(choice.key, "")) in options:
-        choice = replace(choice, value=answer, origin=ChoiceOrigin.USER)
-    return InterpretationQuestion(choice=choice, reason=f"doubt_{code}", findings=findings)
-
-
-def ask_about_figures(findings: Iterable[ReaderFinding], answers: Choices) -> list[InterpretationQuestion]:
-    """Return one question for each cause."""
-    causes: dict[Code, list[ReaderFinding]] = {}
-    for finding in findings:
-        causes.setdefault(finding.code, []).append(finding)
-    return [
-        doubt_question(cause, (READ_AS_EMPTY if code is Code.UNCOMPUTED else ACCEPT,), answers)
-        for code, cause in causes.items()
-    ]
 
 
 def sudden_increases(row: ListRow, stored: Mapping[str, Value], cells: Collection[str]) -> Iterator[ReaderFinding]:

@@ -19,6 +19,7 @@ from saanphaen.workflows.imports.pairing import Pair
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from saanphaen.workflows.imports.readers.interpretation.choices import ChoiceOrigin
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
+from saanphaen.workflows.imports.readers.pipeline.doubts import ask_about_causes
 from saanphaen.workflows.plans.content.errors import ProjectOutsideShare
 from saanphaen.workflows.plans.content.imports.activities import (
     ActivityRowMatcher,
@@ -28,7 +29,6 @@ from saanphaen.workflows.plans.content.imports.activities import (
 )
 from saanphaen.workflows.plans.content.imports.edits import ManualEdits, keep_manual_edits
 from saanphaen.workflows.plans.content.imports.figure_doubts import (
-    ask_about_figures,
     doubts_of_exported_row,
     sudden_increases,
 )
@@ -118,7 +118,7 @@ class ListImportProposal:
     confirmed: Collection[str] = ()
     # the cells of the projects and indicators that a new row can be paired with, by their uids
     gone: Mapping[str, Mapping[str, Value]] = field(default_factory=dict)
-    # about doubtful figures and the years that the list lacks, answered or not
+    # about the file's province, doubtful figures and the years that the list lacks, answered or not
     figure_questions: Sequence[InterpretationQuestion] = ()
     inserted_before: Mapping[str, str] = field(default_factory=dict)  # the activity that follows a new one, by uid
 
@@ -188,10 +188,12 @@ def propose_list_import(
         strategies=strategies,
         earlier_lists=earlier_lists,
     )
-    export_questions = ask_about_figures(_doubts_of_export(content, parsed_list, share), parsed_list.answers)
+    elsewhere = (finding for finding in parsed_list.findings if finding.code is Code.OTHER_PROVINCE)
+    doubts = [*elsewhere, *_doubts_of_export(content, parsed_list, share)] if parsed_list.lines else []
+    file_questions = ask_about_causes(doubts, parsed_list.answers)
     if all(row.kind is not ListKind.ACTIVITIES for row in parsed_list.lines):
         proposal = propose_other_rows(content, parsed_list)
-        return replace(proposal, figure_questions=[*export_questions, *proposal.figure_questions])
+        return replace(proposal, figure_questions=[*file_questions, *proposal.figure_questions])
     # Activities come first, so that project rows are compared with the new sums. Those of new projects come last.
     propose_activities = partial(
         _propose_activities,
@@ -220,7 +222,7 @@ def propose_list_import(
         items=[*items.values(), *remaining_budgets],
         after=_content_after(last_pass.after, remaining_budgets, ()),
         removed=[*first_pass.removed, *main_pass.removed, *last_pass.removed],
-        figure_questions=[*export_questions, *main_pass.figure_questions],
+        figure_questions=[*file_questions, *main_pass.figure_questions],
         inserted_before={**first_pass.inserted_before, **main_pass.inserted_before},
     )
 
@@ -344,7 +346,7 @@ def _propose_projects_and_indicators(
         if not row.is_exported
         for finding in sudden_increases(row, outcome.before, row.cells.keys() - _jumps(findings_by_row[row.at]))
     )
-    figure_questions = [*ask_about_figures(increases, parsed_list.answers), *filter(None, [year_question])]
+    figure_questions = [*ask_about_causes(increases, parsed_list.answers), *filter(None, [year_question])]
     inserted_before: dict[str, str] = {}
     lines: list[ProposedRow] = []
     items: dict[str, Item[Body]] = {}

@@ -13,7 +13,7 @@ from saanphaen.workflows.core.money import format_fixed_baht
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, quote_figures
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
 from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
-from saanphaen.workflows.plans.content.imports.figure_doubts import doubt_question
+from saanphaen.workflows.imports.readers.pipeline.doubts import doubt_question
 from saanphaen.workflows.plans.content.imports.lines import MONEY, Doubt, ListKind, ListRow, RowOutcome
 
 KEEP: Final = "keep"

@@ -39,7 +39,8 @@ from saanphaen.workflows.imports.readers.kinds.budget.progress.records import Pr
 from saanphaen.workflows.imports.readers.kinds.budget.progress.rows import TableRows, is_summary
 from saanphaen.workflows.imports.readers.kinds.projects.reader import ProjectLine, read_projects
 from saanphaen.workflows.imports.readers.owners.selection import with_members
-from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret, with_fewer_doubts
+from saanphaen.workflows.imports.readers.pipeline.doubts import with_doubts
+from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret, question_finding, with_fewer_doubts
 from saanphaen.workflows.imports.readers.pipeline.layouts import sheet_tables
 from saanphaen.workflows.imports.readers.pipeline.repeated_sheets import (
     repeated_sheets,
@@ -91,8 +92,7 @@ def read_progress(
         baht = to_baht(sum(line.allotted or 0 for line in latest))
         return Reading(lines, findings, baht, unreadable_amounts=sum(line.has_unreadable_budget for line in latest))
 
-    reading = interpret(content, choices, read, account=ACCOUNT)
-    return replace(reading, findings=[*reading.findings, *_find_other_province(reading.lines, province)])
+    return _with_province_question(interpret(content, choices, read, account=ACCOUNT), province, choices or {})
 
 
 def read_year_list(
@@ -117,7 +117,16 @@ def read_year_list(
         interpretation = replace(interpretation, questions=questions)
     findings = _without_doubts_about_unused_rows(findings, lines)
     interpretation, findings = with_fewer_doubts(interpretation, findings, choices)
-    return Reading(lines, [*findings, *_find_other_province(lines, province)], interpretation=interpretation)
+    return _with_province_question(Reading(lines, findings, interpretation=interpretation), province, choices)
+
+
+def _with_province_question(reading: Reading[ProgressLine], unit: str, choices: Choices) -> Reading[ProgressLine]:
+    """Ask whether the file is the right one, if its title or most of its places belong to another province."""
+    findings = [*reading.findings, *_find_other_province(reading.lines, unit)]
+    elsewhere = (finding for finding in findings if finding.code is Code.OTHER_PROVINCE)
+    interpretation = with_doubts(reading.interpretation, elsewhere, choices)
+    new_questions = interpretation.questions[len(reading.interpretation.questions) :]
+    return replace(reading, findings=[*findings, *map(question_finding, new_questions)], interpretation=interpretation)
 
 
 def _without_settled_findings(
@@ -168,7 +177,7 @@ def _without_doubts_about_unused_rows(
 
 
 def _find_other_province(lines: Sequence[ProgressLine], unit: str) -> Iterator[ReaderFinding]:
-    """Warn if most locations lie in one province outside the unit. A long list is sampled evenly."""
+    """Yield a finding if most locations lie in one province outside the unit. A long list is sampled evenly."""
     places = [line.place for line in lines if line.place]
     sample = places[:: len(places) // _SAMPLED_PLACES + 1]
     if other := AreaLookup(unit, with_members(unit) - {unit}).other_province(sample):
