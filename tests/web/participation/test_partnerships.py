@@ -224,3 +224,19 @@ def test_an_agreement_is_withdrawn_only_after_its_delivery(office):
         assert "data-consequences" in planner.get(page).text
         assert send_drawn_form(planner, page, page, reason=reason).location == url
         assert reason in planner.get(url).text
+
+
+def test_an_approved_agreement_that_a_colleague_has_recorded_as_signed_is_not_signed_again(office):
+    with office.engine.unit_of_work() as uow:
+        made = proposed(uow, "TH-55")
+    office.answer(office.task_of(office.rows(Partnership)[0]), "secretary")
+    with office.engine.unit_of_work() as uow:
+        signed_on = recorded(uow, "TH-55").signed_on
+    planner, url = office.browser("planner"), f"/partnerships/{made.id}/signature"
+    day = {"day:day": str(signed_on.day), "day:month": str(signed_on.month), "day:year": str(signed_on.year)}
+
+    refused = planner.post(url, fields(planner.get(url), **day, reference="ที่ 9/2569"))
+
+    assert "มีข้อตกลงชื่อนี้กับภาคีรายนี้อยู่แล้ว" in refused.text
+    assert fields(refused)["v:reference"] == "ที่ 9/2569"
+    assert sorted(one.state for one in office.rows(Partnership)) == ["active", "approved"]
