@@ -44,7 +44,7 @@ class Settings:
     """The `HOST:PORT` of PostgreSQL itself. Backups need it when the database URL points at
     [pgbouncer](docs/administration/deployment.md#pgbouncer)."""
     database_patience: timedelta = timedelta(seconds=10)
-    """The [timeout](docs/reference/limits.md#operation) in seconds for each PostgreSQL query in a web
+    """The [timeout](docs/reference/size-limits.md#operation) in seconds for each PostgreSQL query in a web
     request."""
     data_dir: Path = Path("var")
     """The folder for uploaded files. The demo also stores its secret key there."""
