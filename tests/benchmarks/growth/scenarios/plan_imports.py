@@ -22,7 +22,7 @@ def invented_projects(trial, count):
 
 def project_list(trial, projects):
     """Return a file of the projects, with new amounts each time."""
-    amounts = range(500_000, 9_000_000, 100)
+    amounts = range(2_000_000, 9_000_000, 100)  # A tenfold change would raise a question.
     rows = [(number, *project, *trial.random.sample(amounts, 2)) for number, project in enumerate(projects, 1)]
     return csv_file(_HEADINGS, rows)
 
