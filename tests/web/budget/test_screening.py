@@ -215,6 +215,8 @@ def test_the_governors_objection_gives_the_agency_a_task(office):
     withdrawal["reply"] = "ผู้ว่าฯ ขอถอน"
     with pytest.raises(EntryMissing):
         office.submit(RecordObjectionReply(**withdrawal))
+    planner = office.browser("planner")
+    stale_form = planner.get(f"{url}/{plan.id}/reply")
     office.submit(RecordObjectionWithdrawal(**withdrawal, file=office.file()))
     office.do("agency", "answer_objection", "adjusted", comment="ย้ายพื้นที่แล้ว")
     with pytest.raises(AlreadyRequested):
@@ -223,6 +225,10 @@ def test_the_governors_objection_gives_the_agency_a_task(office):
     office.confirm(office.rows(ApprovalRequest)[-1].id)
     page = governor.get(url).text
     assert ("ย้ายพื้นที่แล้ว" in page, "ผู้ว่าฯ ขอถอน" in page) == (True, True)
+    again = letter() | {"v:result": "withdrawn", "v:reason": "ขอถอนอีก", "file": (io.BytesIO(A_PDF), "scan.pdf")}
+    refused = send(planner, stale_form, again)
+    assert (refused.status_code, "แผนมีการเปลี่ยนแปลง" in refused.text, "ขอถอนอีก" in refused.text) == (422, True, True)
+    assert not any(request.is_waiting for request in office.rows(ApprovalRequest))
     office.employ("outsider", "central_team@TH")
     assert "แผนเกษตร" not in office.browser("outsider").get(url).text
     with office.engine.unit_of_work(office.actor("admin")) as uow:

@@ -265,6 +265,15 @@ class RecordObjectionWithdrawal(RecordObjectionReply):
         return target
 
     @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        # `check` cannot tell an earlier withdrawal from this one, which is already approved when it runs again.
+        objection = self._require_objection(uow)
+        first = withdrawals_after_replies(uow.session, [objection]).get(objection.id)
+        if first is not None and first.id != request.id:
+            raise PlanMovedOn
+        super().apply(uow, request)
+
+    @override
     def _require_objection(self, uow: UnitOfWork) -> Objection:
         objection = _latest_objection(uow.session, self.agency_plan_id)
         if objection is None or objection.outcome == WITHDRAWN:
@@ -298,12 +307,12 @@ def _latest_objection(session: Session, agency_plan_id: int) -> Objection | None
 
 
 def withdrawals_after_replies(session: Session, objections: Sequence[Objection]) -> dict[int, ApprovalRequest]:
-    """Return, by objection id, the withdrawals that were confirmed after the agency had replied."""
+    """Return, by objection id, the first withdrawal that was confirmed after the agency had replied."""
     ids = {_reply_subject(objection): objection.id for objection in objections if objection.outcome in REPLY.outcomes}
     if not ids:
         return {}
     query = select(ApprovalRequest).filter_by(kind=RecordObjectionWithdrawal.kind, state=RequestState.APPROVED)
-    requests = session.scalars(query.where(ApprovalRequest.subject.in_(ids)).order_by(ApprovalRequest.id))
+    requests = session.scalars(query.where(ApprovalRequest.subject.in_(ids)).order_by(ApprovalRequest.id.desc()))
     return {ids[request.subject]: request for request in requests}
 
 
