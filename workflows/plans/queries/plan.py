@@ -20,7 +20,7 @@ from saanphaen.workflows.plans.editions.required_files import SIGNING_STEP_IDS
 from saanphaen.workflows.plans.models import Cycle, CycleUnit, Document
 from saanphaen.workflows.plans.queries.board import BoardRow, board_row_for_plan
 from saanphaen.workflows.plans.queries.cycle import calendar_of
-from saanphaen.workflows.plans.queries.omissions import Unconsulted, why_unconsulted
+from saanphaen.workflows.plans.queries.omissions import Unconsulted, outstanding_skips, why_unconsulted
 from saanphaen.workflows.plans.queries.path import (
     StageView,
     StepView,
@@ -49,7 +49,7 @@ from saanphaen.workflows.plans.queries.registers import (
 )
 from saanphaen.workflows.plans.queries.remarks import RemarksOfPlan, RemarkView, remarks_for_plans, remarks_of_unit
 from saanphaen.workflows.plans.queries.rounds import ConsultationView, RoundView, consultations_of, rounds_of
-from saanphaen.workflows.plans.queries.skipped_decisions import SkippedDecisionView, skips_of_plan
+from saanphaen.workflows.plans.queries.skipped_decisions import SkippedDecisionView, skips_of_cycle, skips_of_plan
 from saanphaen.workflows.plans.records import STEPS
 from saanphaen.workflows.plans.rules.steps import stages_of
 from saanphaen.workflows.plans.states import CycleKind, DocumentState, PlanLevel, StepState
@@ -235,6 +235,18 @@ class PlanPage:
     def skips(self) -> tuple[SkippedDecisionView, ...]:
         """The steps that were skipped."""
         return skips_of_plan(self._session, self._document)
+
+    @lazy_property
+    def outstanding_skips(self) -> tuple[SkippedDecisionView, ...]:
+        """The plan's skipped steps that have not been done since, and those that its cycle skipped for all plans."""
+        if not self.skips:
+            return ()
+        key = self._document.plan_key
+        outstanding = {
+            *outstanding_skips(self._session, [key]).get(key, ()),
+            *skips_of_cycle(self._session, self._cycle),
+        }
+        return tuple(skip for skip in self.skips if skip in outstanding)
 
     @lazy_property
     def registered_remarks(self) -> tuple[RemarkView, ...]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from lxml import html
 
-from saanphaen.engine import ObstacleCode, RepairAct, RepairPlan, RepairStep
+from saanphaen.engine import Actor, ObstacleCode, RepairAct, RepairPlan, RepairStep
 from tests.support.organization.demo_people import AUDITOR
 from tests.support.pages.page_text import words
 from tests.support.participation.comment_period import assume_meeting_day_over
@@ -86,6 +86,31 @@ def test_a_whole_consultation_is_skipped_only_by_a_rule_and_never_reads_as_done(
     assert "งานย่อยนี้ยุติก่อนแล้วเสร็จ" in trail
     assert "caller_left" not in trail
     assert f"รับฟังความคิดเห็น: {BOTH}" in words(drafting.browser(AUDITOR).get(f"/audit/plans/{LAMPANG}").text)
+
+
+def test_the_warning_about_a_skipped_consultation_ends_once_it_has_been_held(drafting: Product) -> None:
+    def warning() -> str:
+        page = drafting.browser("demo-th52-planner").get(f"/plans/{LAMPANG}").text
+        return str(html.fromstring(page).xpath("normalize-space(//*[@data-skipped-steps])"))
+
+    run = to_invitation(drafting)
+    skip_step(drafting, run, "consult", basis=BASIS)
+    drafting.clock.advance(minutes=1)
+    repeat = RepairStep(RepairAct.REPEAT, (token_at(drafting, run, "committee_resolution"),), "consult")
+    with drafting.engine.unit_of_work(Actor(SECOND, "system_admin@TH")) as uow:
+        uow.repairs.approve(RepairPlan(run, (repeat,)), reason=WHY, asked_by=FIRST)
+    meeting = {"meeting_date": drafting.day(10), "place": "ศาลากลาง", "channel": "onsite", "invitations": []}
+    drafting.act(LAMPANG, "plan_meeting", meeting)
+    drafting.act(LAMPANG, "sign_invitation", {"document_number": "ว 5", "document_date": drafting.day()}, "sign")
+    assert BOTH in warning()
+
+    drafting.clock.advance(days=11)
+    drafting.act(LAMPANG, "hold_meeting", {"held_on": drafting.day(), "summary": "ไม่มีข้อแก้ไข"})
+
+    assert "committee_resolution" in drafting.open(LAMPANG)
+    assert BOTH not in stage_text(drafting, "consultation")
+    assert warning() == ""
+    assert BOTH in words(drafting.browser("demo-th52-planner").get(f"/plans/{LAMPANG}?tab=history").text)
 
 
 def test_the_meeting_is_neither_dropped_nor_skipped_unseen(drafting: Product) -> None:
