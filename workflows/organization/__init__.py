@@ -4,6 +4,7 @@
 - `authority.py`: who may claim, complete or reassign a task, and who may start, cancel, repair or deploy a process
 - `permissions.py`: the base of every feature's permissions
 - `assignees.py`: which positions do the tasks of a diagram
+- `form_fields.py`: the fields of a task's form, and which of them asks for the outcome
 - `supervision.py`: who supervises a task, or may give it more time
 - `bodies.py`: the committees and national bodies that decide on plans, and their outcomes
 - `units.py`, `structure/`: provinces, clusters and offices, and which of them an installation serves
@@ -52,6 +53,7 @@ PUBLIC_MODULES = (
     "directory.position_holders",
     "directory.search_scope",
     "directory.vacancies",
+    "form_fields",
     "instance_trees",
     "models",
     "people_search",

@@ -13,7 +13,6 @@
 - `lateness.py`: what a diagram does if a task is late
 - `decision_tasks.py`, `stances.py`: the tasks in which a body decides, and what an outcome means
 - `rounds.py`, `parallel_blocks.py`: the rounds of a step, and the parallel steps that repeat when work is returned
-- `form_fields.py`: the fields of a task's form, and which of them asks for the outcome
 - `optional_variables.py`: the variables that a valid case may lack
 - `stages/`, `whole_process/`: dividing a diagram into stages, and laying it out on one screen
 - `tasks/`, `claiming.py`: claiming, releasing and reassigning a task, its draft, its answers and its approvers
@@ -42,7 +41,6 @@ PUBLIC_MODULES = (
     "decision_tasks",
     "definitions",
     "final_steps",
-    "form_fields",
     "repairs.bypassed_steps",
     "repairs.task_reassignment",
     "stages.marks",

@@ -8,8 +8,8 @@ from saanphaen.web import create_app
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.core.display.people_directory import OrganizationDirectory
 from saanphaen.web.organization.accounts import service
+from saanphaen.workflows.organization.form_fields import fields_of
 from saanphaen.workflows.processes.decision_tasks import SHIPPED_DECISIONS
-from saanphaen.workflows.processes.form_fields import fields_of
 from tests.support.processes.diagram_edits import APPROVAL
 from tests.support.web import new_browser
 

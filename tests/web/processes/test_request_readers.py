@@ -113,11 +113,18 @@ def test_a_colleague_neither_takes_over_nor_withdraws_the_requesters_tasks(offic
 
 @pytest.mark.parametrize(
     ("form", "groups", "readers"),
-    [("ask", PLANNERS, set()), ("ask", f"{PLANNERS},{HEADS}", {HEAD}), ("decide", PLANNERS, {COLLEAGUE})],
+    [
+        ("ask", PLANNERS, set()),
+        ("report", PLANNERS, set()),
+        ("ask", f"{PLANNERS},{HEADS}", {HEAD}),
+        ("decide", PLANNERS, {COLLEAGUE}),
+    ],
 )
 def test_a_later_task_of_the_requesters_position_reaches_colleagues_only_as_an_approval(office, form, groups, readers):
     diagram = process("trip").start().user_task("ask", groups=PLANNERS, form="ask")
-    deploy_unchecked(office.engine, diagram.user_task("later", groups=groups, form=form).end().file() | FORM_FILES)
+    ticket = {"type": "radio", "key": "ticket", "label": "Ticket", "values": [{"value": "return", "label": "Return"}]}
+    forms = FORM_FILES | {"report.form": json.dumps({"id": "report", "components": [ticket]}).encode()}
+    deploy_unchecked(office.engine, diagram.user_task("later", groups=groups, form=form).end().file() | forms)
 
     request = PlannersRequest(office, "kidney", "trip").send()
 

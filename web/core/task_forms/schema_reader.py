@@ -17,13 +17,13 @@ from saanphaen.web.core.task_forms.schema import UPLOAD, Field, FieldType, FormS
 from saanphaen.workflows.core.form_values import rows
 from saanphaen.workflows.core.numbers import without_exponent
 from saanphaen.workflows.core.typed_values.safe_patterns import SafePattern
+from saanphaen.workflows.organization.form_fields import is_outcome_field
 from saanphaen.workflows.processes.deploy_rules.form_rules import (
     FILE_PICKER,
     FORM_FIELD_TYPE,
     IGNORED_TYPES,
     form_problems,
 )
-from saanphaen.workflows.processes.form_fields import is_outcome_field
 
 _ALIASES = {"taglist": FieldType.CHECKLIST, FILE_PICKER: FieldType.REFERENCE}
 _EXTENSION_TYPES = frozenset({FieldType.REFERENCE, FieldType.SEARCH})

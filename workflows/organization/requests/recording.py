@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import json
-import re
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final
@@ -16,8 +15,10 @@ from sqlalchemy.orm import Session
 
 from saanphaen import engine
 from saanphaen.engine import EngineTables
+from saanphaen.workflows.core import form_values
 from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.organization.assignees import choosing_positions, first_steps, is_standalone
+from saanphaen.workflows.organization.form_fields import fields_of, is_outcome_field
 from saanphaen.workflows.organization.positions.capacities import capacities_of, names_of_people, split_capacity
 from saanphaen.workflows.organization.requests.models import RequestReader, RequestRow, RequestTask
 from saanphaen.workflows.organization.requests.readers import (
@@ -39,7 +40,7 @@ _HISTORY: Final = EngineTables.history.c
 _DEFINITION: Final = EngineTables.definitions.c
 _BUNDLE_FILE: Final = EngineTables.bundle_files.c
 _RESOURCE: Final = EngineTables.resources.c
-_APPROVING_OPTION: Final = re.compile(rb'"value"\s*:\s*"(?:approve|agree|reject|return)"')
+_APPROVAL_OUTCOMES: Final = frozenset({"approve", "agree", "reject", "return"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,7 +153,14 @@ def _is_kept_from_colleagues(
         _DEFINITION.version == task.version,
         _BUNDLE_FILE.form_id == ((step.user_task and step.user_task.form_id) or ""),
     )
-    return not _APPROVING_OPTION.search(session.connection().scalar(form) or b"")
+    return not _asks_for_approval(json.loads(session.connection().scalar(form) or b"{}"))
+
+
+def _asks_for_approval(form: Mapping[str, object]) -> bool:
+    """Return whether a form's outcome decides on the request. The options of its other fields do not count."""
+    outcome_fields = filter(is_outcome_field, fields_of(form))
+    options = (option for field in outcome_fields for option in form_values.rows(field.get("values")))
+    return any(form_values.text(option, "value") in _APPROVAL_OUTCOMES for option in options)
 
 
 def _keeps_its_people(task: Task | engine.events.TaskEvent) -> bool:

@@ -19,8 +19,8 @@ from saanphaen.engine import (
     compile_unary_tests,
     expressions_in,
 )
+from saanphaen.workflows.organization.form_fields import fields_of
 from saanphaen.workflows.processes.conditional_steps import guards_of
-from saanphaen.workflows.processes.form_fields import fields_of
 from saanphaen.workflows.processes.step_conditions import read_clauses
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from typing import Final
 from saanphaen.engine import Rule, form_ids
 from saanphaen.workflows.core.form_values import mapping
 from saanphaen.workflows.core.typed_values.safe_patterns import SafePattern, UnsafePattern
-from saanphaen.workflows.processes.form_fields import field_key, field_kind, is_outcome_field
+from saanphaen.workflows.organization.form_fields import field_key, field_kind, is_outcome_field
 
 FORM_SHAPE: Final = Rule(
     "form_shape",

@@ -28,8 +28,8 @@ from saanphaen.engine import (
 )
 from saanphaen.workflows.organization.assignees import has_task_per_role
 from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.organization.form_fields import fields_of
 from saanphaen.workflows.processes.decision_tasks import DECISION_INPUTS
-from saanphaen.workflows.processes.form_fields import fields_of
 from saanphaen.workflows.processes.stances import Stance, stance_of
 
 if TYPE_CHECKING:

@@ -10,10 +10,10 @@ from saanphaen.engine import Problem, Rule, Severity, walk_from
 from saanphaen.workflows.core.calendar.late_choice import IF_LATE, LateAction, read_late_choice
 from saanphaen.workflows.core.form_values import rows
 from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.organization.form_fields import fields_of
 from saanphaen.workflows.organization.safeguards.excluded_people import excluded_steps
 from saanphaen.workflows.processes.contracts import shipped_process
 from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
-from saanphaen.workflows.processes.form_fields import fields_of
 
 if TYPE_CHECKING:
     from saanphaen.engine import Definitions, Element, Process

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from saanphaen.engine import SYSTEM, Element, NotFound, ProcessNotFound, RepairAct
 from saanphaen.workflows.core.form_values import mapping, rows
-from saanphaen.workflows.processes.form_fields import fields_of, is_outcome_field
+from saanphaen.workflows.organization.form_fields import fields_of, is_outcome_field
 from saanphaen.workflows.processes.repairs.bypassed_steps import bypassed_steps
 from saanphaen.workflows.processes.requests.events import COMPLETED, MIGRATED, REPAIRED, Event
 from saanphaen.workflows.processes.rounds import WITHOUT_DECISION, runs_side_by_side

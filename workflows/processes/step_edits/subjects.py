@@ -12,6 +12,7 @@ from saanphaen.workflows.core.form_values import mapping
 from saanphaen.workflows.core.job_types import PLAN_FACTS_PROCESSES, PLAN_TOTAL
 from saanphaen.workflows.core.places.geography import clusters, provinces, regions
 from saanphaen.workflows.organization.assignees import PROCESSES_FOR_BOTH_LEVELS, UNIT_VARIABLE, unit_kinds_of
+from saanphaen.workflows.organization.form_fields import fields_of
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
 from saanphaen.workflows.processes.deploy_rules.outcomes import Form
@@ -21,7 +22,6 @@ from saanphaen.workflows.processes.deploy_rules.step_settings.answer_variables i
     options_of,
     variables_of,
 )
-from saanphaen.workflows.processes.form_fields import fields_of
 from saanphaen.workflows.processes.step_conditions import ORDERINGS, VARIABLE_PATH, Condition
 from saanphaen.workflows.processes.step_edits.outline import SelectedStep
 from saanphaen.workflows.processes.step_edits.templates import result_key

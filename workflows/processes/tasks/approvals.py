@@ -13,7 +13,7 @@ from typing import Final
 from saanphaen.engine import SYSTEM, Task, TaskFilter, TaskState, UnitOfWork
 from saanphaen.workflows.core.form_values import mapping, rows, text
 from saanphaen.workflows.core.process_ids import SHIPPED
-from saanphaen.workflows.processes.form_fields import is_outcome_field
+from saanphaen.workflows.organization.form_fields import is_outcome_field
 from saanphaen.workflows.processes.tasks.return_paths import returns_to, tasks_ahead
 
 RETURN: Final = "return"

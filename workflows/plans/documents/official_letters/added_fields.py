@@ -20,6 +20,7 @@ from sqlalchemy import select
 from saanphaen.engine import TaskState
 from saanphaen.workflows.core.calendar import BANGKOK
 from saanphaen.workflows.core.form_values import mapping, rows, text
+from saanphaen.workflows.organization.form_fields import fields_of
 from saanphaen.workflows.plans.documents.official_letters.context import LetterContext
 from saanphaen.workflows.plans.documents.rendering.fields import FIELD
 from saanphaen.workflows.plans.documents.rendering.layout import require_one_of
@@ -30,7 +31,6 @@ from saanphaen.workflows.plans.models import PlanStep
 from saanphaen.workflows.plans.rules.registry_numbers import numbered_completions
 from saanphaen.workflows.processes import definitions
 from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
-from saanphaen.workflows.processes.form_fields import fields_of
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork

@@ -15,6 +15,7 @@ from saanphaen.engine import FeelError, Problem, Rule, Severity, compile_express
 from saanphaen.workflows.core.form_values import mapping
 from saanphaen.workflows.core.job_types import PLAN_TOTAL
 from saanphaen.workflows.organization.assignees import UNIT_VARIABLE
+from saanphaen.workflows.organization.form_fields import fields_of, is_outcome_field
 from saanphaen.workflows.processes.conditional_steps import guards_of
 from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
 from saanphaen.workflows.processes.deploy_rules.outcomes import Form
@@ -25,7 +26,6 @@ from saanphaen.workflows.processes.deploy_rules.step_settings.answer_variables i
     passed_on_by,
     variables_of,
 )
-from saanphaen.workflows.processes.form_fields import fields_of, is_outcome_field
 from saanphaen.workflows.processes.step_conditions import read_clauses
 
 if TYPE_CHECKING:
