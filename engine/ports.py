@@ -421,8 +421,6 @@ class Ports:
     """Whether to refuse deploying, proposing or migrating into a version in which an instance certainly gets stuck."""
     proposal_rules: Sequence[Callable[[Sequence[Problem], str, WithFiles, WithFiles | None], list[Problem]]] = ()
     """Each takes the problems so far, a file name, a new process and its current version, and revises the list."""
-    decision_owners: Mapping[str, str] = field(default_factory=dict)
-    """The process from whose files the application reads a decision, by decision ID. It cannot be changed alone."""
     release_on_migration: bool = True
     """Whether a migration releases a claimed task that its assignee may not do in the new version."""
     tenancy: Tenancy | None = None
@@ -430,3 +428,5 @@ class Ports:
     """Takes a process version and its forms by ID, and names the variables and members that are null until set."""
     start_refusal: Callable[[Session, Process, Variables], Exception | None] | None = None
     """Returns the error to raise if a command or an event must not start a process with these variables."""
+    decision_owners: Mapping[str, str] = field(default_factory=dict)
+    """The process from whose files the application reads a decision, by decision ID. It cannot be changed alone."""
