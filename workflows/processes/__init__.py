@@ -41,6 +41,7 @@ PUBLIC_MODULES = (
     "decision_tasks",
     "definitions",
     "final_steps",
+    "repairs",
     "repairs.bypassed_steps",
     "repairs.task_reassignment",
     "stages.marks",

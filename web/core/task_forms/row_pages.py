@@ -7,16 +7,36 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, Protocol
 
 from saanphaen.web.core.inputs import Action, ByKey
 from saanphaen.web.core.pagination import Page, offset_page
 
 if TYPE_CHECKING:
-    from saanphaen.web.core.task_forms.bound_form import Control
+    from saanphaen.web.core.task_forms.schema import Field
 
 PAGE_SIZE: Final = 200
 PAGE_BUTTON: Final = "list_page:"  # The list's name follows.
+
+
+class PagedControl(Protocol):
+    """What paging reads of a bound form's control, which is a table, a row or a cell."""
+
+    @property
+    def field(self) -> Field:
+        """The field in the form's schema."""
+
+    @property
+    def children(self) -> Sequence[PagedControl]:
+        """The rows of a table, or the cells of a row."""
+
+    @property
+    def error(self) -> str:
+        """The message about a wrong answer."""
+
+    @property
+    def first_input_id(self) -> str:
+        """The HTML ID to which an error links."""
 
 
 class SentPages(Action):
@@ -31,9 +51,9 @@ class RowPage:
     """The rows on one page of a table, and those before and after it."""
 
     page: Page
-    before: Sequence[Control]
-    rows: Sequence[Control]
-    after: Sequence[Control]
+    before: Sequence[PagedControl]
+    rows: Sequence[PagedControl]
+    after: Sequence[PagedControl]
 
     @property
     def absent_ids(self) -> list[str]:
@@ -41,7 +61,7 @@ class RowPage:
         return [cell.first_input_id for row in (*self.before, *self.after) for cell in row.children]
 
 
-def row_page(table: Control) -> RowPage | None:
+def row_page(table: PagedControl) -> RowPage | None:
     """Return the page that the user has asked for, else the first with an error, else the one that they have sent.
 
     Return None for a short list, and for one whose rows are fixed, moved or answered together.
@@ -57,5 +77,5 @@ def row_page(table: Control) -> RowPage | None:
     return RowPage(page, rows[: page.offset], page.slice(rows), rows[page.offset + page.size :])
 
 
-def _has_error(cells: Iterable[Control]) -> bool:
+def _has_error(cells: Iterable[PagedControl]) -> bool:
     return any(cell.error for cell in cells)

@@ -111,7 +111,7 @@ def headship_of(session: Session, appointment: PositionAppointment) -> PositionA
     return session.scalars(_headships(appointment).where(_IS_NOT_CANCELLED)).first()
 
 
-def _headships(governorship: PositionAppointment) -> Select[tuple[PositionAppointment]]:
+def _headships(governorship: PositionAppointment) -> Select[PositionAppointment]:
     return select(PositionAppointment).where(
         PositionAppointment.person_id == governorship.person_id,
         PositionAppointment.position.startswith(group(CLUSTER_HEAD_ROLE, "")),
