@@ -1,31 +1,38 @@
 """Sends a statement with many rows of values to PostgreSQL. The driver would have it parsed and planned for each row.
 
-A plain INSERT becomes a COPY, and any other statement is prepared once. Both send the values without types. If a value
-does not have the type that the SQL casts it to, the driver must run the batch, because only it lets the server convert.
+A long, plain INSERT becomes a COPY, and any other statement is prepared once. Both send the values without types. If a
+value does not have the type that the SQL casts it to, the driver runs the batch, so that the server converts it.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
-from functools import lru_cache
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
+from saanphaen.engine.store.pipeline import Answer, Statement
 from saanphaen.engine.store.prepared_reads import PLACEHOLDER, matches_cast, number_placeholders
 
-_PLAIN_INSERT: Final = re.compile(r"INSERT INTO (\S+ \([^()]+\)) VALUES \((.*)\)")
+MIN_COPIED_ROWS: Final = 100  # Fewer rows do not repay the further round trips of a COPY.
+_PLAIN_INSERT: Final = re.compile(r"INSERT INTO (\S+) (\([^()]+\)) VALUES \((.*)\)")
+# A host program's table may have features that a COPY treats differently. It fails on a view or with row security,
+# skips rules, delays triggers, overrides an identity column, and ignores the offset for a column without a time zone.
+# The bit 4 of `tgtype` marks a trigger on INSERT.
+_SELECT_PLAIN_TABLE: Final = """
+SELECT 1 FROM pg_catalog.pg_class c
+WHERE c.oid = to_regclass($1::TEXT) AND c.relkind = 'r' AND NOT (c.relrowsecurity OR c.relhasrules)
+AND NOT EXISTS (SELECT FROM pg_catalog.pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal AND tgtype & 4 > 0)
+AND NOT EXISTS (
+    SELECT FROM pg_catalog.pg_attribute
+    WHERE attrelid = c.oid AND (attidentity = 'a' OR atttypid = 'timestamp'::regtype)
+)"""
 
 
 class Batch(NamedTuple):
-    """A COPY, or a statement with `$1` placeholders, and the values of each row in the order that it needs."""
+    """A statement with `$1` placeholders, and the values of each row in their order."""
 
     sql: str
     rows: list[list[Any]]
-
-    @property
-    def is_copy(self) -> bool:
-        """Whether the rows are the data of a COPY."""
-        return self.sql.startswith("COPY")
 
 
 def as_batch(sql: str, parameters: Sequence[object]) -> Batch | None:
@@ -37,14 +44,14 @@ def as_batch(sql: str, parameters: Sequence[object]) -> Batch | None:
     for (_name, cast), column in zip(placeholders, zip(*rows, strict=True), strict=True):
         if not all(matches_cast(kind, cast) for kind in set(map(type, column)) - {type(None)}):
             return None
-    return Batch(_as_copy(sql) or numbered, rows)
+    return Batch(numbered, rows)
 
 
-@lru_cache(maxsize=400)
-def _as_copy(sql: str) -> str | None:
-    """Return the COPY for an INSERT whose values are all different placeholders."""
+def as_copy(sql: str, run: Callable[[list[Statement]], list[Answer]]) -> str | None:
+    """Return the COPY for an INSERT whose values are all different placeholders, if it has the same effect."""
     if (insert := _PLAIN_INSERT.fullmatch(sql)) is None:
         return None
-    target, values = insert[1], insert[2].split(", ")
+    table, columns, values = insert[1], insert[2], insert[3].split(", ")
     is_plain = all(map(PLACEHOLDER.fullmatch, values)) and len(set(values)) == len(values)
-    return f"COPY {target} FROM STDIN" if is_plain else None
+    may_copy = is_plain and run([Statement(_SELECT_PLAIN_TABLE, [table])])[0].rowcount
+    return f"COPY {table} {columns} FROM STDIN" if may_copy else None

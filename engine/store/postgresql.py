@@ -19,7 +19,7 @@ from sqlalchemy.dialects.postgresql.psycopg import PGDialect_psycopg
 from typing_extensions import override
 
 from saanphaen.engine.errors import DatabaseUnavailable
-from saanphaen.engine.store.batches import as_batch
+from saanphaen.engine.store.batches import MIN_COPIED_ROWS, as_batch, as_copy
 from saanphaen.engine.store.outages import Outage, ServerSilent
 from saanphaen.engine.store.pipeline import Answer, Pipeline, Statement
 from saanphaen.engine.store.prepared_reads import ResultCursor, as_statement
@@ -258,8 +258,8 @@ class PostgresDialect(PGDialect_psycopg):
         batch = as_batch(statement, parameters) if context is not None else None
         if batch is None:
             cursor.executemany(statement, parameters)
-        elif batch.is_copy:
-            with cursor.copy(batch.sql) as copy:
+        elif len(batch.rows) >= MIN_COPIED_ROWS and (copy_sql := as_copy(statement, connection.run_queries)):
+            with cursor.copy(copy_sql) as copy:
                 for row in batch.rows:
                     copy.write_row(row)
         else:

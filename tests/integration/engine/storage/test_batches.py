@@ -6,16 +6,18 @@ import datetime as dt
 from collections.abc import Iterator
 
 import pytest
-from sqlalchemy import Connection, bindparam, delete, insert, select, update
+from sqlalchemy import Connection, DateTime, Integer, bindparam, column, delete, insert, select, table, update
 from sqlalchemy.exc import IntegrityError
 
 from saanphaen.engine import open_database
 from saanphaen.engine.store import OutboxRow
-from saanphaen.engine.store.batches import Batch, as_batch
+from saanphaen.engine.store.batches import MIN_COPIED_ROWS, Batch, as_batch, as_copy
 
 _OUTBOX = OutboxRow.__table__
 _AT = dt.datetime(2026, 2, 3, 4, 5, 6, 7, tzinfo=dt.timezone(dt.timedelta(hours=7)))
+_COUNTED = {"preserve_rowcount": True}
 _INSERT = "INSERT INTO t (a, b) VALUES (%(a)s::VARCHAR, %(b)s::BIGINT)"
+_UPDATE_TRIGGER = "CREATE TRIGGER g BEFORE UPDATE ON t EXECUTE FUNCTION suppress_redundant_updates_trigger()"
 
 
 @pytest.fixture
@@ -31,19 +33,21 @@ def _rows(*topics: str | None) -> list[dict[str, object]]:
 
 
 @pytest.mark.both_databases
-def test_inserted_rows_keep_their_order_and_special_characters(connection: Connection) -> None:
-    topics = ["น่าน", "", "\\N", "\\.", "a\tb\r\nc\\", "%(a)s"]
+@pytest.mark.parametrize("times", [1, MIN_COPIED_ROWS])
+def test_inserted_rows_keep_their_order_and_special_characters(connection: Connection, times: int) -> None:
+    topics = ["น่าน", "", "\\N", "\\.", "a\tb\r\nc\\", "%(a)s"] * times
 
-    connection.execute(insert(_OUTBOX), _rows(*topics))
+    assert connection.execute(insert(_OUTBOX), _rows(*topics), execution_options=_COUNTED).rowcount == len(topics)
 
     stored = connection.execute(select(_OUTBOX.c.topic, _OUTBOX.c.at).order_by(_OUTBOX.c.id))
     assert stored.all() == [(topic, _AT) for topic in topics]
 
 
 @pytest.mark.both_databases
-def test_a_refused_row_fails_the_batch_and_leaves_the_connection_usable(connection: Connection) -> None:
+@pytest.mark.parametrize("times", [1, MIN_COPIED_ROWS])
+def test_a_refused_row_fails_the_batch_and_leaves_the_connection_usable(connection: Connection, times: int) -> None:
     with pytest.raises(IntegrityError):
-        connection.execute(insert(_OUTBOX), _rows("first", None))
+        connection.execute(insert(_OUTBOX), _rows("first", None) * times)
     connection.rollback()
 
     assert connection.scalars(select(_OUTBOX.c.topic)).all() == []
@@ -62,11 +66,59 @@ def test_updates_and_deletions_count_the_rows_of_the_whole_batch(connection: Con
     assert connection.scalars(select(_OUTBOX.c.topic)).all() == ["x", "x"]
 
 
-def test_only_a_plain_insert_with_exact_types_becomes_a_copy() -> None:
+def test_only_values_with_exact_types_are_sent_without_the_driver() -> None:
     rows = [{"b": 1, "a": "x"}, {"a": None, "b": 2}]
-    values = [["x", 1], [None, 2]]
-    upsert = "INSERT INTO t (a, b) VALUES ($1::VARCHAR, $2::BIGINT) ON CONFLICT DO NOTHING"
+    numbered = "INSERT INTO t (a, b) VALUES ($1::VARCHAR, $2::BIGINT)"
 
-    assert as_batch(_INSERT, rows) == Batch("COPY t (a, b) FROM STDIN", values)
-    assert as_batch(f"{_INSERT} ON CONFLICT DO NOTHING", rows) == Batch(upsert, values)
+    assert as_batch(_INSERT, rows) == Batch(numbered, [["x", 1], [None, 2]])
     assert as_batch(_INSERT, [*rows, {"a": "y", "b": 2.0}]) is None
+
+
+@pytest.fixture
+def host(postgres_url: str) -> Iterator[Connection]:
+    """A connection whose transaction has created a host program's table."""
+    engine = open_database(postgres_url)
+    with engine.connect() as opened:
+        opened.exec_driver_sql("SET LOCAL TimeZone = UTC; CREATE TABLE t (n integer, at timestamptz)")
+        yield opened
+    engine.dispose()
+
+
+@pytest.mark.parametrize(
+    ("change", "ending", "expected"),
+    [
+        ("SELECT 1", "", "COPY t (a, b) FROM STDIN"),
+        (_UPDATE_TRIGGER, "", "COPY t (a, b) FROM STDIN"),
+        ("SELECT 1", " ON CONFLICT DO NOTHING", None),
+        ("ALTER TABLE t ENABLE ROW LEVEL SECURITY", "", None),
+        ("ALTER TABLE t ADD id integer GENERATED ALWAYS AS IDENTITY", "", None),
+    ],
+)
+def test_only_a_plain_insert_into_a_plain_table_becomes_a_copy(
+    host: Connection, change: str, ending: str, expected: str | None
+) -> None:
+    host.exec_driver_sql(change)
+
+    assert as_copy(_INSERT + ending, host.connection.run_queries) == expected
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        "ALTER TABLE t RENAME TO stored; CREATE VIEW t AS SELECT * FROM stored",
+        "CREATE TABLE stored (LIKE t); CREATE RULE r AS ON INSERT TO t DO INSTEAD INSERT INTO stored VALUES (new.*)",
+        "ALTER TABLE t ALTER at TYPE timestamp; CREATE VIEW stored AS SELECT n, at::timestamptz FROM t",
+        """CREATE TABLE stored (LIKE t);
+        CREATE FUNCTION count_rows() RETURNS trigger LANGUAGE plpgsql
+        AS 'BEGIN INSERT INTO stored SELECT count(*), new.at FROM t; RETURN NULL; END';
+        CREATE TRIGGER counted AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION count_rows()""",
+    ],
+    ids=["view", "rule", "no time zone", "trigger"],
+)
+def test_a_long_insert_into_a_host_table_has_the_effect_of_single_inserts(host: Connection, change: str) -> None:
+    host.exec_driver_sql(change)
+    rows = [{"n": number + 1, "at": _AT} for number in range(MIN_COPIED_ROWS)]
+
+    host.execute(insert(table("t", column("n", Integer), column("at", DateTime(timezone=True)))), rows)
+
+    assert host.exec_driver_sql("SELECT n, at FROM stored ORDER BY n").mappings().all() == rows
