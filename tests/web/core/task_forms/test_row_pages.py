@@ -47,7 +47,12 @@ def test_a_table_keeps_the_rows_of_its_other_pages_and_opens_the_page_with_an_er
         ]
         assert product.open(key) == ["plan_meeting"]
 
-        planner.confirm(url, sent(refused) | {"v:invitations:n1:name": "อำเภอ"})
+        # Another window changes a row that this page carries hidden.
+        planner.post(url, sent(refused) | {"v:invitations:n2:name": "เทศบาล", turn: "2"})
+        merged = planner.post(url, sent(refused) | {"v:invitations:n1:name": "อำเภอ"}).text
+        assert product.open(key) == ["plan_meeting"]
+
+        planner.confirm(url, sent(merged))
         invited = product.engine.variables(product.task(key, "sign_invitation").instance_id)["meeting"]["invitations"]
-        assert [row["name"] for row in invited] == ["กลุ่ม 0", "อำเภอ", "กลุ่ม 2", "กลุ่ม 3", "กลุ่ม 4", "หอการค้า"]
+        assert [row["name"] for row in invited] == ["กลุ่ม 0", "อำเภอ", "เทศบาล", "กลุ่ม 3", "กลุ่ม 4", "หอการค้า"]
         assert tuple(row["sector"] for row in invited) == sectors

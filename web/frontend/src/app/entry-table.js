@@ -36,10 +36,13 @@ function updateRemarks() {
   for (const list of document.querySelectorAll("[data-list]")) {
     if (!list.querySelector("[data-about]")) continue;
     const formData = new FormData(list.closest("form"));
+    // An input's name begins with "v:list:row". A row on another page has its ID here, but none of its empty inputs.
+    const rows = new Set([...list.querySelectorAll('input[name$=":row"]')].map(({ name, value }) => name.replace(/row$/, value)));
     for (const remark of list.querySelectorAll("[data-about]")) {
-      const inputs = remark.dataset.about.split(" ").flatMap((name) => document.getElementsByName(name)[0] ?? []);
+      const names = remark.dataset.about.split(" ").filter((name) => rows.has(name.split(":", 3).join(":")));
+      const inputs = names.flatMap((name) => document.getElementsByName(name)[0] ?? []);
       for (const input of inputs) input.closest("td")?.classList.toggle("is-open", !formData.get(input.name));
-      remark.hidden = inputs.every((input) => formData.get(input.name));
+      remark.hidden = names.every((name) => formData.get(name));
     }
   }
 }
