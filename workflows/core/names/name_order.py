@@ -23,7 +23,6 @@ _THAI_CHARACTER_COUNT: Final = 0x5B
 _MAX_CHARACTERS: Final = 100  # A database index limits the length of its keys.
 
 
-@lru_cache(maxsize=4096)
 @lru_cache(maxsize=10_000)  # A staff list is written twice: in a dry run, and then for real.
 def name_order(name: str) -> str:
     """Return a key by which people are sorted.
