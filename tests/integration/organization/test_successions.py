@@ -306,6 +306,20 @@ def test_undoing_a_governors_appointment_gives_the_cluster_back_to_the_predecess
     assert cluster_heads(session, start) == [first]
 
 
+@pytest.mark.parametrize(
+    ("origin", "restored"),
+    [("governor@TH-52", {"governor@TH-52"}), ("governor@TH-57", {"governor@TH-57", "cluster_head@NU2"})],
+)
+def test_undoing_a_transfer_to_a_leading_province_restores_the_earlier_positions(session, origin, restored):
+    person, start = register_person(session, "นายก้อง สมมติ").id, NOW + dt.timedelta(days=30)
+    earlier = appoint(session, person, origin, start=NOW, actor=CLERK, now=NOW)
+    mistake = transfer_person(session, earlier.id, "governor@TH-50", at=start, reason="ย้าย", actor=CLERK, now=NOW)
+
+    undo_appointment(session, mistake.id, reason="ผิดคน", actor=CLERK, now=NOW)
+
+    assert {capacity.position for capacity in capacities_of(session, person, start)} == restored
+
+
 def test_the_tasks_of_a_closed_office_go_back_to_its_position(staffed_engine: ProcessEngine) -> None:
     position = "agency@TH-52-AGRI"
     task = a_task_of(staffed_engine, position, in_office(staffed_engine, position))

@@ -335,7 +335,8 @@ def displaced_predecessor(session: Session, appointment: PositionAppointment) ->
 def transfer_origins(session: Session, appointment: PositionAppointment) -> Sequence[PositionAppointment]:
     """Return the appointments that the person gave up in the transfer to this one.
 
-    The result is empty if the transfer also began other appointments, or if somebody has ended this one.
+    The result is empty if somebody has ended this one, or if the transfer also began other appointments than a
+    governor's headship.
     """
     if appointment.ended_by is not None:
         return []
@@ -349,7 +350,9 @@ def transfer_origins(session: Session, appointment: PositionAppointment) -> Sequ
         ),
         PositionAppointment.ended_by == appointment.recorded_by,
     )
-    return [row for row in session.scalars(gave_up).all() if list(transfer_destinations(session, row)) == [appointment]]
+    origins = session.scalars(gave_up).all()
+    headship = headship_of(session, appointment) if origins else None
+    return [row for row in origins if set(transfer_destinations(session, row)) - {headship} == {appointment}]
 
 
 def cancel_appointment(
