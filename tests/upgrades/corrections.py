@@ -26,7 +26,7 @@ from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
 from saanphaen.workflows.plans.content.objects.values import Money
 from saanphaen.workflows.plans.content.publication.models import PublicationDecision
 from saanphaen.workflows.plans.content.publication.upgrade import check_published_files
-from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.content.queries import edition_content, working_copy
 from saanphaen.workflows.plans.content.storage.funder_answers import funding_sources
 from saanphaen.workflows.plans.models import OpinionGroup
 from saanphaen.workflows.plans.states import Disposition, OpinionChannel
@@ -69,9 +69,13 @@ def describe(office):
     task = _scores_task(office)
     with office.engine.reading() as read:
         sources = funding_sources(read.session, working_copy(read, PLAN))
+        frozen = edition_content(read, PLAN, 1)  # Its stored funder needs version 3 of the content format.
         drafts = task_drafts(read.session, task.id)
     return {
         "funders": {source.text: source.confirmed for source in sources},
+        "frozen_funders": [
+            [frozen.sealed, money.funder] for part in frozen.content.every(Activity) for money in part.body.money
+        ],
         "answers": [[group.disposition, group.reason] for group in office.rows(OpinionGroup)],
         "earlier_answers": [[answer.disposition, answer.reason] for answer in office.rows(AnswerCorrection)],
         "amounts": _money(office),
