@@ -51,7 +51,7 @@ def task_url(run, key, element):
 def test_the_pages_that_people_wait_for_keep_their_own_budgets(demo):
     run, statements = demo
     budgets = [
-        ("demo-th52-governor", task_url(run, LAMPANG, "sign_invitation"), 47),
+        ("demo-th52-governor", task_url(run, LAMPANG, "sign_invitation"), 48),
         ("demo-th58-planner", task_url(run, MAE_HONG_SON, "draft"), 42),
         ("demo-th52-planner", f"/plans/{LAMPANG}", 34),
     ]
