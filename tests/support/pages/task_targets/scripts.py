@@ -122,7 +122,7 @@ def every_task(run):
         run.show(element)
     _returned_proposal(run)
     _private_book(run)
-    old_survey(run.engine, "TH-55")
+    old_survey(run.engine, "TH-51")
     run.show("confirm_scores")
     reach_draft(run, has_call=True)
     run.do(MAE_HONG_SON, "draft")
