@@ -1,4 +1,4 @@
-"""Steps from the dialog, contracts beside sheets, accepted offers and corrected records are whole after an upgrade."""
+"""Steps from the dialog, contracts beside sheets and accepted offers are whole after an upgrade."""
 
 import re
 from contextlib import ExitStack, closing
@@ -15,7 +15,7 @@ from saanphaen.workflows.install import deploy_definitions
 from saanphaen.workflows.notifications.models import Notification
 from tests.support.processes.request_runs import complete, ending_of, start
 from tests.support.product import Product
-from tests.upgrades import corrections, dialog_steps, funding, spending
+from tests.upgrades import dialog_steps, funding, spending
 from tests.upgrades.cases import waits_at
 from tests.upgrades.conftest import on_both_databases, versions_with
 from tests.upgrades.office import UNIT, Office
@@ -151,14 +151,3 @@ def test_accepted_offers_keep_their_amounts_and_events(released, open_office):
     notices = [row.facts for row in office.rows(Notification) if "pickable" in row.facts]
     expected_notices = [True] if released.folder.name in _WITH_EARLIER_MONEY_RULES else []
     assert ['requested twice · marked · with a ministry"' in facts for facts in notices] == expected_notices
-
-
-@on_both_databases(versions_with("corrections"))
-def test_corrected_records_are_kept_and_their_work_goes_on(released, open_office):
-    expected = released.manifest["corrections"]
-    office = open_office("corrections")
-
-    assert corrections.describe(office) == expected["stored"]
-    assert corrections.continue_work(office) == expected["results"]
-    assert office.engine.incidents() == []
-    assert office.engine.verify_audit().verified

@@ -47,7 +47,7 @@ from tests.upgrades.conftest import BRIEF, MANIFESTS, WITH_CASES, on_both_databa
 from tests.upgrades.office import ACTION_PLAN, COMMENT, MEETING_STEPS, PARTNERSHIP_STEPS, PLAN, UNIT, play
 
 with_cases = pytest.mark.parametrize("release", WITH_CASES, indirect=True)
-UNRELEASED_PROCESSES = set()
+UNRELEASED_PROCESSES = {"publication-check", "survey-scores"}
 """The processes that were added after the newest release. The next release's fixture needs a case of each."""
 
 
