@@ -63,7 +63,8 @@ def find_target(row: Measurement) -> Target | None:
     if row.name.endswith(("/cpu", "/quiet")):
         return None
     family = row.name.partition("/")[0] + "/*"
-    keys = ((row.name, row.store), (row.name, ""), (family, ""))
+    group = row.name.rpartition("/")[0] + "/*"
+    keys = ((row.name, row.store), (row.name, ""), (group, ""), (family, ""))
     return next((_TARGETS[key] for key in keys if key in _TARGETS), None)
 
 
@@ -115,7 +116,7 @@ _TARGETS: Final = {
     ("multi-instance", "postgresql"): Target(4, 2),
     ("multi-instance/760-to-76", ""): Target(1.5, 1.1, of_ratio=False),
     ("growth/1000-to-1", ""): Target(1.2, 1.05, of_ratio=False),
-    ("growth-ended/*", ""): Target(1.5, 1.2),
+    ("growth/ended/*", ""): Target(1.5, 1.2),
     ("timers", ""): Target(4, 2),
     ("timers/idle-10000", ""): Target(5, 2, of_ratio=False),
     ("timers/idle-1000000", ""): Target(10, 3, of_ratio=False),

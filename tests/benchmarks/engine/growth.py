@@ -5,7 +5,7 @@ repeatedly, and an instance's age is its number of earlier steps. `growth` is th
 step must not grow with age, so `growth/1000-to-1` reports the ratio of those two medians, measured alternately. The
 baseline is the same loop in plain SQL (`ApprovalBaseline`) at the same ages.
 
-The rows `growth-ended/OPERATION` compare a database that has 100,000 ended instances with one that has a single one, as
+The rows `growth/ended/OPERATION` compare a database that has 100,000 ended instances with one that has a single one, as
 the baseline. Both have 50 running instances, and nobody runs ANALYZE.
 """
 
@@ -55,7 +55,7 @@ def _measure_ended_instances(run: BenchmarkRun) -> Iterator[Measurement]:
             }
             times |= alternate(sides, slice_size=_SLICE, warm_up=1)
     for name in dict.fromkeys(name for name, _orders in times):
-        yield run.row(f"growth-ended/{name}", times[name, large].median, times[name, small].median)
+        yield run.row(f"growth/ended/{name}", times[name, large].median, times[name, small].median)
 
 
 @contextmanager
