@@ -17,7 +17,6 @@ from saanphaen.workflows.budget.evaluation.commands import (
 )
 from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
 from saanphaen.workflows.budget.ledger.balances import load_year_position
-from saanphaen.workflows.budget.ledger.errors import BudgetChanged
 from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from saanphaen.workflows.budget.monitoring.reports.periods import set_monthly
 from saanphaen.workflows.budget.monitoring.reports.recording import Spending
@@ -32,6 +31,7 @@ from saanphaen.workflows.budget.monitoring.visits.commands import (
     correct_visit,
     record_visit,
 )
+from saanphaen.workflows.budget.monitoring.visits.errors import FollowUpAssigned
 from saanphaen.workflows.budget.monitoring.year_end.commands import extend_carry_over, release_leftover, settle_year
 from saanphaen.workflows.budget.monitoring.year_end.settlement import SettlementDecision
 from saanphaen.workflows.budget.report_withdrawal import withdraw_report
@@ -154,7 +154,7 @@ def test_a_follow_up_with_another_date_is_no_repeat(office):
 
     assert not run(office, correct_visit, 1, visit_id, visit)
     assert twice(office, assign_follow_up, 1, visit_id, "ซ่อมถนน", due) == [True, False]
-    with pytest.raises(BudgetChanged):
+    with pytest.raises(FollowUpAssigned):
         run(office, assign_follow_up, 1, visit_id, "ซ่อมถนน", due + dt.timedelta(days=7))
 
 

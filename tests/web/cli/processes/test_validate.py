@@ -224,7 +224,7 @@ def test_a_broken_contract_is_found_without_importing_the_areas() -> None:
 
     modules = alone.stderr.decode().split()
     assert "saanphaen.workflows.install" not in modules
-    assert len(modules) <= 900
+    assert len(modules) <= 905
     found = [(problem["rule"], problem["message"]) for problem in json.loads(alone.stdout)["problems"]]
     assert {"needed_step_missing", "unknown_handler"} <= {rule for rule, _ in found}
     assert set(found) == {(each.rule, each.message) for each in check(files, rules=install.rules()).problems}

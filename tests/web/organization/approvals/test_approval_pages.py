@@ -121,7 +121,7 @@ def test_an_outdated_request_says_so_first_and_closing_it_notifies_the_requester
 
     assert stored(two, asked).state == "outdated"
     assert "คำขอของท่านใช้ไม่ได้แล้ว" in first.get("/notifications").text
-    assert texts(first.get(asked), "//nav[@class='crumbs']") == ["รอผู้ดูแลระบบอีกคนอนุมัติ"]
+    assert texts(first.get(asked), "//nav[@class='crumbs']") == ["คำขอระหว่างผู้ดูแลระบบ"]
 
 
 def test_the_pages_of_an_office_list_each_imported_person_once(first, second):

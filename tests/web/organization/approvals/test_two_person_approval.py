@@ -122,11 +122,11 @@ def test_what_has_changed_since_is_not_done_and_whoever_asked_hears_of_it(
     two: Product, first: Browser, second: Browser
 ) -> None:
     asked = day_off(first, "TH")
-    day_off(first, "TH-52")
+    first.post(f"{day_off(second, 'TH')}/approved")
 
     second.post(f"{asked}/approved")
 
-    assert days_off(two) == {"TH-52"}
+    assert days_off(two) == {"TH"}
     assert "ใช้ไม่ได้แล้ว" in words(second.get(asked).text)
     assert "ยังไม่ได้ดำเนินการ" in words(first.get("/notifications").text)
 
