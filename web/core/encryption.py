@@ -6,7 +6,6 @@ In this module, "seal" means encrypt and authenticate.
 from __future__ import annotations
 
 import base64
-import hashlib
 import secrets
 from contextlib import suppress
 from typing import Final, NamedTuple
@@ -15,8 +14,6 @@ from saanphaen.web.core.composition import composition
 from saanphaen.web.core.config.settings import Settings
 
 _NONCE: Final = 12  # bytes
-SIGN_WITH_SHA_256: Final = {"digest_method": hashlib.sha256}
-"""The `signer_kwargs` of every serializer from itsdangerous, whose default is SHA-1."""
 
 
 class SealBroken(Exception):

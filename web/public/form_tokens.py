@@ -14,7 +14,7 @@ from typing import Any, Final, NamedTuple
 from altcha import Challenge, Payload, Solution, create_challenge, verify_solution
 from itsdangerous import BadData, URLSafeSerializer
 
-from saanphaen.web.core.encryption import SIGN_WITH_SHA_256
+from saanphaen.web.core.http.signing import SIGN_WITH_SHA_256
 from saanphaen.workflows.participation.opinions.intake.rate_limits import Doubt
 
 _COST: Final = 1_000  # rounds of PBKDF2 for one try

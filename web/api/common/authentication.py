@@ -14,7 +14,7 @@ from saanphaen.engine import NotAuthorized, UnitOfWork
 from saanphaen.web.api.common.limits import count_request
 from saanphaen.web.api.common.problems import ApiProblem
 from saanphaen.web.core.composition import composition, reading, transact
-from saanphaen.web.core.encryption import SIGN_WITH_SHA_256
+from saanphaen.web.core.http.signing import SIGN_WITH_SHA_256
 from saanphaen.workflows.administration.service_accounts.authentication import (
     TOKEN_PREFIX,
     Caller,

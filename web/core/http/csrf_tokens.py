@@ -8,7 +8,7 @@ from flask import Flask, current_app, g, request, session
 from flask_wtf.csrf import CSRFError, CSRFProtect, same_origin
 from itsdangerous import BadData, URLSafeTimedSerializer
 
-from saanphaen.web.core.encryption import SIGN_WITH_SHA_256
+from saanphaen.web.core.http.signing import SIGN_WITH_SHA_256
 
 
 class FormTokens(CSRFProtect):  # type: ignore[misc]  # Flask-WTF has no types

@@ -12,7 +12,7 @@ from itsdangerous import BadData, URLSafeSerializer
 from werkzeug.datastructures import FileStorage
 
 from saanphaen.web.core.composition import composition
-from saanphaen.web.core.encryption import SIGN_WITH_SHA_256
+from saanphaen.web.core.http.signing import SIGN_WITH_SHA_256
 from saanphaen.web.core.http.uploads import receiving
 from saanphaen.web.core.record_forms.field_set import DisplayText, FormField
 from saanphaen.workflows.core.files.errors import FileGone
