@@ -247,14 +247,16 @@ def test_whoever_governs_the_leading_province_heads_the_cluster_from_the_same_da
     first, second = (register_person(session, name).id for name in ("นายก้อง สมมติ", "นางบุญ สมมติ"))
     later = NOW + dt.timedelta(days=30)
     appoint(session, first, "governor@TH-50", start=NOW, actor=CLERK, now=NOW)
-    assert [one.person for one in holders_of(session, "cluster_head@NU1", NOW)] == [first]
+    assert [holder.person for holder in holders_of(session, "cluster_head@NU1", NOW)] == [first]
 
     reason = {"reason": "ย้าย", "actor": CLERK, "now": NOW}
     appoint_successor(session, "governor@TH-50", second, start=later, **reason)
     appoint_successor(session, "cluster_head@NU1", second, start=later, **reason)  # as the page says it, too
 
-    assert [one.person for one in holders_of(session, "cluster_head@NU1", later - dt.timedelta(hours=1))] == [first]
-    assert [one.person for one in holders_of(session, "cluster_head@NU1", later)] == [second]
+    assert [holder.person for holder in holders_of(session, "cluster_head@NU1", later - dt.timedelta(hours=1))] == [
+        first
+    ]
+    assert [holder.person for holder in holders_of(session, "cluster_head@NU1", later)] == [second]
     appoint(session, second, "governor@TH-52", start=later, actor=CLERK, now=NOW)
     assert holders_of(session, "cluster_head@NU2", later) == []
 
@@ -271,7 +273,7 @@ def test_a_governors_corrected_dates_move_the_head_of_the_cluster(session):
     correct_appointment(session, governorship.id, title="", start=start, end=end, reason="พิมพ์ผิด", actor=CLERK, now=NOW)
 
     moments = (start - dt.timedelta(hours=1), start, end)
-    heads = [[one.person for one in holders_of(session, "cluster_head@NU1", moment)] for moment in moments]
+    heads = [[holder.person for holder in holders_of(session, "cluster_head@NU1", moment)] for moment in moments]
     assert heads == [[first], [second], []]
 
 

@@ -239,4 +239,4 @@ def test_an_approved_agreement_that_a_colleague_has_recorded_as_signed_is_not_si
 
     assert "มีข้อตกลงชื่อนี้กับภาคีรายนี้อยู่แล้ว" in refused.text
     assert fields(refused)["v:reference"] == "ที่ 9/2569"
-    assert sorted(one.state for one in office.rows(Partnership)) == ["active", "approved"]
+    assert sorted(agreement.state for agreement in office.rows(Partnership)) == ["active", "approved"]

@@ -58,7 +58,7 @@ def test_withdrawing_a_task_keeps_the_comment_that_the_office_sent_through_its_l
         reply(product, task, "ขอฝาย")
         with round_transaction(product) as (uow, round_):
             invitees = list_invitees(uow.session, round_.id)
-            invitee = next(one for one in invitees if f"{one.invitation.role}@{one.invitation.unit}" == position)
+            invitee = next(row for row in invitees if f"{row.invitation.role}@{row.invitation.unit}" == position)
             add_comment(uow.session, invitee, "ขอถนน", "", uow.now)
 
         office = OpinionRegisterClient(product, position).browser

@@ -168,7 +168,7 @@ def test_a_return_by_letter_shows_the_date_of_the_decision(nan):
 def skip(nan, element):
     nan.employ("second", "system_admin@TH")
     run = nan.task(element).instance_id
-    tokens = tuple(one.id for one in nan.engine.tokens(run) if one.element_id == element)
+    tokens = tuple(token.id for token in nan.engine.tokens(run) if token.element_id == element)
     repair = RepairPlan(run, (RepairStep(RepairAct.LEAVE_OUT, tokens, basis="ระเบียบ"),))
     with nan.engine.unit_of_work(nan.actor("second")) as uow:
         uow.repairs.approve(repair, reason="ไม่มีหนังสือ", asked_by="admin")
