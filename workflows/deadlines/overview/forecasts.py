@@ -46,8 +46,10 @@ _PLANS_OF_LEVEL: Final = (
     .limit(MAX_ENDED_SAMPLES)
 )
 _HAS_ENDED: Final = _DOCUMENT.state.in_(sorted(FINAL_STATES))
-_ENDED_PLANS: Final = _PLANS_OF_LEVEL.where(_HAS_ENDED).order_by(_DOCUMENT.id.desc())
-_OPEN_PLANS: Final = _PLANS_OF_LEVEL.where(~_HAS_ENDED, _DOCUMENT.id > bindparam("after")).order_by(_DOCUMENT.id)
+_ENDED_PLANS: Final = _PLANS_OF_LEVEL.where(_HAS_ENDED).order_by(_DOCUMENT.id.desc()).cte("ended")
+_WAS_BEGUN_SINCE: Final = _DOCUMENT.id > select(func.min(_ENDED_PLANS.c.id)).scalar_subquery()
+_OPEN_PLANS: Final = _PLANS_OF_LEVEL.where(~_HAS_ENDED, _WAS_BEGUN_SINCE).order_by(_DOCUMENT.id).subquery()
+_LATEST_PLANS: Final = select(_ENDED_PLANS).union_all(select(_OPEN_PLANS))
 _STAGES_BEGUN: Final = (
     select(_STEP.document_id, _STEP.stage, func.min(_STEP.opened_at))
     .where(~_STEP.discarded, _STEP.document_id.in_(bindparam("plans", expanding=True)))
@@ -183,9 +185,7 @@ def _stage_durations(
 
 def _latest_plans(session: Session, level: str) -> list[Row[*tuple[Any, ...]]]:
     """Return the latest ended plans of a level, and those that were begun since."""
-    connection = session.connection()
-    ended = connection.execute(_ENDED_PLANS, {"level": level}).all()
-    return [*ended, *connection.execute(_OPEN_PLANS, {"level": level, "after": ended[-1].id})] if ended else []
+    return list(session.connection().execute(_LATEST_PLANS, {"level": level}))
 
 
 def _stage_starts(session: Session, plans: Sequence[Row[*tuple[Any, ...]]]) -> dict[int, dict[str, dt.datetime]]:
