@@ -162,11 +162,14 @@ class PartnershipCase(Case):
     process_id = "partnership"
     routes = ("approve", "return", "reject", "signed")
 
+    def pledge(self, uow, days):
+        """Give each route its own due date, also in revised terms. Equal terms would make only one agreement."""
+        return partnerships.pledge(uow, days=days + self.routes.index(self.route))
+
     def start(self):
-        days = 30 + self.routes.index(self.route)  # equal terms would make only one agreement
         create = partnerships.recorded if self.route == "signed" else partnerships.proposed
         with self.office.work() as uow:
-            self.id = create(uow, self.office.unit, partnerships.pledge(uow, days=days)).id
+            self.id = create(uow, self.office.unit, self.pledge(uow, 30)).id
 
     def committee_decision(self):
         is_refused = self.route == "reject" or (self.route == "return" and not self.done["committee_decision"])
@@ -177,7 +180,7 @@ class PartnershipCase(Case):
             self.answer()
             return
         with self.office.work() as uow:
-            agreements.resubmit(uow, self.id, partnerships.terms(uow, partnerships.pledge(uow, days=90)))
+            agreements.resubmit(uow, self.id, partnerships.terms(uow, self.pledge(uow, 90)))
 
     def record_agreement(self):
         with self.office.work(self.person) as uow:
