@@ -14,13 +14,19 @@ from saanphaen.workflows.notifications.messages import list_notifications
 from saanphaen.workflows.organization.delegation.absences import absences_of, record_absence, substitutes_of_absent
 from saanphaen.workflows.organization.models import PositionAppointment
 from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
-from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment, register_person
+from saanphaen.workflows.organization.positions.appointments import (
+    appoint,
+    end_appointment,
+    record_departure,
+    register_person,
+)
 from saanphaen.workflows.organization.positions.capacities import capacities_of, holders_of
 from saanphaen.workflows.organization.positions.departures import orders_ending_with, settle_dependent_terms
 from saanphaen.workflows.organization.positions.reversals import (
     correct_appointment,
     undo_appointment,
     undo_appointment_end,
+    undo_departure,
 )
 from saanphaen.workflows.organization.positions.successions import appoint_successor, transfer_person
 from saanphaen.workflows.organization.structure.offices import close_office
@@ -295,6 +301,60 @@ def test_a_governor_without_a_successor_stops_heading_the_cluster_until_the_end_
     undo_appointment_end(session, governorship.id, actor=CLERK, now=end)
     assert cluster_heads(session, end) == [person]
     assert holders_of(session, "cluster_head@NU2", end) == []
+
+
+@pytest.mark.parametrize("way", ["end", "transfer", "successor", "departure", "correction", "successor's correction"])
+@pytest.mark.parametrize("days_later", [-5, 0, 5])
+def test_a_headship_ends_with_the_governorship_whenever_it_began(session, way, days_later):
+    person, heir = (register_person(session, name).id for name in ("นายก้อง สมมติ", "นางบุญ สมมติ"))
+    end, said = NOW + 30 * DAY, {"reason": "ย้าย", "actor": CLERK, "now": NOW}
+    governorship = appoint(session, person, LAMPANG, start=NOW, actor=CLERK, now=NOW)
+    headship = appoint(session, person, "cluster_head@NU1", start=NOW + days_later * DAY, actor=CLERK, now=NOW)
+    succeed = partial(appoint_successor, session, LAMPANG, heir, **said)
+    correct = partial(correct_appointment, session, title="", **said)
+
+    {
+        "end": lambda: end_appointment(session, governorship.id, end=end, **said),
+        "transfer": lambda: transfer_person(session, governorship.id, "governor@TH-55", at=end, **said),
+        "successor": lambda: succeed(start=end),
+        "departure": lambda: record_departure(session, person, at=end, **said),
+        "correction": lambda: correct(governorship.id, start=NOW, end=end),
+        "successor's correction": lambda: correct(succeed(start=end + DAY).id, start=end, end=None),
+    }[way]()
+
+    assert (headship.valid_from, headship.valid_to) == (NOW + days_later * DAY, end)
+    if way in {"end", "transfer"}:
+        undo_appointment_end(session, governorship.id, actor=CLERK, now=NOW)
+        assert headship.valid_to is None
+    elif way == "departure":
+        undo_departure(session, person, actor=CLERK, now=NOW)
+        assert headship.valid_to is None
+
+
+@pytest.mark.parametrize("is_ended_first", [False, True])
+@pytest.mark.both_databases
+def test_the_next_governor_succeeds_the_head_of_the_cluster(session, is_ended_first):
+    first, second = (register_person(session, name).id for name in ("นายก้อง สมมติ", "นางบุญ สมมติ"))
+    said = {"reason": "ย้าย", "actor": CLERK, "now": NOW}
+    governorship = appoint(session, first, CHIANG_MAI, start=NOW, actor=CLERK, now=NOW)
+    if is_ended_first:
+        end_appointment(session, governorship.id, end=NOW + DAY, **said)
+
+    appoint_successor(session, CHIANG_MAI, second, start=NOW + 2 * DAY, **said)
+
+    headships = select(PositionAppointment).filter_by(position="cluster_head@NU1").order_by(PositionAppointment.id)
+    earlier, later = session.scalars(headships)
+    assert (later.person_id, later.replaces) == (second, earlier.id)
+
+
+def test_a_mistaken_governorship_leaves_a_headship_that_was_recorded_before_it(session):
+    person = register_person(session, "นายก้อง สมมติ").id
+    appoint(session, person, "cluster_head@NU1", start=NOW, actor=CLERK, now=NOW)
+    mistake = appoint(session, person, CHIANG_MAI, start=NOW, actor=CLERK, now=NOW)
+
+    undo_appointment(session, mistake.id, reason="ผิดคน", actor=CLERK, now=NOW)
+
+    assert cluster_heads(session, NOW + DAY) == [person]
 
 
 def test_undoing_a_governors_appointment_gives_the_cluster_back_to_the_predecessor(session):

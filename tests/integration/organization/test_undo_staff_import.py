@@ -14,7 +14,7 @@ from saanphaen.web.organization.accounts.address_changes import StoredAccounts, 
 from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose
 from saanphaen.web.organization.accounts.invites.invitations import issue_links
 from saanphaen.web.organization.accounts.models import Account, OneTimeLink
-from saanphaen.web.organization.staffing.staff_import.command import ImportStaffList
+from saanphaen.web.organization.staffing.staff_import.command import ImportStaffList, Selection
 from saanphaen.web.organization.staffing.staff_import.store import StaffReader
 from saanphaen.workflows.imports.models import ImportKind
 from saanphaen.workflows.imports.readers.formats.format_detection import open_file
@@ -278,3 +278,29 @@ def test_a_list_that_corrects_a_governors_dates_moves_the_head_of_the_cluster_un
     assert governorship.valid_from < before[0].valid_from < governorship.valid_to < before[0].valid_to
     approve(engine, undo(engine, number, FIRST))
     assert periods() == before
+
+
+def test_a_governor_whom_a_list_moves_stops_heading_the_cluster_until_it_is_undone(engine):
+    def import_list(row, selection):
+        with engine.unit_of_work(FIRST) as uow:
+            parsed = read_table(uow.session, StaffReader("TH-83", "a.xlsx"), open_file(workbook(HEADS, row)), {})
+            number = add_import(uow, ImportKind.STAFF, "TH-83", "a.xlsx", parsed).id
+            request = changes.submit(uow, ImportStaffList("TH-83", number, selection)).request
+        approve(engine, request)
+        return number
+
+    def positions():
+        with engine.reading() as read:
+            held = select(PositionAppointment.position).join(Person).filter_by(name=KONG)
+            return set(read.session.scalars(held.where(covers(PositionAppointment, read.now))))
+
+    place, email = "จังหวัดภูเก็ต", "kong@example.go.th"
+    import_list((1, KONG, f"ผู้ว่าราชการ{place}", place, email, "1 ม.ค. 2568"), Selection())
+    before = positions()
+    moving = Selection(answers={"move:0": "instead:governor@TH-83"})
+    number = import_list((1, KONG, JOB, f"สำนักงานเกษตร{place}", email), moving)
+
+    assert {position.partition("@")[0] for position in before} == {"governor", "cluster_head"}
+    assert [position.partition("@")[0] for position in positions()] == ["agency"]
+    approve(engine, undo(engine, number, FIRST))
+    assert positions() == before

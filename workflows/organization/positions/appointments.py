@@ -31,7 +31,6 @@ from saanphaen.workflows.organization.positions.cluster_head import (
     CLUSTER_HEAD_ROLE,
     NEW_GOVERNOR_REASON,
     appoint_cluster_heads,
-    end_with_headship,
 )
 from saanphaen.workflows.organization.positions.corrections import logging_in_bulk, stage_corrections
 from saanphaen.workflows.organization.positions.endings import end_term
@@ -385,7 +384,8 @@ def end_appointment(
     """
     enforce_two_person_rule(session, actor, "dismiss")
     appointment = get_appointment(session, appointment_id)
-    end_with_headship(session, appointment, end, reason, actor, now=now)
+    end_term(appointment, end, reason, actor, now=now)
+    session.flush()
     return appointment
 
 

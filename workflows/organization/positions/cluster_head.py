@@ -1,4 +1,8 @@
-"""Makes the governor of a cluster's leading province the head of the cluster, for the same period."""
+"""Makes the governor of a cluster's leading province the head of the cluster, and finds a governor's headships.
+
+A headship is an appointment as head of a cluster. It depends on a governorship if the same person holds both at some
+time, and the province belongs to the cluster. `end_term` and `moving_headships` make it follow the governorship.
+"""
 
 from __future__ import annotations
 
@@ -6,12 +10,11 @@ import datetime as dt
 from collections.abc import Callable, Iterable, Sequence
 from typing import Final
 
-from sqlalchemy import Select, or_, select
+from sqlalchemy import Select, literal, or_, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor
-from saanphaen.workflows.organization.models import ClusterMembership, PositionAppointment, covers
-from saanphaen.workflows.organization.positions.endings import end_term
+from saanphaen.workflows.organization.models import ClusterMembership, PositionAppointment, covers, overlaps
 from saanphaen.workflows.organization.roles import group, split_group
 
 CLUSTER_HEAD_ROLE: Final = "cluster_head"
@@ -37,9 +40,7 @@ def appoint_cluster_heads(
 
     `end_predecessor` is called to end the previous governor's appointment as head at a given moment.
     """
-    for governorship in [
-        appointment for appointment in new_appointments if split_group(appointment.position)[0] == _GOVERNOR
-    ]:
+    for governorship in filter(_is_governorship, new_appointments):
         province = split_group(governorship.position)[1]
         start = governorship.valid_from
         cluster = session.scalar(
@@ -61,6 +62,7 @@ def appoint_cluster_heads(
         for predecessor in predecessors:
             end_predecessor(predecessor, start)
         session.flush()
+        replaced = predecessors or _predecessors_headships(session, governorship)
         session.add(
             PositionAppointment(
                 person_id=governorship.person_id,
@@ -71,52 +73,62 @@ def appoint_cluster_heads(
                 recorded_by=actor.id,
                 end_reason="",
                 title="",
-                replaces=predecessors[0].id if predecessors else None,
+                replaces=replaced[-1].id if replaced else None,
             )
         )
         session.flush()
 
 
-def end_with_headship(
-    session: Session,
-    appointment: PositionAppointment,
-    end: dt.datetime,
-    reason: str,
-    actor: Actor,
-    *,
-    now: dt.datetime | None,
-) -> None:
-    """End an appointment like `end_term`. A governor stops heading the cluster at the same moment."""
-    headship = headship_of(session, appointment)
-    end_term(appointment, end, reason, actor, now=now)
-    if headship is not None and (headship.valid_to is None or headship.valid_to > end):
-        end_term(headship, end, reason, actor, now=now)
-    session.flush()
+def is_headship(appointment: PositionAppointment) -> bool:
+    """Return whether an appointment is one as head of a cluster."""
+    return split_group(appointment.position)[0] == CLUSTER_HEAD_ROLE
 
 
-def headship_ended_with(session: Session, appointment: PositionAppointment) -> PositionAppointment | None:
-    """Return the appointment as head of a cluster that the end of a governorship ended too."""
-    if split_group(appointment.position)[0] != _GOVERNOR or appointment.ended_by is None:
-        return None
-    headships = _headships(appointment).filter_by(
-        valid_to=appointment.valid_to, ended_by=appointment.ended_by, ended_at=appointment.ended_at
+def headships_of(session: Session, appointment: PositionAppointment) -> Sequence[PositionAppointment]:
+    """Return the headships that depend on a governorship, earliest first. Other appointments have none."""
+    if not _is_governorship(appointment) or appointment.valid_to == appointment.valid_from:
+        return ()
+    is_concurrent = overlaps(PositionAppointment, appointment.valid_from, appointment.valid_to)
+    return session.scalars(_headships(appointment).where(is_concurrent)).all()
+
+
+def headships_cancelled_with(session: Session, appointment: PositionAppointment) -> Sequence[PositionAppointment]:
+    """Return the headships that go if a governorship was a mistake. One that was recorded before it stays."""
+    return [headship for headship in headships_of(session, appointment) if headship.id > appointment.id]
+
+
+def headships_ended_with(session: Session, appointment: PositionAppointment) -> Sequence[PositionAppointment]:
+    """Return the headships that the end of a governorship ended too."""
+    if not _is_governorship(appointment) or appointment.ended_by is None or appointment.valid_to is None:
+        return ()
+    ended_together = _headships(appointment).filter_by(
+        ended_by=appointment.ended_by, ended_at=appointment.ended_at, end_reason=appointment.end_reason
     )
-    return session.scalars(headships).first()
+    return session.scalars(ended_together.where(PositionAppointment.valid_to >= appointment.valid_to)).all()
 
 
-def headship_of(session: Session, appointment: PositionAppointment) -> PositionAppointment | None:
-    """Return the appointment as head of a cluster that began with a governorship. Other appointments have none."""
-    if split_group(appointment.position)[0] != _GOVERNOR:
-        return None
-    return session.scalars(_headships(appointment).where(_IS_NOT_CANCELLED)).first()
+def _is_governorship(appointment: PositionAppointment) -> bool:
+    return split_group(appointment.position)[0] == _GOVERNOR
 
 
 def _headships(governorship: PositionAppointment) -> Select[PositionAppointment]:
-    return select(PositionAppointment).where(
-        PositionAppointment.person_id == governorship.person_id,
-        PositionAppointment.position.startswith(group(CLUSTER_HEAD_ROLE, "")),
-        PositionAppointment.valid_from == governorship.valid_from,
+    """Return a query for a governor's appointments, at any time, as head of their province's cluster."""
+    positions = select(literal(group(CLUSTER_HEAD_ROLE, "")) + ClusterMembership.cluster).where(
+        ClusterMembership.province == split_group(governorship.position)[1]
     )
+    return (
+        select(PositionAppointment)
+        .where(PositionAppointment.person_id == governorship.person_id, PositionAppointment.position.in_(positions))
+        .order_by(PositionAppointment.valid_from)
+    )
+
+
+def _predecessors_headships(session: Session, governorship: PositionAppointment) -> Sequence[PositionAppointment]:
+    """Return the previous governor's headships that lasted to the end. Their open tasks pass to the new head."""
+    if governorship.replaces is None:
+        return ()
+    predecessor = session.get_one(PositionAppointment, governorship.replaces)
+    return [headship for headship in headships_of(session, predecessor) if headship.valid_to == predecessor.valid_to]
 
 
 def _appointments_lasting_past(session: Session, position: str, start: dt.datetime) -> Sequence[PositionAppointment]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Sequence
 
 from sqlalchemy.orm import object_session
 
@@ -10,6 +11,7 @@ from saanphaen.engine import SYSTEM, Actor
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.organization.errors import PeriodRefused
 from saanphaen.workflows.organization.models import Absence, ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.positions.cluster_head import headships_cancelled_with, headships_of, is_headship
 from saanphaen.workflows.organization.positions.term_history import TermChangeKind, logging_term_change
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
@@ -27,6 +29,8 @@ def end_term(
 ) -> None:
     """End a term at a moment. Ending it at its start, or earlier on the same day, cancels it.
 
+    A governor stops heading the cluster at the same moment.
+
     If `now` is after the end, the person could act until `now`, and what they did stays valid. For an end that only
     results from the end of an appointment, pass `logged_at` instead of `now`, and that appointment as `cause`. The
     term's history shows both.
@@ -43,11 +47,15 @@ def end_term(
         raise PeriodRefused("Expected a reason for the end, but there is none.")
     if end < start and day_of(end) == day_of(start):
         end = start
+    if _has_ended_with_governorship(term, end, actor, now):
+        return
     if end < start or (current_end is not None and end > current_end):
         raise PeriodRefused(
             f"Expected an end from {start.isoformat()} to {current_end.isoformat() if current_end else 'ever'}, "
             f"but got {end.isoformat()}."
         )
+    for headship in _headships_ending_with(term, end):
+        end_term(headship, max(end, headship.valid_from), reason, actor, now=now, change_kind=change_kind)
     if not isinstance(term, Absence):
         # Keep the originally planned end, so that ending the term can be undone.
         if term.ended_by is None:
@@ -59,6 +67,25 @@ def end_term(
         term.valid_to = end
         term.ended_by = actor.id
         term.end_reason = reason.strip()
+
+
+def _headships_ending_with(
+    term: PositionAppointment | ActingOrder | Absence, end: dt.datetime
+) -> Sequence[PositionAppointment]:
+    session = object_session(term)
+    if session is None or not isinstance(term, PositionAppointment):
+        return ()
+    headships = headships_cancelled_with(session, term) if end == term.valid_from else headships_of(session, term)
+    return [headship for headship in headships if headship.valid_to is None or headship.valid_to > end]
+
+
+def _has_ended_with_governorship(
+    term: PositionAppointment | ActingOrder | Absence, end: dt.datetime, actor: Actor, now: dt.datetime | None
+) -> bool:
+    """Return whether a command that ends several terms, such as a departure, has ended this headship already."""
+    if not isinstance(term, PositionAppointment) or not is_headship(term) or term.valid_to is None:
+        return False
+    return (term.ended_by, term.ended_at) == (actor.id, now) and term.valid_to <= end
 
 
 def repeat_end(

@@ -35,7 +35,11 @@ from saanphaen.workflows.organization.positions.appointments import (
     get_person,
     record_departure,
 )
-from saanphaen.workflows.organization.positions.cluster_head import end_with_headship, headship_ended_with, headship_of
+from saanphaen.workflows.organization.positions.cluster_head import (
+    headships_cancelled_with,
+    headships_ended_with,
+    headships_of,
+)
 from saanphaen.workflows.organization.positions.corrections import apply_corrections
 from saanphaen.workflows.organization.positions.endings import acted_until, end_term
 from saanphaen.workflows.organization.positions.term_history import TermChangeKind, logging_term_change, was_ended_once
@@ -103,20 +107,48 @@ def moving_headships(
 ) -> Iterator[None]:
     """Give the heads of clusters the dates that their governorships get in the `with` block.
 
-    A date of the headship moves only if it equalled the governorship's. The headship stays as it is if somebody else
-    heads the cluster in the new period, because the correction of the governorship must not depend on that.
+    A date that the two shared moves, and a headship loses the time that the governorship loses. It gains no time in
+    which somebody else heads the cluster, because the correction of the governorship must not depend on that.
     """
+    corrected = list(appointments)
+    predecessors = filter(None, (direct_predecessor(session, appointment) for appointment in corrected))
     headships = [
-        (governorship, governorship.valid_to, headship)
-        for governorship in appointments
-        if (headship := headship_of(session, governorship))
+        (governorship, governorship.valid_from, governorship.valid_to, headship)
+        for governorship in dict.fromkeys((*corrected, *predecessors))
+        for headship in headships_of(session, governorship)
     ]
     yield
-    for governorship, old_end, headship in headships:
-        start = governorship.valid_from
-        end = governorship.valid_to if headship.valid_to == old_end else headship.valid_to
-        if (start, end) != (headship.valid_from, headship.valid_to) and _may_move(session, headship, start, end):
-            _correct_dates(session, headship, start, end, reason=reason, actor=actor, now=now)
+    for governorship, old_start, old_end, headship in headships:
+        if headship.valid_to == headship.valid_from or governorship.valid_to == governorship.valid_from:
+            continue  # `end_term` has dealt with a cancellation.
+        start, end = headship.valid_from, headship.valid_to
+        if start == old_start or old_start < start < governorship.valid_from:
+            start = governorship.valid_from
+        if end == old_end:
+            end = governorship.valid_to
+        elif governorship.valid_to is not None and governorship.valid_to != old_end:
+            end = min(end or governorship.valid_to, governorship.valid_to)
+        _move_headship(session, headship, start, end, reason=reason, actor=actor, now=now)
+
+
+def _move_headship(
+    session: Session,
+    headship: PositionAppointment,
+    start: dt.datetime,
+    end: dt.datetime | None,
+    *,
+    reason: str,
+    actor: Actor,
+    now: dt.datetime,
+) -> None:
+    """Move both dates of a headship, or else the one that can move. Cancel it if no time is left."""
+    if end is not None and end <= start:
+        end_term(headship, headship.valid_from, reason or "–", actor, now=now)
+        return
+    for period in ((start, end), (headship.valid_from, end), (start, headship.valid_to)):
+        if period != (headship.valid_from, headship.valid_to) and _may_move(session, headship, *period):
+            _correct_dates(session, headship, *period, reason=reason, actor=actor, now=now)
+            return
 
 
 def _may_move(session: Session, appointment: PositionAppointment, start: dt.datetime, end: dt.datetime | None) -> bool:
@@ -193,10 +225,11 @@ def undo_appointment_end(
     for new_appointment in transfer_destinations(session, appointment):
         end_term(new_appointment, new_appointment.valid_from, appointment.end_reason or "–", actor, now=now)
     session.flush()
-    headship = headship_ended_with(session, appointment)
+    headships = headships_ended_with(session, appointment)
     _resume_term(session, appointment, actor, now)
-    if headship is not None and why_not_resume(session, headship, now) is None:
-        _resume_term(session, headship, actor, now)
+    for headship in headships:
+        if why_not_resume(session, headship, now) is None:
+            _resume_term(session, headship, actor, now)
     person = get_person(session, appointment.person_id)
     if person.left_at is not None:
         apply_corrections(session, person, {"left_at": None}, reason="", actor=actor, now=now)
@@ -308,7 +341,7 @@ def _departure_cleared_by(session: Session, cancelled: PositionAppointment, pers
 
 def terms_ended_by_appointment(session: Session, appointment: PositionAppointment) -> Sequence[PositionAppointment]:
     """Return the appointments that resume when this one is undone."""
-    undone = filter(None, (appointment, headship_of(session, appointment)))
+    undone = (appointment, *headships_cancelled_with(session, appointment))
     predecessors = filter(None, (displaced_predecessor(session, term) for term in undone))
     return [*transfer_origins(session, appointment), *predecessors]
 
@@ -351,8 +384,8 @@ def transfer_origins(session: Session, appointment: PositionAppointment) -> Sequ
         PositionAppointment.ended_by == appointment.recorded_by,
     )
     origins = session.scalars(gave_up).all()
-    headship = headship_of(session, appointment) if origins else None
-    return [row for row in origins if set(transfer_destinations(session, row)) - {headship} == {appointment}]
+    headships = set(headships_cancelled_with(session, appointment) if origins else ())
+    return [row for row in origins if set(transfer_destinations(session, row)) - headships == {appointment}]
 
 
 def cancel_appointment(
@@ -366,7 +399,8 @@ def cancel_appointment(
     """
     enforce_two_person_rule(session, actor, "dismiss")
     appointment = get_appointment(session, appointment_id)
-    end_with_headship(session, appointment, appointment.valid_from, reason, actor, now=now)
+    end_term(appointment, appointment.valid_from, reason, actor, now=now)
+    session.flush()
     return appointment
 
 

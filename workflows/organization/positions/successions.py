@@ -12,7 +12,6 @@ from saanphaen.workflows.organization.errors import UnknownRecord
 from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment
 from saanphaen.workflows.organization.positions.acting_orders import ActingKind
 from saanphaen.workflows.organization.positions.appointments import appoint, get_appointment, get_position
-from saanphaen.workflows.organization.positions.cluster_head import end_with_headship
 from saanphaen.workflows.organization.positions.endings import end_term
 from saanphaen.workflows.organization.roles import role_of
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
@@ -39,7 +38,8 @@ def transfer_person(
     """
     enforce_two_person_rule(session, actor, "appoint", "dismiss")
     appointment = get_appointment(session, appointment_id)
-    end_with_headship(session, appointment, at, reason, actor, now=now)
+    end_term(appointment, at, reason, actor, now=now)
+    session.flush()
     return appoint(session, appointment.person_id, position, start=at, title=title, actor=actor, now=now)
 
 
