@@ -123,11 +123,13 @@ def add(*, login: str, person_id: str, from_stdin: bool) -> None:
 def set_password(*, login: str, from_stdin: bool, reason: str) -> None:
     """Set a new password for LOGIN.
 
-    All of the account's sessions end. A disabled account stays disabled.
+    All of the account's sessions end. Its work accounts and second factor are removed, because an intruder may have
+    added them. A disabled account stays disabled.
     """
-    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.cli.context import open_installation, read_settings
     from saanphaen.web.organization.accounts import service
     from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+    from saanphaen.web.organization.accounts.identities import may_use_password
     from saanphaen.web.organization.accounts.owner_notifications import report_account_action
     from saanphaen.workflows.notifications.kinds import AccountChangeKind
 
@@ -138,8 +140,17 @@ def set_password(*, login: str, from_stdin: bool, reason: str) -> None:
         with engine.unit_of_work() as uow:
             account = _require_account(uow.session, login)
             report_account_action(uow, account, AccountChangeKind.PASSWORD, by=uow.actor.id, reason=reason)
-            service.change_password(uow.session, account, password_hash, must_choose=True, now=uow.now)
+            is_usable = may_use_password(account.login, read_settings())
+            service.change_password(
+                uow.session, account, password_hash, must_choose=True, keeps_work_accounts=not is_usable, now=uow.now
+            )
+            if is_usable and service.reset_second_factor(uow.session, account, now=uow.now):
+                report_account_action(uow, account, AccountChangeKind.SECOND_STEP, by=uow.actor.id, reason=reason)
     print_line(f"{login} has a new password; open sessions have ended.")
+    if is_usable:
+        print_line("Any work account and any second factor are removed.")
+    else:
+        print_line(f"Passwords are off, so its work accounts stay. To replace them: saanphaen users send-link {login}")
     print_line("Any calendar feed and any LINE, push or webhook address must be set up again.")
     print_line("The next sign-in asks for another password.")
 

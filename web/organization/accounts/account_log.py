@@ -11,6 +11,7 @@ from enum import StrEnum
 from typing import Final
 
 from sqlalchemy import Select, select
+from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM, UnitOfWork
 from saanphaen.web.organization.accounts.models import Account, AccountAction, OneTimeLink
@@ -80,25 +81,33 @@ def log_link_use(uow: UnitOfWork, account: Account, link_id: int) -> None:
 
     The link's own row is eventually purged, so it cannot serve as the record.
     """
-    issued_at = select(OneTimeLink.created_at).where(OneTimeLink.id == link_id).scalar_subquery()
-    latest_action = (
-        select(AccountAction)
-        .where(AccountAction.person_id == account.person_id)
-        .order_by(AccountAction.id.desc())
-        .limit(1)
-    )
-    issues_link = AccountAction.kind.in_([*SLIP_USE_ACTIONS, *_EMAILED_INVITATIONS, AccountActionKind.LINK_SENT])
-    issuing_action = uow.session.scalar(latest_action.where(AccountAction.at == issued_at, issues_link))
+    issuing_action = _issuing_action(uow.session, account, link_id)
     if issuing_action is not None and issuing_action.kind in SLIP_USE_ACTIONS:
         _log_follow_up(uow, issuing_action, SLIP_USE_ACTIONS[issuing_action.kind])
         return
     previous_access = uow.session.scalar(
-        latest_action.where(
+        _latest_action(account).where(
             AccountAction.kind.in_([*FIRST_ACCESS_ACTIONS, AccountActionKind.SLIP_USED, AccountChangeKind.ADDRESS])
         )
     )
     if previous_access is not None and previous_access.kind == AccountActionKind.READDRESSED:
         _log_follow_up(uow, previous_access, AccountActionKind.READDRESSED_USED)
+
+
+def is_slip(session: Session, account: Account, link_id: int) -> bool:
+    """Return whether administrators or the operator printed a link for an account in use, and did not email it."""
+    issuing_action = _issuing_action(session, account, link_id)
+    return issuing_action is not None and issuing_action.kind == AccountChangeKind.SLIP
+
+
+def _issuing_action(session: Session, account: Account, link_id: int) -> AccountAction | None:
+    issued_at = select(OneTimeLink.created_at).where(OneTimeLink.id == link_id).scalar_subquery()
+    issues_link = AccountAction.kind.in_([*SLIP_USE_ACTIONS, *_EMAILED_INVITATIONS, AccountActionKind.LINK_SENT])
+    return session.scalar(_latest_action(account).where(AccountAction.at == issued_at, issues_link))
+
+
+def _latest_action(account: Account) -> Select[AccountAction]:
+    return select(AccountAction).filter_by(person_id=account.person_id).order_by(AccountAction.id.desc()).limit(1)
 
 
 def _log_follow_up(uow: UnitOfWork, earlier: AccountAction, kind: AccountActionKind) -> None:

@@ -41,6 +41,7 @@ _LABELS: Final[Mapping[str, LazyString]] = {
     "identity": _l("Work account"),
     "set_up": _l("Enabled"),
     "removed": _l("Removed from the account"),
+    "removed_by_slip": _l("Turned off when the slip is used"),
     "sessions": _l("Sessions on all devices"),
     "earlier_links": _l("Earlier links of the same kind"),
     "valid": _l("Still valid"),

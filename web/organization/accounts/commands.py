@@ -209,6 +209,7 @@ class IssueSignInSlip(AccountCommand[IssuedLink]):
     def differences(self, _uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         return [
             ApprovalDifference(_label("slip"), (), _label("slip_effect")),
+            ApprovalDifference(_label("second_factor"), (), _label("removed_by_slip")),
             _difference("earlier_links", "valid", "revoked"),
         ]
 

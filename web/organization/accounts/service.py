@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from saanphaen.web.organization.accounts.credentials import two_factor
 from saanphaen.web.organization.accounts.credentials.revocation import revoke_links_and_sessions
 from saanphaen.web.organization.accounts.credentials.sessions import EndReason
-from saanphaen.web.organization.accounts.models import Account, PasswordRequest, are_open
+from saanphaen.web.organization.accounts.models import Account, Identity, PasswordRequest, are_open
 from saanphaen.web.organization.accounts.waiting_requests import SET_ACCOUNT_CLOSED, expire_requests
 from saanphaen.workflows.notifications.models import Address
 from saanphaen.workflows.organization.models import Person, SearchableText
@@ -60,14 +60,38 @@ def change_password(
     now: dt.datetime,
     keeping: int | None = None,
     must_choose: bool = False,
+    keeps_work_accounts: bool = False,
 ) -> None:
-    """Store a new password, and end the account's links, feed, notification addresses and sessions except `keeping`.
+    """Store a new password, and end the account's other ways in like `revoke_ways_in`.
 
     Pass `must_choose` if somebody else set the password, so that the owner replaces it at the next sign-in.
     """
+    revoke_ways_in(
+        session, account, EndReason.PASSWORD_CHANGED, now=now, keeping=keeping, keeps_work_accounts=keeps_work_accounts
+    )
     account.password_hash = password_hash
     account.must_choose = must_choose
-    revoke_links_and_sessions(session, [account], EndReason.PASSWORD_CHANGED, now=now, keeping=keeping)
+
+
+def revoke_ways_in(
+    session: Session,
+    account: Account,
+    reason: EndReason,
+    *,
+    now: dt.datetime,
+    keeping: int | None = None,
+    keeps_work_accounts: bool = False,
+) -> None:
+    """End whatever an intruder may know or have added. The caller then gives the owner one new way to sign in.
+
+    That is the password, work accounts, links, feed, notification addresses and sessions except `keeping`. The second
+    factor stays, because it lets nobody in by itself, and a stolen mailbox must not remove it.
+    """
+    account.password_hash = None
+    account.must_choose = False
+    if not keeps_work_accounts:
+        session.execute(delete(Identity).filter_by(account_id=account.id))
+    revoke_links_and_sessions(session, [account], reason, now=now, keeping=keeping)
     _remove_addresses(session, account)
 
 

@@ -8,9 +8,10 @@ import pytest
 from sqlalchemy import select
 
 from saanphaen.engine import SYSTEM
+from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.organization.accounts import service
 from saanphaen.web.organization.accounts.credentials.password_hashing import matches_password_hash
-from saanphaen.web.organization.accounts.models import AccountAction, SecondFactor
+from saanphaen.web.organization.accounts.models import AccountAction, Identity, SecondFactor
 from saanphaen.workflows.install import open_engine
 from saanphaen.workflows.organization.positions.appointments import record_departure
 from saanphaen.workflows.simulation.replay.people import people
@@ -145,14 +146,35 @@ def test_what_the_operator_does_with_an_account_stays_on_record(staffed: Command
     with engine.unit_of_work() as uow:
         uow.session.add(SecondFactor(account_id=number, sealed="x", last_step=0, enabled_at=uow.now))
 
-    staffed("users", "set-password", "gov", "--password-stdin", "--reason", "ลืม", input=PASSWORD)
     staffed("users", "reset-totp", "gov", "--reason", "เครื่องหาย")
+    staffed("users", "set-password", "gov", "--password-stdin", "--reason", "ลืม", input=PASSWORD)
     for verb in ("disable", "disable", "make-administrator"):
         staffed("users", verb, "gov")
 
     with engine.reading() as read:
         acts = read.session.scalars(select(AccountAction).order_by(AccountAction.id)).all()
         assert {(one.person_id, one.operator) for one in acts} == {("demo-th52-governor", "somsak")}
-        assert [one.kind for one in acts] == ["made", "password", "second_step", "closed", "administrator", "opened"]
-        assert [one.reason for one in acts if one.reason] == ["ลืม", "เครื่องหาย"]
+        assert [one.kind for one in acts] == ["made", "second_step", "password", "closed", "administrator", "opened"]
+        assert [one.reason for one in acts if one.reason] == ["เครื่องหาย", "ลืม"]
+    engine.close()
+
+
+@pytest.mark.parametrize(("emergency_account", "left"), [("", 0), ("admin", 1)])
+def test_the_operators_password_removes_what_an_intruder_added_unless_passwords_are_off(
+    staffed: Command, monkeypatch, emergency_account: str, left: int
+) -> None:
+    staffed("users", "add", "gov", "--person", "demo-th52-governor", "--password-stdin", input=PASSWORD)
+    number, engine = account(staffed, "gov").id, open_engine(staffed.url)
+    with engine.unit_of_work() as uow:
+        uow.session.add(SecondFactor(account_id=number, sealed="x", last_step=0, enabled_at=uow.now))
+        uow.session.add(
+            Identity(account_id=number, issuer="i", subject="s", shown="", linked_at=uow.now, used_at=uow.now)
+        )
+    settings = Settings(database_url=staffed.url, emergency_account=emergency_account)
+    monkeypatch.setattr("saanphaen.web.cli.context.read_settings", lambda **_options: settings)
+
+    assert staffed("users", "set-password", "gov", "--password-stdin", input=PASSWORD).exit_code == 0
+
+    with engine.reading() as read:
+        assert [len(read.session.scalars(select(table)).all()) for table in (SecondFactor, Identity)] == [left, left]
     engine.close()

@@ -12,10 +12,14 @@ from saanphaen.engine import SYSTEM
 from saanphaen.web.cli.doctor import providers as doctor
 from saanphaen.web.cli.doctor.findings import Status
 from saanphaen.web.organization.accounts import identities, service
+from saanphaen.web.organization.accounts.account_log import log_account_action
 from saanphaen.web.organization.accounts.authentication import openid_client, provider_status
 from saanphaen.web.organization.accounts.authentication.provider_status import CACHE_DURATION
 from saanphaen.web.organization.accounts.credentials import two_factor
+from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose, new_link
 from saanphaen.web.organization.accounts.invites.invitees import count_invitees
+from saanphaen.web.organization.accounts.models import Identity
+from saanphaen.workflows.notifications.kinds import AccountChangeKind
 from saanphaen.workflows.organization.models import Person
 from tests.support.organization.single_sign_on import EMAIL, Site, at_provider, come, prepared, site
 from tests.support.organization.staffed_installation import SITE
@@ -345,3 +349,74 @@ def test_unlinking_an_account_twice_does_not_claim_that_other_devices_are_signed
 
     page = "/account/office-accounts"
     assert_confirms_once(browser, page, "/take-off", button(browser, page, "identity"))
+
+
+NEW_PASSWORD = {"new_password": PASSWORD[::-1], "again": PASSWORD[::-1]}
+
+
+def link_for(site: Site, account: int, purpose: Purpose, *, is_slip: bool = False) -> str:
+    with site.engine.unit_of_work(SYSTEM) as uow:
+        if is_slip:
+            log_account_action(uow, ["somchai"], AccountChangeKind.SLIP, by="admin")
+        return new_link(uow.session, account_id=account, purpose=purpose, now=uow.now)
+
+
+def test_a_changed_password_unlinks_the_work_account_that_somebody_added(site: Site) -> None:
+    site.tie(site.open_account())
+    owner = site.visitor()
+    owner.post("/sign-in", {"login": "somchai", "password": PASSWORD})
+    assert "ระบบจะยกเลิกการเชื่อมบัญชีของหน่วยงาน" in owner.get("/account/password").text
+
+    owner.post("/account/password", {"password": PASSWORD, **NEW_PASSWORD})
+
+    assert come(site.visitor()).status_code == 403
+    assert is_in(owner)
+
+
+@pytest.mark.parametrize("is_slip", [False, True])
+def test_every_reset_unlinks_work_accounts_but_only_a_slip_removes_the_authenticator(site: Site, is_slip: bool) -> None:
+    account = site.open_account()
+    site.tie(account)
+    with site.engine.unit_of_work(SYSTEM) as uow:
+        two_factor.enable(uow.session, account, "sealed", step=0, now=uow.now)
+    code, owner = link_for(site, account, Purpose.NEW_PASSWORD, is_slip=is_slip), site.visitor()
+    assert ("ระบบจะปิดการยืนยันขั้นที่สอง" in owner.post("/begin", {"code": code}).text) is is_slip
+
+    answer = owner.post("/begin", {"code": code, **NEW_PASSWORD})
+
+    assert come(site.visitor()).status_code == 403
+    assert (is_in(owner), answer.location.startswith("/sign-in/code")) == (is_slip, not is_slip)
+
+
+def test_a_first_password_keeps_the_work_account_and_its_link_adds_no_other(site: Site) -> None:
+    account = site.open_account(password=None)
+    site.tie(account)
+    code, own_subject = link_for(site, account, Purpose.NEW_PASSWORD), site.provider.person["sub"]
+    assert "/sign-in/with/office" not in site.visitor().post("/begin", {"code": code}).text
+    site.provider.person["sub"] = "somebody else"
+    assert come(site.visitor(), code=code).status_code == 403
+
+    assert site.visitor().post("/begin", {"code": code, **NEW_PASSWORD}).status_code == 303
+
+    site.provider.person["sub"] = own_subject
+    assert come(site.visitor()).status_code == 303
+
+
+def test_a_slip_that_is_accepted_with_a_work_account_ends_every_other_way_in(site: Site) -> None:
+    account = site.open_account()
+    site.tie(account)
+    site.configure(emergency_account="admin")
+    other, owner = site.visitor(), site.visitor()
+    come(other)
+    with site.engine.unit_of_work(SYSTEM) as uow:
+        elsewhere = {"issuer": "https://other.example.go.th", "subject": "somebody else", "shown": ""}
+        uow.session.add(Identity(account_id=account, linked_at=uow.now, used_at=uow.now, **elsewhere))
+        two_factor.enable(uow.session, account, "sealed", step=0, now=uow.now)
+    site.provider.person["sub"] = "the owner"
+
+    come(owner, code=link_for(site, account, Purpose.INVITATION, is_slip=True))
+
+    assert (is_in(owner), is_in(other)) == (True, False)
+    with site.engine.reading() as read:
+        assert [identity.subject for identity in identities.linked_identities(read.session, account)] == ["the owner"]
+        assert read.session.get_one(service.Account, account).password_hash is None

@@ -24,9 +24,8 @@ from saanphaen.web.core.config.providers import Provider
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import public
-from saanphaen.web.organization.accounts import browser_session, identities
-from saanphaen.web.organization.accounts.account_log import log_link_use
-from saanphaen.web.organization.accounts.authentication import provider_client
+from saanphaen.web.organization.accounts import browser_session, identities, service
+from saanphaen.web.organization.accounts.authentication import link_use, provider_client
 from saanphaen.web.organization.accounts.authentication.forgotten_password import sign_in_help_contact
 from saanphaen.web.organization.accounts.authentication.provider_client import (
     CALLBACK_PATH,
@@ -38,6 +37,7 @@ from saanphaen.web.organization.accounts.authentication.sign_in import finish_si
 from saanphaen.web.organization.accounts.browser_session import NewSession
 from saanphaen.web.organization.accounts.credentials import auth_time, one_time_links, sessions
 from saanphaen.web.organization.accounts.credentials.one_time_links import LinkStatus
+from saanphaen.web.organization.accounts.credentials.sessions import EndReason
 from saanphaen.web.organization.accounts.identities import Visitor
 from saanphaen.web.organization.accounts.inputs import Credentials, NextPage
 from saanphaen.web.organization.accounts.invites.link_emails import has_mail
@@ -230,13 +230,14 @@ def _find_or_link_account(
     settings = composition().settings
     if intent["for"] == ACCEPT_LINK:
         link = uow.session.get(OneTimeLink, intent["link"])
-        if link is None or not one_time_links.use_link(uow.session, link.id, now=uow.now):
+        if link is None:
             return None
         account = uow.session.get_one(Account, link.account_id)
+        if not link_use.may_link_work_account(account, link, settings) or not link_use.accept_link(uow, account, link):
+            return None
+        service.revoke_ways_in(uow.session, account, EndReason.IDENTITY_REMOVED, now=uow.now)
         if not identities.link_identity(uow.session, account, visitor, settings, now=uow.now):
             raise _OpensAnother
-        log_link_use(uow, account, link.id)
-        one_time_links.end_links(uow.session, [account.id], now=uow.now)
         return account
     linked_account = identities.account_of(uow.session, visitor, settings, now=uow.now)
     if linked_account is None and provider.match_email:

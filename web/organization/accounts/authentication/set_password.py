@@ -16,7 +16,7 @@ from saanphaen.web.core.permissions.access_expectations import describe_route, s
 from saanphaen.web.core.permissions.route_guards import public
 from saanphaen.web.core.runtime.cpu_slots import heavy_computation
 from saanphaen.web.organization.accounts import browser_session, service
-from saanphaen.web.organization.accounts.account_log import log_link_use
+from saanphaen.web.organization.accounts.authentication import link_use
 from saanphaen.web.organization.accounts.authentication.password_form import (
     NewPasswordForm,
     unchanged_password_message,
@@ -29,7 +29,7 @@ from saanphaen.web.organization.accounts.credentials.password_hashing import (
     hash_password,
     matches_password_hash,
 )
-from saanphaen.web.organization.accounts.identities import may_use_password
+from saanphaen.web.organization.accounts.identities import linked_identities, may_use_password
 from saanphaen.web.organization.accounts.inputs import Credentials
 from saanphaen.web.organization.accounts.models import Account, OneTimeLink
 from saanphaen.web.organization.accounts.reauthentication import lockout_message
@@ -112,10 +112,11 @@ def _password_reuse_error(account_id: int, stored_hash: str, password: str) -> s
 def _set_password(uow: UnitOfWork, link_id: int, account_id: int, hashed: str) -> NewSession | None:
     """Use up the link, set the password, and open a session that replaces the browser's current one."""
     account = service.get_account(uow.session, account_id)
-    if account is None or not one_time_links.use_link(uow.session, link_id, now=uow.now):
+    link = uow.session.get(OneTimeLink, link_id)
+    if account is None or link is None or not link_use.accept_link(uow, account, link):
         return None
-    log_link_use(uow, account, link_id)
-    service.change_password(uow.session, account, hashed, now=uow.now)
+    is_addition = link_use.keeps_work_accounts(account, link)
+    service.change_password(uow.session, account, hashed, now=uow.now, keeps_work_accounts=is_addition)
     lockout.clear(uow.session, account_id=account.id)
     return browser_session.open_browser_session(uow, account)
 
@@ -138,7 +139,11 @@ def _page(
         login=login,
         other_login=format_login(account.login) if login != format_login(account.login) else "",
         may_use_password=may_use_password(account.login, settings),
-        providers=settings.sign_in_providers,
+        providers=settings.sign_in_providers if link_use.may_link_work_account(account, link, settings) else (),
+        is_in_use=account.has_begun,
+        unlinks_work_accounts=not link_use.keeps_work_accounts(account, link)
+        and bool(linked_identities(read.session, account)),
+        removes_second_factor=link_use.removes_second_factor(read.session, account, link),
         name=directory().names_of(read.session, [account.person_id]).get(account.person_id, ""),
     )
 

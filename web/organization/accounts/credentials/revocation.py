@@ -1,7 +1,6 @@
 """Ends an account's old ways in. Every change of its password, address or second factor, and its closing, calls this.
 
-Work accounts and recovery codes are left alone, because their owner or an administrator removes them. Calendar feeds
-and notification addresses are removed by `service`, with a new password or a reopening.
+`service.revoke_ways_in` also removes work accounts, calendar feeds and notification addresses.
 """
 
 from __future__ import annotations

@@ -9,7 +9,7 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
-from saanphaen.web.core.composition import composition, transact
+from saanphaen.web.core.composition import composition, reading, transact
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import (
@@ -18,7 +18,7 @@ from saanphaen.web.core.permissions.route_guards import (
     signed_in,
 )
 from saanphaen.web.core.runtime.cpu_slots import heavy_computation
-from saanphaen.web.organization.accounts import browser_session, reauthentication, service
+from saanphaen.web.organization.accounts import browser_session, identities, reauthentication, service
 from saanphaen.web.organization.accounts.authentication.password_form import (
     PasswordChangeForm,
     unchanged_password_message,
@@ -47,7 +47,7 @@ def show() -> str:
 @open_during_password_setup
 @describe_route(_l("Change your password"), expect.ANY_USER.checked)
 def change() -> tuple[str, int] | Response:
-    """Change the password. All other sessions end, and this one gets a new token.
+    """Change the password. All other ways in end, and this session gets a new token.
 
     A user who has just signed in with a password that somebody else set does not have to type it again.
     """
@@ -106,8 +106,11 @@ def _password_form() -> PasswordChangeForm:
 
 
 def _password_page(form: PasswordChangeForm) -> str:
+    with reading() as read:
+        has_work_account = bool(identities.linked_identities(read.session, current_user.account_id))
     return render_template(
         "accounts/password.html",
+        unlinks_work_accounts=has_work_account,
         has_password=reauthentication.has_password(),
         can_reset_by_email=has_mail(composition().settings) and not composition().settings.emergency_account,
         form=form,
