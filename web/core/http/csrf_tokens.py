@@ -24,7 +24,7 @@ class FormTokens(CSRFProtect):  # type: ignore[misc]  # Flask-WTF has no types
         """Refuse a change without the session's token, or from another site, unless its view is exempt."""
         if request.method not in current_app.config["WTF_CSRF_METHODS"] or not request.endpoint or self._is_exempt():
             return
-        if not is_token_of_session(self._get_csrf_token()):
+        if not is_token_of_session(request.form.get("csrf_token") or request.headers.get("X-CSRFToken")):
             g.token_is_stale = is_same_origin()
             raise CSRFError("Expected the token of this session, but the request has another one or none.")
         if request.is_secure and not is_same_origin():
