@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 import sqlalchemy as sa
 from alembic import op
+
+from saanphaen.migrations.refusals import refuse_downgrade
 
 revision = "20270105_0920"
 down_revision = "20270105_0910"
@@ -11,6 +15,21 @@ branch_labels = None
 depends_on = None
 
 _BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
+_RULINGS = "SELECT document_id, sha256, ruling FROM plan_publication_decision WHERE withdrawn_at IS NULL"
+_BOOKS_NOT_CLEAN = """
+SELECT plan_key, document_id, plan_file.sha256, findings FROM plan_file
+JOIN plan_document ON plan_document.id = document_id JOIN plan_file_search ON plan_file_search.sha256 = plan_file.sha256
+WHERE plan_file.role = 'plan' AND NOT is_clean
+"""
+# A plan gets its row in plan_publication_task when the public first misses one of its files.
+_PICTURES_UNDER_REVIEW = """
+SELECT plan_key, document_id, sha256 FROM content_image JOIN plan_document ON plan_document.id = document_id
+WHERE uploaded_at IS NULL AND document_id IN (SELECT document_id FROM plan_publication_task)
+"""
+_PLANS_WITH_PUBLIC_COPIES = """
+SELECT plan_key FROM plan_publication_decision JOIN plan_document ON plan_document.id = document_id
+WHERE ruling = 'replace' AND withdrawn_at IS NULL
+"""
 
 
 def upgrade() -> None:
@@ -60,5 +79,27 @@ def upgrade() -> None:
 
 
 def downgrade() -> None:
+    refuse_downgrade(
+        "Earlier versions would publish the books or pictures that are kept private in these plans",
+        _plans_with_private_files(),
+    )
     for table in ("plan_publication_task", "plan_publication_decision", "plan_file_search"):
         op.drop_table(table)
+
+
+def _plans_with_private_files() -> Iterator[str]:
+    connection = op.get_bind()
+    rulings = {tuple(ruling) for ruling in connection.execute(sa.text(_RULINGS))}
+    for book in connection.execute(sa.text(_BOOKS_NOT_CLEAN).columns(findings=sa.JSON)).all():
+        is_cleared, is_confirmed = ((book.document_id, book.sha256, word) in rulings for word in ("clear", "confirm"))
+        is_public = (
+            book.findings is not None
+            and (is_cleared or not book.findings["citizen_numbers"])
+            and (is_confirmed or book.findings["is_complete"])
+        )
+        if not is_public:
+            yield book.plan_key
+    for picture in connection.execute(sa.text(_PICTURES_UNDER_REVIEW)).all():
+        if (picture.document_id, picture.sha256, "confirm") not in rulings:
+            yield picture.plan_key
+    yield from connection.scalars(sa.text(_PLANS_WITH_PUBLIC_COPIES)).all()

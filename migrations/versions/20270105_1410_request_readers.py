@@ -5,12 +5,19 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
+from saanphaen.migrations.refusals import refuse_downgrade
+
 revision = "20270105_1410"
 down_revision = "20270105_1300"
 branch_labels = None
 depends_on = None
 
 _BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
+_PROCESSES_WITH_PERSONAL_REQUESTS = """
+SELECT DISTINCT definition.key FROM org_request JOIN bpm_process_instance started ON started.id = org_request.id
+JOIN bpm_process_definition definition ON definition.id = started.definition_id
+WHERE is_personal
+"""
 
 
 def _reference(table: str, column: str, target: str) -> sa.ForeignKeyConstraint:
@@ -51,6 +58,10 @@ def upgrade() -> None:
 
 
 def downgrade() -> None:
+    refuse_downgrade(
+        "Earlier versions would let colleagues read and withdraw the personal requests of these processes",
+        op.get_bind().scalars(sa.text(_PROCESSES_WITH_PERSONAL_REQUESTS)),
+    )
     for table in ("org_request_reader", "org_request_task", "org_request"):
         op.drop_table(table)
     op.execute("DELETE FROM data_conversion WHERE number = 13")

@@ -6,9 +6,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 import sqlalchemy as sa
-from alembic import context, op
+from alembic import op
 
-from saanphaen.engine import SYSTEM, DatabaseUnavailable
+from saanphaen.engine import SYSTEM
+from saanphaen.migrations.refusals import refuse_downgrade
 
 revision = "20270105_1510"
 down_revision = "20270105_1440"
@@ -47,25 +48,17 @@ def upgrade() -> None:
 
 def downgrade() -> None:
     """Delete the converted letters, which earlier versions would read as totals. The old totals count again."""
-    removes_all_tables = context.get_revision_argument() is None
-    if not removes_all_tables:
-        _refuse_to_lose_letters()
+    years = op.get_bind().execute(sa.text(_YEARS_WITH_NEW_WORK), {"system": SYSTEM.id})
+    refuse_downgrade(
+        "Earlier versions cannot hold the allotment letters that were entered or changed for these years",
+        (f"{unit} in {fiscal_year}" for unit, fiscal_year in years),
+    )
     for table, condition in _ROWS_OF_LETTERS.items():
         with _deletion_allowed(table):
             op.execute(f"DELETE FROM {table} WHERE {condition}")  # noqa: S608
     op.drop_column("budget_line", "meaning")
     op.drop_column("budget_statement", "is_inferred")
     op.execute("DELETE FROM data_conversion WHERE number = 17")
-
-
-def _refuse_to_lose_letters() -> None:
-    if years := op.get_bind().execute(sa.text(_YEARS_WITH_NEW_WORK), {"system": SYSTEM.id}).all():
-        names = ", ".join(f"{unit} in {fiscal_year}" for unit, fiscal_year in years)
-        raise DatabaseUnavailable(
-            f"Earlier versions cannot hold the allotment letters that were entered or changed for {names}. Nothing was"
-            " changed. To return to such a version, restore the backup that you made before the upgrade.",
-            reason="newer",
-        )
 
 
 @contextmanager

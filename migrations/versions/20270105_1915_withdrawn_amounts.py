@@ -1,7 +1,4 @@
-"""Let a report lose an activity's payments without its total, or the other way round.
-
-After a downgrade, such a report has lost both.
-"""
+"""Let a report lose an activity's payments without its total, or the other way round."""
 
 from __future__ import annotations
 
@@ -11,6 +8,8 @@ from contextlib import contextmanager
 import sqlalchemy as sa
 from alembic import op
 
+from saanphaen.migrations.refusals import refuse_downgrade
+
 revision = "20270105_1915"
 down_revision = "20270105_1550"
 branch_labels = None
@@ -19,6 +18,10 @@ depends_on = None
 _TABLE = "budget_reported_spending"
 _KEY = "pk_budget_reported_spending"
 _KEY_COLUMNS = ["report_id", "activity_id", "is_withdrawal"]
+_YEARS_WITH_PARTIAL_WITHDRAWALS = """
+SELECT unit, fiscal_year FROM budget_year
+WHERE id IN (SELECT year_id FROM budget_reported_spending WHERE withdrawn_amount <> '')
+"""
 
 
 def upgrade() -> None:
@@ -29,6 +32,11 @@ def upgrade() -> None:
 
 
 def downgrade() -> None:
+    years = op.get_bind().execute(sa.text(_YEARS_WITH_PARTIAL_WITHDRAWALS))
+    refuse_downgrade(
+        "Earlier versions would lose both figures of the reports from which only one was withdrawn in these years",
+        (f"{unit} in {fiscal_year}" for unit, fiscal_year in years),
+    )
     with _without_triggers():
         op.execute(
             "DELETE FROM budget_reported_spending AS own WHERE EXISTS (SELECT 1 FROM budget_reported_spending AS other"

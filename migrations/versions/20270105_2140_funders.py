@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import sqlalchemy as sa
-from alembic import context, op
+from alembic import op
 
-from saanphaen.engine import DatabaseUnavailable
+from saanphaen.migrations.refusals import refuse_downgrade
 
 revision = "20270105_2140"
 down_revision = "20270105_2120"
@@ -20,6 +20,10 @@ SELECT plan_key FROM plan_document WHERE id IN (
     WHERE content_file.body LIKE :funder
 )
 ORDER BY 1
+"""
+_PLANS_WITH_OTHER_FUNDERS_CONFIRMED = """
+SELECT plan_key FROM plan_document JOIN content_funder_answer answer ON answer.document_id = plan_document.id
+WHERE answer.funder <> plan_document.level
 """
 
 
@@ -44,13 +48,13 @@ def upgrade() -> None:
 
 def downgrade() -> None:
     """Refuse if a plan stores a funder, because earlier versions cannot open content with an unknown field."""
-    removes_all_tables = context.get_revision_argument() is None
-    plans = op.get_bind().scalars(sa.text(_PLANS_WITH_FUNDERS), {"funder": '%"funder":"%'}).all()
-    if plans and not removes_all_tables:
-        raise DatabaseUnavailable(
-            f"Earlier versions cannot open these plans, which state who pays for a funding source: {', '.join(plans)}."
-            " Nothing was changed. To return to such a version, restore the backup that you made before the upgrade.",
-            reason="newer",
-        )
+    refuse_downgrade(
+        "Earlier versions cannot open these plans, which state who pays for a funding source",
+        op.get_bind().scalars(sa.text(_PLANS_WITH_FUNDERS), {"funder": '%"funder":"%'}),
+    )
+    refuse_downgrade(
+        "Earlier versions may count other funders' money as the unit's own in these plans",
+        op.get_bind().scalars(sa.text(_PLANS_WITH_OTHER_FUNDERS_CONFIRMED)),
+    )
     op.drop_table("content_pick")
     op.drop_table("content_funder_answer")

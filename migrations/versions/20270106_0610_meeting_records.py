@@ -8,10 +8,16 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
+from saanphaen.migrations.refusals import refuse_downgrade
+
 revision = "20270106_0610"
 down_revision = "20270105_2200"
 branch_labels = None
 depends_on = None
+
+_UNITS_WITH_WITHDRAWN_ITEMS = """
+SELECT unit FROM committee_meeting WHERE id IN (SELECT meeting_id FROM committee_item WHERE is_withdrawn)
+"""
 
 
 def upgrade() -> None:
@@ -26,5 +32,9 @@ def upgrade() -> None:
 
 
 def downgrade() -> None:
+    refuse_downgrade(
+        "Earlier versions would put withdrawn agenda items before the committees of these units again",
+        op.get_bind().scalars(sa.text(_UNITS_WITH_WITHDRAWN_ITEMS)),
+    )
     op.drop_column("invitation_contact", "arrived_representative")
     op.drop_column("committee_item", "is_withdrawn")

@@ -19,10 +19,15 @@ _TOLD: Final = {  # elsewhere a word that no part asks for
     ("plan_edition", "state"): "draft",  # others take no files
     ("plan_opinion", "state"): "in",  # others are not for an earlier version to show
     ("plan_document", "review_stage"): "final",  # others are taken into the next bundle anew
+    # A downgrade refuses other values of these four.
+    ("org_request", "is_personal"): False,
+    ("committee_item", "is_withdrawn"): False,
+    ("budget_reported_spending", "withdrawn_amount"): "",
+    ("plan_publication_decision", "ruling"): "confirm",
 }
 
 
-def fill(url: str, mark: str, said: Mapping[tuple[str, str], str | None] = MappingProxyType({})) -> list[Table]:
+def fill(url: str, mark: str, said: Mapping[tuple[str, str], object] = MappingProxyType({})) -> list[Table]:
     """Write two rows into every table: one with all that can be said, one with no more than must be.
 
     Args:
@@ -80,6 +85,8 @@ def _row(
 
 
 def _value(connection: Connection, column: Column[Any], mark: str) -> Any:
+    if (column.table.name, column.name) in _TOLD:
+        return _TOLD[column.table.name, column.name]
     if isinstance(column.type, JSON):
         return [mark]
     kind = column.type.python_type
@@ -87,7 +94,7 @@ def _value(connection: Connection, column: Column[Any], mark: str) -> Any:
         return (connection.scalar(select(func.max(column))) or 0) + 1
     moment = MOMENT + dt.timedelta(days=connection.scalar(select(func.count()).select_from(column.table)) or 0)
     return {
-        str: _TOLD.get((column.table.name, column.name), mark),
+        str: mark,
         bytes: mark.encode(),
         bool: True,
         dt.datetime: moment,

@@ -298,9 +298,9 @@ def test_a_governor_whom_a_list_moves_stops_heading_the_cluster_until_it_is_undo
     import_list((1, KONG, f"ผู้ว่าราชการ{place}", place, email, "1 ม.ค. 2568"), Selection())
     before = positions()
     moving = Selection(answers={"move:0": "instead:governor@TH-83"})
-    number = import_list((1, KONG, JOB, f"สำนักงานเกษตร{place}", email), moving)
+    number = import_list((1, KONG, f"รองผู้ว่าราชการ{place}", place, email), moving)
 
     assert {position.partition("@")[0] for position in before} == {"governor", "cluster_head"}
-    assert [position.partition("@")[0] for position in positions()] == ["agency"]
+    assert positions() == {"deputy_governor@TH-83"}
     approve(engine, undo(engine, number, FIRST))
     assert positions() == before

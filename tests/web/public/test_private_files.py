@@ -7,7 +7,7 @@ from contextlib import closing
 import pytest
 from lxml import html
 
-from saanphaen.engine import NotAuthorized
+from saanphaen.engine import DatabaseUnavailable, NotAuthorized
 from saanphaen.web.administration.backups.upload_names import describe_uploads
 from saanphaen.web.plans.attachments.personal_data import describe_hold
 from saanphaen.web.public.output_masking import masked, public_on_purpose
@@ -28,6 +28,7 @@ from tests.support.participation.opinions import write_draft
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.registration import PLANNER, by_command, filled, send, upload
 from tests.support.product import Product
+from tests.upgrades.schema import downgrade_schema
 
 PHONE, NUMBER = "080-000-0123", "1-2345-67890-12-1"
 MATCH = "เลขที่ลงท้ายด้วย\u00a00121"
@@ -86,6 +87,23 @@ def submit(browser, url, field, value=None):
 def replace(browser, book, name):
     (url,) = html.fromstring(browser.get(PAGE).text).xpath("//*[@data-book]//a[contains(@class, 'btn')]/@href")
     return submit(browser, url, "copy", upload(book, name))
+
+
+def assert_downgrade_is_refused(product, plan):
+    with pytest.raises(DatabaseUnavailable, match=f"kept private in these plans: {plan}"):
+        downgrade_schema(product.cli.url, "20270104_0900")
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize(("book", "name"), [(LEAKING, "book.docx"), (SCAN, "scan.pdf")], ids=["match", "scan"])
+def test_a_downgrade_waits_until_no_book_is_private(product, book, name):
+    register(product, book, name)
+    assert_downgrade_is_refused(product, REGISTERED)
+    assert served(product) is None
+
+    submit(browser_of(product, PLANNER), PAGE, "reason", "อ่านครบทุกหน้า")
+
+    assert product.cli("db", "downgrade", "20270104_0900", "--yes").exit_code == 0
 
 
 def test_a_clean_book_is_public_at_once(product):
@@ -314,6 +332,7 @@ def test_the_pictures_of_a_chapter_are_private_until_a_planner_confirms_them(pro
     url = DRAFT.replace("draft", f"images/{image.sha256}")
     chapter = product.app.test_client().get(f"{DRAFT}?about={uid}").text
     assert (served(product, url), len(tasks(product)), "data-private-picture" in chapter) == (None, 1, True)
+    assert_downgrade_is_refused(product, LAMPANG)
 
     planner, page = browser_of(product, PLANNER), f"/plans/{LAMPANG}/publication"
     assert submit(planner, page, "picture").status_code == 422
