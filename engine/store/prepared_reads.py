@@ -12,6 +12,8 @@ from functools import lru_cache
 from itertools import islice
 from typing import Final
 
+from psycopg.types.json import Json
+
 from saanphaen.engine.store.pipeline import Answer, ResultRow, Statement
 
 _MAX_VALUES: Final = 32  # Longer lists vary in length, so they would only displace reusable statements.
@@ -25,6 +27,7 @@ _TYPES: Final = {
     "BOOLEAN": bool,
     "DATE": dt.date,
     "TIMESTAMP WITH TIME ZONE": dt.datetime,
+    "JSON": Json,
 }
 PLACEHOLDER: Final = re.compile(rf"%\((\w+)\)s::({'|'.join(_TYPES)})\b")
 

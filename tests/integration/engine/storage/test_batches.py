@@ -6,7 +6,7 @@ import datetime as dt
 from collections.abc import Iterator
 
 import pytest
-from sqlalchemy import Connection, DateTime, Integer, bindparam, column, delete, insert, select, table, update
+from sqlalchemy import JSON, Connection, DateTime, Integer, bindparam, column, delete, insert, select, table, update
 from sqlalchemy.exc import IntegrityError
 
 from saanphaen.engine import open_database
@@ -100,6 +100,17 @@ def test_only_a_plain_insert_into_a_plain_table_becomes_a_copy(
     host.exec_driver_sql(change)
 
     assert as_copy(_INSERT + ending, host.connection.run_queries) == expected
+
+
+@pytest.mark.parametrize("times", [1, MIN_COPIED_ROWS])
+def test_json_values_keep_their_special_characters(host: Connection, times: int) -> None:
+    host.exec_driver_sql("ALTER TABLE t ADD facts json")
+    values = [{"พืช": 'a"\t\\N\n'}, {}, [1.5, None], "text"] * times
+    host_table = table("t", column("n", Integer), column("facts", JSON))
+
+    host.execute(insert(host_table), [{"n": number, "facts": value} for number, value in enumerate(values)])
+
+    assert host.scalars(select(host_table.c.facts).order_by(host_table.c.n)).all() == values
 
 
 @pytest.mark.parametrize(
