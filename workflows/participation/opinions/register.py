@@ -17,6 +17,8 @@ from saanphaen.workflows.plans.models import Consultation, Document, Opinion
 from saanphaen.workflows.plans.states import OpinionChannel, OpinionState
 
 MAX_OPINION_LENGTH: Final = 5000
+# Without `render_nulls`, only neighbouring rows with the same empty columns would share a statement.
+_INSERT: Final = insert(Opinion).execution_options(render_nulls=True)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -57,6 +59,18 @@ def add_opinions(session: Session, round_: Round, new_opinions: Sequence[NewOpin
         RoundNotOpen: The answers are closed, and an opinion is not meant for the next round.
         OpinionRefused: A text is empty or too long.
     """
+    rows = _rows_to_store(session, round_, new_opinions)
+    return list(session.scalars(_INSERT.returning(Opinion, sort_by_parameter_order=True), rows)) if rows else []
+
+
+def add_opinions_in_bulk(session: Session, round_: Round, new_opinions: Sequence[NewOpinion]) -> None:
+    """Store opinions like `add_opinions`, without the cost of loading them."""
+    if rows := _rows_to_store(session, round_, new_opinions):
+        session.execute(_INSERT, rows)
+
+
+def _rows_to_store(session: Session, round_: Round, new_opinions: Sequence[NewOpinion]) -> list[dict[str, object]]:
+    """Lock the round, check that it takes these opinions, and return their columns."""
     lock_round(session, round_, shared=True)
     if not round_.takes_opinions and any(opinion.state != OpinionState.NEXT for opinion in new_opinions):
         raise RoundNotOpen(round=round_.key)
@@ -67,15 +81,10 @@ def add_opinions(session: Session, round_: Round, new_opinions: Sequence[NewOpin
             )
     round_columns = {"consultation_id": round_.id, "edition": round_.consultation.edition_number, "reason": ""}
     names = [field.name for field in fields(NewOpinion)]
-    rows = [
+    return [
         {name: getattr(opinion, name) for name in names} | round_columns | {"digest": digest_of(opinion.text)}
         for opinion in new_opinions
     ]
-    if not rows:
-        return []
-    # Without `render_nulls`, only neighbouring rows with the same empty columns would share a statement.
-    statement = insert(Opinion).returning(Opinion, sort_by_parameter_order=True).execution_options(render_nulls=True)
-    return list(session.scalars(statement, rows))
 
 
 def carry_over_late_opinions(session: Session, round_: Round) -> None:

@@ -54,19 +54,25 @@ def store_replies(
         | {"key": reply.key, "district": reply.district, "sector": reply.sector, "choices": encode_choices(reply)}
         for reply in replies
     ]
-    ids = {
-        row.key: row.id
-        for row in uow.session.execute(insert(SurveyReply).returning(SurveyReply.key, SurveyReply.id), rows)
-    }
-    mask = cache(PUBLIC.mask)
-    texts = [
-        {"reply_id": ids[reply.key], "question": key, "text": mask(answer.text), "recorded_at": uow.now}
+    uow.session.execute(insert(SurveyReply), rows)  # Returning every id would double the cost of a large import.
+    written = [
+        (reply.key, question, answer.text)
         for reply in replies
-        for key, answer in reply.answers.items()
+        for question, answer in reply.answers.items()
         if answer.text
     ]
-    if texts:
-        uow.session.execute(insert(WrittenAnswer), texts)
+    if not written:
+        return
+    stored = select(SurveyReply.key, SurveyReply.id).where(
+        SurveyReply.survey_id == survey.id, SurveyReply.key.in_({key for key, _question, _text in written})
+    )
+    ids = {row.key: row.id for row in uow.session.execute(stored)}
+    mask = cache(PUBLIC.mask)
+    texts = [
+        {"reply_id": ids[key], "question": question, "text": mask(text), "recorded_at": uow.now}
+        for key, question, text in written
+    ]
+    uow.session.execute(insert(WrittenAnswer), texts)
 
 
 def require_open(survey: Survey, now: dt.datetime) -> None:

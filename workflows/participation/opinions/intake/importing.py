@@ -41,7 +41,7 @@ from saanphaen.workflows.participation.opinions.intake.manual_entry import (
 from saanphaen.workflows.participation.opinions.intake.moderation import MISTAKE, withhold
 from saanphaen.workflows.participation.opinions.intake.subjects import SubjectMatcher
 from saanphaen.workflows.participation.opinions.models import OpinionHistoryEntry
-from saanphaen.workflows.participation.opinions.register import MAX_OPINION_LENGTH, add_opinions
+from saanphaen.workflows.participation.opinions.register import MAX_OPINION_LENGTH, add_opinions_in_bulk
 from saanphaen.workflows.participation.opinions.rounds import Round, record_action
 from saanphaen.workflows.plans.models import IS_ADMITTED, Opinion
 from saanphaen.workflows.plans.states import OpinionChannel
@@ -206,7 +206,8 @@ def import_opinions(
             )
             for row, flags in new_rows[start : start + _BATCH_SIZE]
         ]
-        report_progress(start + len(add_opinions(uow.session, round_, batch)), len(new_rows))
+        add_opinions_in_bulk(uow.session, round_, batch)
+        report_progress(start + len(batch), len(new_rows))
     return preview_rows
 
 
