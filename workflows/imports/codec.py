@@ -40,10 +40,11 @@ def build(parsed: object, target: type[T]) -> T:
 
 
 def _to_json_value(value: object) -> object:
-    if isinstance(value, ThreeDecimals):
-        return {"three_decimals": value}
-    if value is None or isinstance(value, str | int | float):
-        return value
+    # The most frequent types come first, because the checks for dataclasses and abstract types are slow.
+    if value is None or isinstance(value, (str, int, float)):
+        return {"three_decimals": value} if isinstance(value, ThreeDecimals) else value
+    if isinstance(value, (list, tuple)):
+        return [_to_json_value(member) for member in value]
     if isinstance(value, dt.date | Decimal):
         return {"decimal": str(value)} if isinstance(value, Decimal) else {"day": value.isoformat()}
     if is_dataclass(value):

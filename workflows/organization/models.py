@@ -131,6 +131,8 @@ class Person(Base):
         Index("ix_org_person_left_at", "left_at", sqlite_where=HAS_LEFT, postgresql_where=HAS_LEFT),
         Index("ix_org_person_name_order", "name_order", "id"),  # lists of people, a page at a time
     )
+    # Python supplies every default, so an INSERT need not return any, and a long one can be a COPY.
+    __mapper_args__ = {"eager_defaults": False}  # noqa: RUF012 (SQLAlchemy declares its type)
 
     id: Mapped[Txt] = mapped_column(primary_key=True)
     name: Mapped[Txt]  # with title, in Thai

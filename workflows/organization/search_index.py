@@ -133,12 +133,8 @@ def _reindex_flushed_rows(session: Session, _flush: UOWTransaction) -> None:
 
 def _has_indexed_changes(row: object) -> bool:
     """Return whether any indexed column of a row has changed."""
-    return any(
-        get_history(row, name).has_changes()
-        for kind, names in _INDEXED_COLUMNS.items()
-        if isinstance(row, kind)
-        for name in names
-    )
+    names = _INDEXED_COLUMNS.get(type(row), ())
+    return any(get_history(row, name).has_changes() for name in names)
 
 
 def write_words(connection: Connection, *, people: Collection[str] = (), units: Collection[str] = ()) -> None:
@@ -165,11 +161,12 @@ def _person_index_texts(connection: Connection, ids: Sequence[str]) -> Iterator[
             posts_by_person.setdefault(person, set()).add((position, job_title))
     units = {split_group(position)[1] for posts in posts_by_person.values() for position, _title in posts}
     names = _folded_unit_names(connection, units)
+    fold_post = cache(fold)  # Colleagues share positions and job titles.
     people = select(Person.id, Person.name, Person.email).where(Person.id.in_(ids))
     for person, name, email in connection.execute(people):
         posts = sorted(posts_by_person.get(person, ()))
         offices = dict.fromkeys(names.get(split_group(position)[1], "") for position, _title in posts)
-        post_texts = dict.fromkeys(fold(text) for post in posts for text in post)
+        post_texts = dict.fromkeys(fold_post(text) for post in posts for text in post)
         yield person, to_index_text(*split_titles_and_name(name), fold(email or ""), *post_texts, *offices)
 
 

@@ -12,7 +12,7 @@ import datetime as dt
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, Final, Generic, NamedTuple, TypeVar
 
 from sqlalchemy import func, or_, select, update
 from sqlalchemy.orm import Session
@@ -221,7 +221,7 @@ def submit(
         if not action:
             return ChangeOutcome(None, _apply(uow, command, None))
         rows = differences()
-        columns = _request_columns(command, rows)
+        columns = {"kind": command.kind, "payload": payload_of(command), "differences": write_differences(rows)}
         request = ChangeRequest(act=action, says=summarize(rows) if summarize else command.kind, **columns)
         if mode is ApprovalMode.TWO:
             request.recheck_at = uow.now + RECHECK_INTERVAL if headed_unit(uow.actor.capacity) else None
@@ -290,8 +290,8 @@ def review(uow: UnitOfWork, request: ChangeRequest) -> tuple[ChangeCommand[Any],
         RequesterNotAuthorized: The requester has lost the permission, or their account is closed.
         RequestOutdated: The differences are no longer the ones that were requested.
     """
-    command, _actions, rows = _review(uow, request, None)
-    return command, rows
+    reviewed = _review(uow, request, None)
+    return reviewed.command, reviewed.rows
 
 
 def approve(uow: UnitOfWork, number: int, prepared: ChangeCommand[Any] | None = None) -> ChangeOutcome[Any]:
@@ -300,11 +300,11 @@ def approve(uow: UnitOfWork, number: int, prepared: ChangeCommand[Any] | None = 
     `prepared` is the request's command after `prepare` and `assess_ahead`.
     """
     request = _QUEUE.answer(uow, number, RequestState.APPROVED)
-    command, actions, rows = _review(uow, request, prepared)
+    command, actions, _rows, stored_rows = _review(uow, request, prepared)
     is_unit_answer = uow.actor.id not in approvers(uow.session, uow.now) and request.act not in ADMINISTRATOR_ACTIONS
     if is_unit_answer and not set(actions).isdisjoint(ADMINISTRATOR_ACTIONS):
         raise RequestOutdated(request_id=number)
-    request.kind, request.payload, request.differences = _request_columns(command, rows).values()
+    request.kind, request.payload, request.differences = command.kind, payload_of(command), stored_rows
     with as_requester(uow, request):
         return ChangeOutcome(request, _apply(uow, command, request.id))
 
@@ -333,9 +333,14 @@ def expire_with_notice(uow: UnitOfWork, request: ChangeRequest, reason: str) -> 
     _QUEUE.notify(uow, request, _QUEUE.requesters(request))
 
 
-def _review(
-    uow: UnitOfWork, request: ChangeRequest, prepared: ChangeCommand[Any] | None
-) -> tuple[ChangeCommand[Any], Sequence[str], Sequence[ApprovalDifference]]:
+class _Review(NamedTuple):
+    command: ChangeCommand[Any]
+    actions: Sequence[str]
+    rows: Sequence[ApprovalDifference]
+    stored_rows: str  # the rows as a request stores them
+
+
+def _review(uow: UnitOfWork, request: ChangeRequest, prepared: ChangeCommand[Any] | None) -> _Review:
     """Return the command, the actions and the differences of a request that is still as it was made."""
     if not can_sign_in(uow.session, [request.asked_by]):
         raise RequesterNotAuthorized(request_id=request.id)
@@ -349,9 +354,10 @@ def _review(
             rows = differences()
     except NotAuthorized as error:
         raise RequesterNotAuthorized(request_id=request.id) from error
-    if not _is_as_requested(command, request, rows, day_of(uow.now)):
+    stored_rows = write_differences(rows)
+    if stored_rows != request.differences and not _is_as_requested(command, request, rows, day_of(uow.now)):
         raise RequestOutdated(request_id=request.id)
-    return command, actions, rows
+    return _Review(command, actions, rows, stored_rows)
 
 
 def _assess(
@@ -372,8 +378,6 @@ def _is_as_requested(
     command: ChangeCommand[Any], request: ChangeRequest, rows: Sequence[ApprovalDifference], today: dt.date
 ) -> bool:
     """Return whether the current differences match the requested ones, allowing for the days that have passed."""
-    if write_differences(rows) == request.differences:
-        return True
     requested = [row for row in read_differences(request.differences) if not command.is_advice(row)]
     rows = [row for row in rows if not command.is_advice(row)]
     requested_on = day_of(request.asked_at)
@@ -385,11 +389,6 @@ def _is_as_requested(
         )
         for old, new in zip(requested, rows, strict=True)
     )
-
-
-def _request_columns(command: ChangeCommand[Any], rows: Sequence[ApprovalDifference]) -> dict[str, str]:
-    """Return the column values with which a request stores a command and its differences."""
-    return {"kind": command.kind, "payload": payload_of(command), "differences": write_differences(rows)}
 
 
 def _apply(uow: UnitOfWork, command: ChangeCommand[Result], request_id: int | None) -> Result:

@@ -43,7 +43,7 @@ def day(date: dt.date) -> CodedValue:
 
 def write_differences(rows: Sequence[ApprovalDifference]) -> str:
     """Return rows as JSON."""
-    return json.dumps(list(rows), ensure_ascii=False)
+    return json.dumps(list(rows), ensure_ascii=False, check_circular=False)
 
 
 def read_differences(encoded: str) -> list[ApprovalDifference]:

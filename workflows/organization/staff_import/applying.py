@@ -18,6 +18,8 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import Actor
 from saanphaen.workflows.core.calendar import day_of, moment_of
 from saanphaen.workflows.core.errors import CHANGED_MEANWHILE, N_, DomainError
+from saanphaen.workflows.core.names.name_order import name_order
+from saanphaen.workflows.core.thai import tidy
 from saanphaen.workflows.imports.errors import require_answered
 from saanphaen.workflows.imports.readers.kinds.staff import StaffList
 from saanphaen.workflows.organization.models import (
@@ -42,7 +44,7 @@ from saanphaen.workflows.organization.positions.reversals import move_handover, 
 from saanphaen.workflows.organization.positions.term_history import TermChangeKind, logging_term_change
 from saanphaen.workflows.organization.roles import group, split_group
 from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
-from saanphaen.workflows.organization.search_index import postponed_indexing
+from saanphaen.workflows.organization.search_index import postponed_indexing, split_titles_and_name
 from saanphaen.workflows.organization.staff_import.people_matching import differing_fields
 from saanphaen.workflows.organization.staff_import.preview import (
     MayStaff,
@@ -211,6 +213,8 @@ class StaffMatcher:
         register = load_register_snapshot(session, self._province, self.staff_list.emails, now)
         register.work_in = noting_work
         proposal = propose(self.staff_list, register, choice, may_staff=noting_permission)
+        for name in (tidy(listed.name) for listed in proposal.people):
+            _ = name_order(name), split_titles_and_name(name)  # They are cached for the transaction that writes.
         return _Match(proposal, choice, version, permissions, work)
 
 

@@ -293,6 +293,7 @@ def differing_fields(listed: ListedPerson) -> Iterable[str]:
         return
     if (
         "name" not in listed.keeps
+        and listed.name != listed.person.name
         and fold(listed.name).replace(" ", "") != fold(listed.person.name).replace(" ", "")
         and _is_real_name_change(listed)
     ):

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from sqlalchemy import select
+from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from saanphaen.engine import SYSTEM
@@ -67,6 +68,10 @@ class UndoStaffImport(UndoImport):
 
     # These are not stored with the command. A record is kept under the JSON that it was parsed from.
     _records: dict[str | None, Any] = field(default_factory=dict, init=False, repr=False, compare=False)
+    # The rows of each import that a transaction has locked to check them.
+    _checked_rows: dict[tuple[Session, int], dict[RegisterRow, WrittenRow]] = field(
+        default_factory=dict, init=False, repr=False, compare=False
+    )
     _dry_run: KeptDryRun = field(default_factory=KeptDryRun, init=False, repr=False, compare=False)
 
     @override
@@ -94,7 +99,8 @@ class UndoStaffImport(UndoImport):
         record = self._record_of(stored_import)
         if not record.rows:
             raise NothingToUndo
-        return staff_dependencies(uow, stored_import, record, written_rows(uow.session, record))
+        rows = self._checked_rows[uow.session, stored_import.id] = written_rows(uow.session, record)
+        return staff_dependencies(uow, stored_import, record, rows)
 
     @override
     def written_items(self, uow: UnitOfWork, stored_import: StoredImport, /) -> dict[str, str]:
@@ -139,7 +145,8 @@ class UndoStaffImport(UndoImport):
             record_import_operator(session, stored_import.scope, self.operator, actor=uow.actor, now=uow.now)
 
     def _imported_rows(self, uow: UnitOfWork, stored_import: StoredImport) -> dict[RegisterRow, WrittenRow]:
-        return written_rows(uow.session, self._record_of(stored_import))
+        record = self._record_of(stored_import)
+        return self._checked_rows.get((uow.session, stored_import.id)) or written_rows(uow.session, record)
 
     def _record_of(self, stored_import: StoredImport) -> StaffRecord:
         require_undoable(stored_import)
