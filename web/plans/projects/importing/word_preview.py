@@ -20,7 +20,8 @@ from saanphaen.workflows.core.richtext.walk import images
 from saanphaen.workflows.core.thai import shortened
 from saanphaen.workflows.imports.readers.formats.docx.passages import Passage, Text
 from saanphaen.workflows.imports.readers.formats.docx.styles import WORD_LEVEL_COUNT
-from saanphaen.workflows.plans.content.imports.chapters import ImportedChapter, TextProposal
+from saanphaen.workflows.plans.content.imports.chapters import TextProposal
+from saanphaen.workflows.plans.content.imports.imported_chapter import ImportedChapter
 from saanphaen.workflows.plans.content.imports.lines import ImportOutcomeState
 from saanphaen.workflows.plans.content.imports.paragraphs import RewrittenText, text_of
 

@@ -15,7 +15,8 @@ from saanphaen.workflows.core.thai import shortened
 from saanphaen.workflows.imports.pairing import DIFFERENT, with_pair
 from saanphaen.workflows.imports.readers.kinds.word_documents.heading_clues import heading_without_number
 from saanphaen.workflows.plans.content.imports.chapter_pairs import KEEP_NAME
-from saanphaen.workflows.plans.content.imports.chapters import ImportedChapter, TextImportChoices, TextProposal
+from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices, TextProposal
+from saanphaen.workflows.plans.content.imports.imported_chapter import ImportedChapter
 from saanphaen.workflows.plans.content.imports.paragraphs import Keep, blocks_from_passages, text_of
 
 _MAX_QUOTE_LENGTH: Final = 240

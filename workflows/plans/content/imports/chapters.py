@@ -37,16 +37,17 @@ from saanphaen.workflows.plans.content.imports.chapter_pairs import (
     is_named_by_import,
     pair_chapters,
 )
+from saanphaen.workflows.plans.content.imports.chapter_places import arrange_chapters, move_paired_chapters
 from saanphaen.workflows.plans.content.imports.edited_book import (
     blocks_of_book,
     make_chapter_bookmark,
     merge_book_edits,
 )
+from saanphaen.workflows.plans.content.imports.imported_chapter import ImportedChapter
 from saanphaen.workflows.plans.content.imports.lines import ImportOutcomeState
 from saanphaen.workflows.plans.content.imports.near_headings import NearHeadings, heading_key
 from saanphaen.workflows.plans.content.imports.paragraphs import (
     Keep,
-    ParagraphConflict,
     RewrittenText,
     blocks_from_passages,
     merge_paragraphs,
@@ -56,7 +57,7 @@ from saanphaen.workflows.plans.content.imports.paragraphs import (
 from saanphaen.workflows.plans.content.new_plan.default_chapters import chapters_for, numbered_chapters
 from saanphaen.workflows.plans.content.objects.codec import clean_content_text, validated_body
 from saanphaen.workflows.plans.content.objects.kinds import Section
-from saanphaen.workflows.plans.content.objects.tree import Content, Item, by_parent, walk
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
 from saanphaen.workflows.plans.content.storage.working_copy import derive_uid
 
@@ -85,45 +86,6 @@ class TextImportChoices:
     same: Mapping[int, str] = field(default_factory=dict)
     # the decisions about paragraphs, by the keys of `ImportedChapter.conflicts`
     keep: Mapping[str, Keep] = field(default_factory=dict)
-
-
-@dataclass(slots=True, kw_only=True)
-class ImportedChapter:
-    """A heading of a document with the text below it, and the chapter that it becomes."""
-
-    at: int  # the heading's position among the passages, from 1; 0 for the chapter that receives everything
-    heading: str
-    # the heading's bookmark in a plan book
-    mark: str = ""
-    item: Item[Section] | None  # the chapter after the import; None if it is outside the office's share
-    passages: list[Passage] = field(default_factory=list)
-    # LEFT means not imported
-    state: ImportOutcomeState = ImportOutcomeState.LEFT
-    number: str = ""  # in the plan
-    parent: str | None = None  # the chapter of the heading above it in the document
-    is_moved: bool = False  # the heading is paired, and the document has it in another place than the plan
-    before: str | None = None  # for a new or moved chapter, the chapter before which it is inserted
-    text: RewrittenText = field(default_factory=lambda: RewrittenText(()))
-    old_name: str | None = None  # set if the document renames the chapter
-    is_pairable: bool = False  # the heading is paired, or its chapter is new or has no text yet
-    pair: Pair | None = None  # with a chapter that the document lacks
-    is_too_long: bool = False
-    captions: Mapping[Label, Caption] = field(default_factory=dict)  # by their labels in the document
-
-    @property
-    def is_exact(self) -> bool:
-        """Whether the text goes into an existing chapter of the same name."""
-        return bool(self.item and self.item.revision and heading_key(self.heading) == heading_key(self.item.body.name))
-
-    @property
-    def conflicts(self) -> dict[str, ParagraphConflict]:
-        """The paragraphs that have changed in both the plan and the document, by their keys in forms and commands."""
-        return {conflict.key(self.at): conflict for conflict in self.text.conflicts}
-
-    def mentions(self) -> dict[str, Label]:
-        """Return the labels of tables and figures in its text and captions, by the words that were typed."""
-        texts = (text for passage in self.passages for text in (passage.text, *passage.lines))
-        return {text[mention.start : mention.end]: mention.label for text in texts for mention in mentions_in(text)}
 
 
 @dataclass(frozen=True, slots=True)
@@ -236,8 +198,8 @@ def propose_text(
     for chapter, item in placed:
         _fill_chapter(chapter, item, choices, as_printed)
     if not text.is_book:
-        _move_paired_chapters(content, chapters, {*writable_sections, *([] if share or into else [None])})
-    sections = _arrange(content, chapters)
+        move_paired_chapters(content, chapters, {*writable_sections, *([] if share or into else [None])})
+    sections = arrange_chapters(content, chapters)
     if not text.is_book and (mentioning := [(chapter, item) for chapter, item in placed if chapter.mentions()]):
         captions = caption_numbers(sections, {item.uid: chapter.passages for chapter, item in mentioning})
         for chapter, item in mentioning:  # the numbers are known only now that every chapter has its place
@@ -514,80 +476,6 @@ def _merge_imported_text(
         else blocks_from_passages(chapter.passages, chapter.captions)
     )
     return merge_paragraphs(present, new, overrides=overrides) if new else RewrittenText(present)
-
-
-def _move_paired_chapters(content: Content, chapters: Sequence[ImportedChapter], writable: set[str | None]) -> None:
-    """Mark the paired chapters that the document has elsewhere. `writable` has the parents that the user may change.
-
-    A document may cover only a part of the plan. A main heading therefore leaves its parent only if the document has
-    that parent too.
-    """
-    placed = [(chapter, chapter.item) for chapter in chapters if chapter.item is not None]
-    positions = {section.uid: position for position, section in enumerate(content.every(Section))}
-    parents = {item.uid: item.parent for item in (*content.every(Section), *(item for _chapter, item in placed))}
-    in_document = {item.uid for _chapter, item in placed}
-    writable = writable | {item.uid for _chapter, item in placed if not item.revision}
-    paired = {chapter.at for chapter, _item in placed if chapter.pair and chapter.pair.is_same}
-    next_positions: dict[int, int] = {}  # that of the next sibling in the document that is sure to stay
-    following: dict[str | None, int] = {}
-    for chapter, item in reversed(placed):
-        next_positions[chapter.at] = following.get(item.parent, len(positions))
-        if item.revision and chapter.at not in paired:
-            following[item.parent] = positions[item.uid]
-    previous: dict[str | None, int] = {}
-    for chapter, item in placed:
-        if chapter.at in paired and chapter.state is not ImportOutcomeState.LEFT:
-            parent = chapter.parent if chapter.parent or item.parent in in_document else item.parent
-            is_in_order = previous.get(parent, -1) < positions[item.uid] < next_positions[chapter.at]
-            may_move = {parent, item.parent} <= writable and item.uid not in _lineage(parent, parents)
-            if may_move and not (parent == item.parent and is_in_order):
-                parents[item.uid] = parent
-                chapter.item = replace(item, parent=parent)
-                chapter.state = ImportOutcomeState.CHANGED
-                chapter.is_moved = True
-        if item.revision and not chapter.is_moved:
-            previous[item.parent] = positions[item.uid]
-
-
-def _lineage(uid: str | None, parents: Mapping[str, str | None]) -> Iterator[str]:
-    while uid is not None:
-        yield uid
-        uid = parents.get(uid)
-
-
-def _arrange(content: Content, chapters: Sequence[ImportedChapter]) -> list[Item[Section]]:
-    """Position and number the new and moved chapters, and return all chapters as they would be after the import.
-
-    A new chapter goes before the document's next chapter that the plan already has, or else last. Within a parent, it
-    goes before any trailing empty subchapters, so that it keeps its number from the document. A new parent is added
-    whenever one of its subchapters is.
-    """
-    moved = {chapter.item.uid for chapter in chapters if chapter.item and chapter.is_moved}
-    parts = by_parent(section for section in content.every(Section) if section.uid not in moved)
-    target_uids = {chapter.item.uid for chapter in chapters if chapter.item}
-    following: dict[str | None, str] = {}
-    for parent in filter(None, parts):
-        for part in reversed(parts[parent]):
-            if part.body.blocks or part.uid in target_uids or part.uid in parts:
-                break
-            following[parent] = part.uid
-    needed: set[str | None] = set()
-    for chapter in reversed(chapters):
-        if chapter.item is not None and chapter.item.revision and not chapter.is_moved:
-            following[chapter.item.parent] = chapter.item.uid
-        elif chapter.item is not None and (chapter.state is not ImportOutcomeState.LEFT or chapter.item.uid in needed):
-            chapter.state = chapter.state if chapter.is_moved else ImportOutcomeState.NEW
-            chapter.before = following.get(chapter.item.parent)
-            needed.add(chapter.item.parent)
-    for chapter in chapters:
-        if chapter.item is not None and (chapter.is_moved or chapter.state is ImportOutcomeState.NEW):
-            siblings = parts[chapter.item.parent]
-            siblings.insert([*(sibling.uid for sibling in siblings), None].index(chapter.before), chapter.item)
-    numbers = {section.uid: number for number, section in numbered_chapters(Content(content.frame, walk(parts, None)))}
-    for chapter in chapters:
-        chapter.number = numbers.get(chapter.item.uid, "") if chapter.item else ""
-    imported = {chapter.item.uid: chapter.item for chapter in chapters if chapter.item}
-    return [imported.get(section.uid, section) for section in walk(parts, None)]
 
 
 def caption_numbers(
