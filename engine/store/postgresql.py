@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 import psycopg
 from psycopg.pq import TransactionStatus
+from sqlalchemy import Boolean
 from sqlalchemy.dialects import registry
 from sqlalchemy.dialects.postgresql.psycopg import PGDialect_psycopg
 from typing_extensions import override
@@ -206,10 +207,17 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
         self._prefetched.clear()
 
 
+class _CastBoolean(Boolean):
+    """Gives a boolean parameter the cast that other types have, without which its statement is left to the driver."""
+
+    render_bind_cast = True
+
+
 class PostgresDialect(PGDialect_psycopg):
     """A PostgreSQL dialect that sends a connection's queued statements before SQLAlchemy's own."""
 
     supports_statement_cache = True
+    colspecs = {**PGDialect_psycopg.colspecs, Boolean: _CastBoolean}  # noqa: RUF012 (SQLAlchemy declares it)
 
     @cached_property
     def pipeline_dialect(self) -> Dialect:

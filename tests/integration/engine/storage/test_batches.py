@@ -6,7 +6,20 @@ import datetime as dt
 from collections.abc import Iterator
 
 import pytest
-from sqlalchemy import JSON, Connection, DateTime, Integer, bindparam, column, delete, insert, select, table, update
+from sqlalchemy import (
+    JSON,
+    Boolean,
+    Connection,
+    DateTime,
+    Integer,
+    bindparam,
+    column,
+    delete,
+    insert,
+    select,
+    table,
+    update,
+)
 from sqlalchemy.exc import IntegrityError
 
 from saanphaen.engine import open_database
@@ -82,6 +95,17 @@ def host(postgres_url: str) -> Iterator[Connection]:
         opened.exec_driver_sql("SET LOCAL TimeZone = UTC; CREATE TABLE t (n integer, at timestamptz)")
         yield opened
     engine.dispose()
+
+
+def test_rows_with_booleans_are_copied_too(host: Connection) -> None:
+    host.exec_driver_sql("ALTER TABLE t ADD flag boolean")
+    flags = table("t", column("n", Integer), column("flag", Boolean))
+    rows = [{"n": number, "flag": flag} for number, flag in enumerate([True, False, None] * MIN_COPIED_ROWS)]
+
+    result = host.execute(insert(flags), rows)
+
+    assert as_batch(result.context.statement, rows) is not None
+    assert host.execute(select(flags).order_by(flags.c.n)).mappings().all() == rows
 
 
 @pytest.mark.parametrize(
