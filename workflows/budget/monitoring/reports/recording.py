@@ -11,7 +11,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from sqlalchemy import select, update
+from sqlalchemy import Select, select, update
 from sqlalchemy.orm import selectinload
 
 from saanphaen.engine import UnitOfWork
@@ -174,17 +174,18 @@ def _insert_reports(uow: Context, year_id: int, reports: Sequence[tuple[NewRepor
 def withdraw_reports(uow: UnitOfWork, year_id: int, report_ids: Collection[int], reason: str = "") -> None:
     """Mark reports as recorded in error, as a planner. The figures of all other reports stand."""
     writable_year(uow, year_id)
-    with withdrawing(uow, _reports_in_force(uow, year_id, report_ids), reason):
+    with withdrawing(uow, uow.session.scalars(_in_force(year_id, report_ids)).all(), reason):
         append_withdrawals(uow, year_id, report_ids, reason)
 
 
 def append_withdrawals(uow: Context, year_id: int, report_ids: Collection[int], reason: str) -> None:
     """Withdraw reports of a locked year with their amounts. This checks no permission."""
     with announcing_late_figures(uow, year_id):
-        reports = _reports_in_force(uow, year_id, report_ids)
-        for report in reports:
-            if in_force := report.spending_in_force:
-                report.spending += [withdrawal_of(amounts) for amounts in in_force]
+        query = _in_force(year_id, report_ids)
+        reports = uow.session.scalars(query).all()
+        with_amounts = query.where(ProgressReport.spending.any()).options(selectinload(ProgressReport.spending))
+        for report in uow.session.scalars(with_amounts).all():
+            report.spending += [withdrawal_of(amounts) for amounts in report.spending_in_force]
         rows = [_withdrawal(uow, report, ReportSource.WITHDRAWAL) for report in reports]
         append_entries(uow, ProgressReport, year_id, rows)
         note_withdrawals(uow, "report", [report.id for report in reports], reason)
@@ -210,9 +211,8 @@ def withdraw_figure(
     schedule_task_update(uow, report.year_id)
 
 
-def _reports_in_force(uow: Context, year_id: int, report_ids: Collection[int]) -> Sequence[ProgressReport]:
-    query = select(ProgressReport).where(reports_in_force([year_id]), ProgressReport.id.in_(report_ids))
-    return uow.session.scalars(query.options(selectinload(ProgressReport.spending))).all()
+def _in_force(year_id: int, report_ids: Collection[int]) -> Select[ProgressReport]:
+    return select(ProgressReport).where(reports_in_force([year_id]), ProgressReport.id.in_(report_ids))
 
 
 def _withdrawal(uow: Context, report: ProgressReport, source: ReportSource) -> dict[str, object]:

@@ -83,8 +83,7 @@ def _mirror(uow: UnitOfWork, intake: Document, plan: Content) -> None:
             copy.change(uid, body)
             if has_moved:
                 copy.move(uid, target.parent)
-        for uid in filter(copy.find, mirrored.keys() - targets.keys()):
-            copy.remove(uid)
+        copy.remove_all(mirrored.keys() - targets.keys())
         copy.save()
 
 

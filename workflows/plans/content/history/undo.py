@@ -14,6 +14,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from functools import cached_property
+from itertools import groupby
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import func, select
@@ -262,9 +263,9 @@ class Reversal:
         for uid, (parent, before) in self._moves.items():
             copy.is_import = uid in imported_uids
             copy.move(uid, parent, before=self._neighbour(self._content.items[uid], parent, before))
-        for uid in filter(copy.find, self._to_remove):
-            copy.is_import = uid in imported_uids
-            copy.remove(uid)
+        for is_import, uids in groupby(self._to_remove, key=lambda uid: uid in imported_uids):
+            copy.is_import = is_import
+            copy.remove_all(uids)
 
     def _plan_restore(self, entry: Entry) -> None:
         item = item_from_entry(entry.old)

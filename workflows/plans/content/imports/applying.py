@@ -111,8 +111,7 @@ def apply_list_import(uow: UnitOfWork, plan_key: str, parsed_list: ParsedList, p
             copy.change(item.uid, item.body)
             if item.parent != stored.parent:
                 copy.move(item.uid, item.parent)
-        for uid in filter(copy.find, proposal.removed):
-            copy.remove(uid)
+        copy.remove_all(proposal.removed)
         if copy.document.is_action_plan:
             PROPOSAL_LINKER.get()(uow, copy, added)
 

@@ -20,7 +20,7 @@ from saanphaen.workflows.plans.content.models import FunderAnswer
 from saanphaen.workflows.plans.content.objects.funder_proposals import needs_answer, proposed_funder, source_key
 from saanphaen.workflows.plans.content.objects.funders import FundedAmount, funded_amounts
 from saanphaen.workflows.plans.content.objects.kinds import Project
-from saanphaen.workflows.plans.content.objects.tree import Content, PlanFrame
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
@@ -94,10 +94,9 @@ def funding_sources(session: Session, content: Content) -> list[FundingSource]:
     """Return the sources that need an answer: the unconfirmed ones first, and then by their sum."""
     frame = content.frame
     listed: defaultdict[str, list[tuple[str, FundedAmount]]] = defaultdict(list)
-    for uid, amounts in content.map_projects(funded_amounts).items():
+    for uid, amounts in content.map_projects(_amounts_needing_answer).items():
         for amount in amounts:
-            if needs_answer(amount.source, frame, is_copied=amount.origin is not None):
-                listed[source_key(amount.source)].append((uid, amount))
+            listed[source_key(amount.source)].append((uid, amount))
     answers = FunderAnswers(session, frame)
     sources = []
     for uses in listed.values():
@@ -119,6 +118,13 @@ def funding_sources(session: Session, content: Content) -> list[FundingSource]:
 def unconfirmed_sources(session: Session, content: Content) -> list[FundingSource]:
     """Return the sources that keep a draft from being sealed."""
     return [source for source in funding_sources(session, content) if source.answer is None]
+
+
+def _amounts_needing_answer(content: Content, project: Item[Project]) -> list[FundedAmount]:
+    amounts = content.map_projects(funded_amounts)[project.uid]
+    return [
+        amount for amount in amounts if needs_answer(amount.source, content.frame, is_copied=amount.origin is not None)
+    ]
 
 
 def _has_funder(content: Content, uid: str, amount: FundedAmount, funder: Funder) -> bool:

@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import uuid
 from collections import defaultdict
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 from enum import StrEnum
 from typing import TYPE_CHECKING, Final, cast
 
 import orjson
-from sqlalchemy import insert, inspect, select
+from sqlalchemy import delete, insert, select
 from sqlalchemy.orm import make_transient_to_detached
 
 from saanphaen.engine import Actor, NotAuthorized
@@ -340,22 +340,14 @@ class WorkingCopy:
 
     def remove(self, uid: str) -> None:
         """Remove an object with its descendants. The log keeps their content and the object's position."""
-        row = self._get_editable_row(uid)
-        self._ensure_may_detach(row)
-        removed_rows = [self._attach_to_session(part) for part in (row, *self._descendants(uid))]
-        place = {uid: {"before": self._next_sibling_uid(row)}}
-        self._children[row.parent].remove(uid)
-        for removed_row in removed_rows:
-            self._record_change(
-                removed_row, ChangeAction.REMOVED, old={**entry_from_row(removed_row), **place.get(removed_row.uid, {})}
-            )
-            del self._rows[removed_row.uid]
-            self._children.pop(removed_row.uid, None)
-            self._removed_uids.add(removed_row.uid)
-            if inspect(removed_row).pending:
-                self._uow.session.expunge(removed_row)
-            else:
-                self._uow.session.delete(removed_row)
+        self.remove_all([self._get_editable_row(uid).uid])
+
+    def remove_all(self, uids: Iterable[str]) -> None:
+        """Remove objects in turn like `remove`, with one statement. Those that are already gone are skipped."""
+        if removed := [row.uid for uid in uids if uid in self._rows for row in self._detach(uid)]:
+            self._removed_uids.update(removed)
+            rows = delete(ContentObject).filter_by(document_id=self.document.id).where(ContentObject.uid.in_(removed))
+            self._uow.session.execute(rows, execution_options={"synchronize_session": "fetch"})
 
     def mark_seen(self, uid: str) -> None:
         """Record that somebody has viewed an object. This does not count as a change to the content."""
@@ -390,6 +382,19 @@ class WorkingCopy:
             STRUCTURE_LISTENER.get()(self._uow, self)
         if existing is None:
             DRAFT_LISTENER.get()(self._uow, self.document)
+
+    def _detach(self, uid: str) -> list[ContentObject]:
+        """Take an object and its descendants out of the tree, log their removal, and return their rows."""
+        row = self._get_editable_row(uid)
+        self._ensure_may_detach(row)
+        parts = [row, *self._descendants(uid)]
+        place = {uid: {"before": self._next_sibling_uid(row)}}
+        self._children[row.parent].remove(uid)
+        for part in parts:
+            self._record_change(part, ChangeAction.REMOVED, old={**entry_from_row(part), **place.get(part.uid, {})})
+            del self._rows[part.uid]
+            self._children.pop(part.uid, None)
+        return parts
 
     def _admit_project(self, share: OfficeShare, project: Item[Project]) -> Item[Project]:
         """Return a project as an office may add it. One of its own that was removed comes back unchanged."""
