@@ -212,6 +212,7 @@ def _refuse_second_record(uow: UnitOfWork, partnership: Partnership, signature: 
     """
     promises = [(commitment.partner_code, commitment.due_on) for commitment in partnership.commitments]
     titles = select(Partnership.title).filter_by(signed_on=signature.day).join(Commitment)
+    titles = titles.where(Partnership.id != partnership.id)  # A returned agreement may be signed again.
     titles = titles.where(
         in_signed_agreement(partnership.unit), tuple_(Commitment.partner_code, Commitment.due_on).in_(promises)
     )

@@ -134,5 +134,14 @@ def test_a_role_of_provinces_falls_to_the_planners_of_a_cluster(open_office):
     assert [case.people["approval"] for case in cases] == ["planner", "planner"]
 
 
+def test_a_signed_agreement_that_an_approver_returns_is_not_taken_for_its_own_duplicate(open_office):
+    with open_office("year") as office:
+        assert is_accepted(office.engine, DiagramEdit("partnership", "approve_before", "settled"))
+        case = CASES["partnership"](office, "signed")
+        case.play()
+
+    assert case.done["record_agreement"] == 1
+
+
 def test_every_feature_process_has_a_case():
     assert CASES.keys() == set(SHIPPED) - set(PLANNING_CYCLE_PROCESSES)
