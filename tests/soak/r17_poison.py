@@ -47,8 +47,6 @@ def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = si
     found: dict[str, str] = {}
     with Site(url, place.home("r17")) as site:
         site.work(2)
-        # A worker writes when it starts, and gives up if the poison already holds SQLite's write lock.
-        wait_for(lambda: len(rows(url, "SELECT name FROM web_worker")) == 2, "both workers", size.patience)
         engine = open_engine(url)
         poisons: dict[str, Callable[[ProcessEngine], str]] = {
             "endless loop": _endless_loop,

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -33,6 +34,7 @@ if TYPE_CHECKING:
     from saanphaen.engine import Clock, Duty, ProcessEngine, UnitOfWork
 
 _REPORTED_DATABASE_KEY: Final = "saanphaen.database"
+_LOCKED_PAUSE: Final = 1.0  # seconds between two attempts to start on a locked database
 _LIBRARY_VARIABLES: Final = PROXY_VARIABLES | {"REQUESTS_CA_BUNDLE", "SSL_CERT_FILE"}
 """The environment variables that libraries read directly, apart from the PostgreSQL client's `PG*` variables."""
 
@@ -107,19 +109,39 @@ def switch_to_service_account(settings: Settings) -> str | None:
 def prepare_service(settings: Settings, *, is_worker: bool = False) -> None:
     """Prepare `serve` or `worker` by switching to the service account and configuring logging.
 
-    Errors before logging starts are reported as for any other command.
+    Errors before logging starts are reported as for any other command. If the database is locked, the service waits.
 
     Raises:
         SettingsFileError: The service may not read the settings file, or the program.
         DatabaseUnavailable: There is no installation, or the service may not use the database file.
         SettingsError: A worker does not have the web server's secret key.
     """
-    from saanphaen.web.administration.restores.unfinished import ensure_restore_finished
-    from saanphaen.web.cli.keys.replacement import ensure_key_is_in_use, move_to_current_keys
+    from saanphaen.engine import DatabaseUnavailable
     from saanphaen.web.core.config.running_processes import register_running_process, unregister_running_process
     from saanphaen.web.core.runtime.logs import configure_logging, log
 
     account = switch_to_service_account(settings)
+    while True:
+        try:
+            _prepare_database(settings, is_worker=is_worker)
+            break
+        except DatabaseUnavailable as error:
+            if error.facts.get("reason") != "busy":
+                raise
+            click.echo("Waiting for the database, which another writer holds.", err=True)
+            time.sleep(_LOCKED_PAUSE)
+    register_running_process(settings)
+    click.get_current_context().call_on_close(unregister_running_process)
+    configure_logging(settings)
+    if account is not None:
+        log.info("account_changed", account=account)
+
+
+def _prepare_database(settings: Settings, *, is_worker: bool) -> None:
+    """Check the database, and bring it in line with the settings. Repeating this does no harm."""
+    from saanphaen.web.administration.restores.unfinished import ensure_restore_finished
+    from saanphaen.web.cli.keys.replacement import ensure_key_is_in_use, move_to_current_keys
+
     ensure_installed(settings.database_url)
     ensure_restore_finished(settings.database_url)
     adopt_data_folder(settings)
@@ -131,11 +153,6 @@ def prepare_service(settings: Settings, *, is_worker: bool = False) -> None:
         from saanphaen.web.cli.sign_in_upgrade import upgrade_sign_in
 
         upgrade_sign_in(settings)
-    register_running_process(settings)
-    click.get_current_context().call_on_close(unregister_running_process)
-    configure_logging(settings)
-    if account is not None:
-        log.info("account_changed", account=account)
 
 
 def adopt_data_folder(settings: Settings) -> None:
