@@ -22,8 +22,9 @@ from saanphaen.workflows.plans.queries.skipped_decisions import (
     build_skip_view,
     group_skips_by_key,
     latest_skip_of_body,
+    skips_of_cycle,
 )
-from saanphaen.workflows.plans.states import FINAL_STATES, CycleKind, StepState
+from saanphaen.workflows.plans.states import FINAL_STATES, NATIONAL_BODIES, CycleKind, StepState
 
 _DRAFTING: Final = "draft"  # the step in which the unit declares whether the substance changes
 _RESOLVING: Final = "committee_resolution"  # the step after the consultation
@@ -54,8 +55,17 @@ def outstanding_skips(session: Session, plan_keys: Collection[str]) -> dict[str,
         Consultation.opened_at > SkippedPlanStep.at,
         Consultation.closed_at.is_not(None),
     )
+    # A national body's task belongs to the cycle even if it concerns one plan, so only its decision shows the repeat.
+    reviewed_since = exists().where(
+        Decision.document_id == Document.id,
+        Decision.body.in_(NATIONAL_BODIES),
+        SkippedPlanStep.body.startswith(Decision.body + "@"),
+        Decision.outcome != DecisionOutcome.SKIPPED,
+        Decision.at > SkippedPlanStep.at,
+    )
     plan_skips = select(SkippedPlanStep).join(Document, Document.plan_key == SkippedPlanStep.business_key)
-    plan_skips = plan_skips.where(SkippedPlanStep.business_key.in_(plan_keys), ~done_since, ~consulted_since)
+    plan_skips = plan_skips.where(SkippedPlanStep.business_key.in_(plan_keys))
+    plan_skips = plan_skips.where(~done_since, ~consulted_since, ~reviewed_since)
     # Skips from before a new start no longer count.
     plan_skips = plan_skips.where(Document.opened_at.is_(None) | (SkippedPlanStep.at >= Document.opened_at))
     skips: dict[str, list[SkippedDecisionView]] = {}
@@ -77,6 +87,27 @@ def outstanding_skips(session: Session, plan_keys: Collection[str]) -> dict[str,
         if skip := latest_skip_of_body(body, at, skips_by_cycle.get(cycle, ())):
             skips.setdefault(key, []).append(skip)
     return skips
+
+
+def outstanding_skips_of_cycle(session: Session, cycle: Cycle) -> list[SkippedDecisionView]:
+    """Return the steps that a cycle has skipped for all its plans and has not done since, such as its criteria.
+
+    A skipped agenda concerns only the plans that it listed, so `outstanding_skips` returns it instead.
+    """
+    if not (skips := skips_of_cycle(session, cycle)):
+        return []
+    undecided = select(Decision.body, Decision.at).filter_by(cycle_id=cycle.id, outcome=DecisionOutcome.SKIPPED)
+    undecided = undecided.where(Decision.document_id.is_not(None)).distinct()
+    agendas = {latest_skip_of_body(body, at, skips) for body, at in session.execute(undecided)}
+    done = select(PlanStep.element_id, PlanStep.done_at).filter_by(cycle_id=cycle.id, state=StepState.DONE)
+    done = done.where(PlanStep.document_id.is_(None), PlanStep.element_id.in_({skip.element_id for skip in skips}))
+    done_since = {
+        skip
+        for element_id, done_at in session.execute(done)
+        for skip in skips
+        if skip.element_id == element_id and done_at and done_at > skip.at
+    }
+    return [skip for skip in skips if skip not in agendas and skip not in done_since]
 
 
 @cache

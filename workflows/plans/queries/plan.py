@@ -20,7 +20,12 @@ from saanphaen.workflows.plans.editions.required_files import SIGNING_STEP_IDS
 from saanphaen.workflows.plans.models import Cycle, CycleUnit, Document
 from saanphaen.workflows.plans.queries.board import BoardRow, board_row_for_plan
 from saanphaen.workflows.plans.queries.cycle import calendar_of
-from saanphaen.workflows.plans.queries.omissions import Unconsulted, outstanding_skips, why_unconsulted
+from saanphaen.workflows.plans.queries.omissions import (
+    Unconsulted,
+    outstanding_skips,
+    outstanding_skips_of_cycle,
+    why_unconsulted,
+)
 from saanphaen.workflows.plans.queries.path import (
     StageView,
     StepView,
@@ -49,7 +54,7 @@ from saanphaen.workflows.plans.queries.registers import (
 )
 from saanphaen.workflows.plans.queries.remarks import RemarksOfPlan, RemarkView, remarks_for_plans, remarks_of_unit
 from saanphaen.workflows.plans.queries.rounds import ConsultationView, RoundView, consultations_of, rounds_of
-from saanphaen.workflows.plans.queries.skipped_decisions import SkippedDecisionView, skips_of_cycle, skips_of_plan
+from saanphaen.workflows.plans.queries.skipped_decisions import SkippedDecisionView, skips_of_plan
 from saanphaen.workflows.plans.records import STEPS
 from saanphaen.workflows.plans.rules.steps import stages_of
 from saanphaen.workflows.plans.states import CycleKind, DocumentState, PlanLevel, StepState
@@ -238,13 +243,13 @@ class PlanPage:
 
     @lazy_property
     def outstanding_skips(self) -> tuple[SkippedDecisionView, ...]:
-        """The plan's skipped steps that have not been done since, and those that its cycle skipped for all plans."""
+        """The skipped steps of the plan and its cycle that have not been done since."""
         if not self.skips:
             return ()
         key = self._document.plan_key
         outstanding = {
             *outstanding_skips(self._session, [key]).get(key, ()),
-            *skips_of_cycle(self._session, self._cycle),
+            *outstanding_skips_of_cycle(self._session, self._cycle),
         }
         return tuple(skip for skip in self.skips if skip in outstanding)
 

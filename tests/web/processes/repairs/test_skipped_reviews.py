@@ -2,17 +2,24 @@
 
 from __future__ import annotations
 
+from contextlib import closing
+
 import pytest
 from lxml import html
+from sqlalchemy import select
 
+from saanphaen.engine import Actor, RepairAct, RepairPlan, RepairStep, TimeChoice
 from saanphaen.workflows.participation.documents.opinion_answers import EFFECT_STATUS_LABELS, adapt_edition_label
 from saanphaen.workflows.participation.opinions.answers.report import AnswerRow
+from saanphaen.workflows.plans.models import Decision
 from saanphaen.workflows.plans.review.national_review import list_intake_statuses
 from saanphaen.workflows.plans.schedule.cycles import get_cycle
 from tests.support.organization.demo_people import AUDITOR
 from tests.support.pages.page_text import words
 from tests.support.plans.drafting import CYCLE, LAMPANG
-from tests.support.processes.skipped_steps import skip, to_invitation
+from tests.support.processes.repairs import WHY
+from tests.support.processes.skipped_steps import BOTH, FIRST, SECOND, skip, to_invitation, token_at
+from tests.support.product import Product
 
 NATIONAL = ("screen", "regional_review", "policy_resolution", "cabinet_resolution")
 SKIPPED = "ข้ามขั้นตอนการพิจารณา"
@@ -106,6 +113,54 @@ def test_skipping_the_announcement_too_does_not_read_as_in_force(drafting):
     page = html.fromstring(drafting.browser("demo-th52-planner").get(f"/plans/{LAMPANG}").text)
     assert SKIPPED in page.find_class("answer")[0].text_content()
     assert "มีผลใช้แล้ว" not in page.text_content()
+
+
+def warning_of(product, key):
+    page = html.fromstring(product.browser(AUDITOR).get(f"/plans/{key}").text)
+    return page.xpath("normalize-space(//*[@data-skipped-steps])")
+
+
+def test_only_the_plans_on_a_skipped_agenda_warn_of_it(drafting):
+    to_circular(drafting, ("regional_review",))
+
+    assert [BOTH in warning_of(drafting, key) for key in (LAMPANG, f"{CYCLE}/NU1")] == [True, False]
+
+
+def test_the_warning_about_a_skipped_screening_ends_once_the_plan_is_screened(drafting):
+    to_circular(drafting, ("screen",))
+    assert BOTH in warning_of(drafting, LAMPANG)
+
+    drafting.clock.advance(days=1)
+    with drafting.engine.unit_of_work() as uow:  # as after a return and a second submission
+        skipped = uow.session.execute(select(Decision.__table__).filter_by(outcome="skipped")).mappings().one()
+        uow.session.add(Decision(**{**skipped, "id": None, "task_id": None, "outcome": "approve", "at": uow.now}))
+
+    assert warning_of(drafting, LAMPANG) == ""
+
+
+@pytest.mark.parametrize("is_repeated", [False, True])
+def test_a_plan_warns_of_its_cycles_skipped_step_until_that_is_done(sqlite_url, tmp_path, monkeypatch, is_repeated):
+    act = Product.act
+
+    def skip_the_criteria(product, key, element, *answers):
+        if element == "criteria_resolution":
+            skip(product, key, element)
+            if not is_repeated:
+                return
+            product.clock.advance(minutes=1)
+            run = product.task(key, "cabinet_criteria").instance_id
+            repeat = RepairStep(RepairAct.REPEAT, (token_at(product, run, "cabinet_criteria"),), element)
+            with product.engine.unit_of_work(Actor(SECOND, "system_admin@TH")) as uow:
+                plan = RepairPlan(run, (repeat,), times={element: TimeChoice.RESTART})
+                uow.repairs.approve(plan, reason=WHY, asked_by=FIRST)
+        act(product, key, element, *answers)
+
+    monkeypatch.setattr(Product, "act", skip_the_criteria)
+    with closing(Product(sqlite_url, tmp_path)) as product:
+        product.open_cycle(["TH-52"])
+
+        assert (BOTH in warning_of(product, LAMPANG)) is not is_repeated
+        assert BOTH in words(product.browser(AUDITOR).get(f"/plans/{LAMPANG}?tab=history").text)
 
 
 def test_a_plan_that_every_body_reviewed_reads_as_approved(drafting):
