@@ -17,6 +17,7 @@ from functools import lru_cache
 from typing import TYPE_CHECKING, Any, Final
 
 from saanphaen.engine import ElementKind, FeelError, compile_expression, walk_from
+from saanphaen.workflows.core.form_values import rows
 from saanphaen.workflows.processes.contracts import APPROVE, Action, Contract
 from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
 from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, names_read
@@ -169,8 +170,7 @@ class CasePaths:
     def outcomes(self, step: str) -> list[object]:
         """Return the outcomes that the form of a step offers."""
         field = outcome_field(self.process.elements[step], self.forms)
-        options = field["values"] if field else ()
-        return [option.get("value") for option in options if isinstance(option, Mapping)]
+        return [option.get("value") for option in rows(field.get("values"))] if field else []
 
     def _values_after_approvals(self, steps: Collection[str]) -> KnownValues:
         """Return the variable values after these steps approve. A step without `approve` uses its first outcome."""

@@ -28,7 +28,7 @@ from saanphaen.engine import (
 )
 from saanphaen.workflows.organization.assignees import has_task_per_role
 from saanphaen.workflows.organization.bodies import DecisionOutcome
-from saanphaen.workflows.organization.form_fields import fields_of
+from saanphaen.workflows.organization.form_fields import fields_of, is_outcome_field
 from saanphaen.workflows.processes.decision_tasks import DECISION_INPUTS
 from saanphaen.workflows.processes.stances import Stance, stance_of
 
@@ -85,7 +85,7 @@ class Outcomes:
         if unrecordable := self._unrecordable(task):
             yield from ((OUTCOME_NOT_RECORDABLE, {"name": name}) for name in unrecordable)
             return
-        field = next(filter(_is_outcome, self._form_fields(task)), None)
+        field = next(filter(is_outcome_field, self._form_fields(task)), None)
         if field is None or self._is_in_multi_instance(task):
             return
         for group in self._indistinguishable_groups(task, field):
@@ -104,7 +104,7 @@ class Outcomes:
 
     def find_outcomes_without_flow(self, task: Element, before: Outcomes | None) -> Iterator[dict[str, str]]:
         """Yield the facts of each outcome that shares another's default flow, unless it did so in version `before`."""
-        field = next(filter(_is_outcome, self._form_fields(task)), None)
+        field = next(filter(is_outcome_field, self._form_fields(task)), None)
         named, unnamed = self.split_named_and_unnamed(task.id)
         # A flow cannot fix an unrecordable outcome.
         if field is None or not unnamed[1:] or self._unrecordable(task):
@@ -137,7 +137,7 @@ class Outcomes:
     def variables(self) -> set[str]:
         """Return the variables that the tasks with outcomes set."""
         tasks = self._process.elements.values()
-        fields = ((task, field) for task in tasks for field in self._form_fields(task) if _is_outcome(field))
+        fields = ((task, field) for task in tasks for field in self._form_fields(task) if is_outcome_field(field))
         return {name for task, field in fields for name in self._variables_after_outcome(task, field, _UNKNOWN)}
 
     def split_named_and_unnamed(self, task_id: str) -> tuple[list[Form], list[Form]]:
@@ -146,10 +146,10 @@ class Outcomes:
         The second list is empty if a table or script decides, or if an unknown outcome gets stuck.
         """
         task = self._process.elements.get(task_id)
-        field = next(filter(_is_outcome, self._form_fields(task)), None) if task else None
+        field = next(filter(is_outcome_field, self._form_fields(task)), None) if task else None
         if task is None or field is None or _hides_answers(task):
             return [], []
-        options = [option for option in field["values"] if isinstance(option, Mapping)]
+        options = _json_objects(field.get("values"))
         values = [option.get("value") for option in options]
         unknown_outcome_variables, *variables_by_option = (
             self._variables_after_outcome(task, field, value) for value in (_UNKNOWN, *values)
@@ -188,8 +188,8 @@ class Outcomes:
         """Return the names of a task's outcomes that the register of decisions would reject."""
         form = self._forms.get(task.user_task.form_id or "", {}) if task.user_task else {}
         options = [option for option in _agenda_options(form) if option.get("value") not in _RECORDABLE]
-        for field in filter(_is_outcome, self._form_fields(task)):
-            custom = (option for option in _json_objects(field["values"]) if option.get("value") not in _RECORDABLE)
+        for field in filter(is_outcome_field, self._form_fields(task)):
+            custom = (option for option in _json_objects(field.get("values")) if option.get("value") not in _RECORDABLE)
             options += [option for option in custom if self._fails_to_record(task, {field["key"]: option.get("value")})]
         return list(dict.fromkeys(map(_label_of, options)))
 
@@ -258,7 +258,7 @@ class Outcomes:
 
     def _indistinguishable_groups(self, task: Element, field: Form) -> list[list[Form]]:
         """Return the groups of a task's outcomes that no later expression distinguishes."""
-        options = [option for option in field["values"] if isinstance(option, Mapping)]
+        options = _json_objects(field.get("values"))
         variables_by_option = [_variables_from_answer(task, {field["key"]: option.get("value")}) for option in options]
         names = {
             name for case in variables_by_option for name in case if case[name] != variables_by_option[0].get(name)
@@ -329,7 +329,7 @@ class Outcomes:
         has_form = bool(self._form_fields(element))
         if is_later_step:
             yield from _expressions(dataclasses.replace(element, outputs=()) if has_form else element)
-        if not (is_later_step and any(map(_is_outcome, self._form_fields(element)))):
+        if not (is_later_step and any(map(is_outcome_field, self._form_fields(element)))):
             yield from _expressions(tuple(self._process.flows.get(flow) for flow in element.outgoing))
 
 
@@ -386,13 +386,7 @@ def _condition(task: Element, field: Form, option: Form) -> str:
 def outcome_field(task: Element, forms: Mapping[str, Form]) -> Form | None:
     """Return the field in which a task's form asks for its outcome."""
     form = forms.get(task.user_task.form_id or "") if task.user_task else None
-    return next(filter(_is_outcome, fields_of(form)), None) if form else None
-
-
-def _is_outcome(field: Form) -> bool:
-    extension = field.get("saanphaen")
-    role = extension.get("role") if isinstance(extension, Mapping) else None
-    return (role or field["key"]) == _OUTCOME and isinstance(field.get("values"), list)
+    return next(filter(is_outcome_field, fields_of(form)), None) if form else None
 
 
 def _variables_from_answer(task: Element, answer: Values) -> Values:
