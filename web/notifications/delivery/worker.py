@@ -106,6 +106,9 @@ class Courier(Runner):
 
     def deliver(self, channel: Channel) -> int:
         """Deliver everything that is due on a channel, and return the number of parcels sent."""
+        # A step also ends by a timer or message, and ending it must not take the lock that approving a repair takes.
+        with self._engine.unit_of_work() as uow:
+            close_outdated_requests(uow)
         sent_count = 0
         while not self._stopping.is_set() and (delivery_ids := self._due_deliveries(channel)):
             if not (parcels := self._lease_parcels(channel, delivery_ids)):
@@ -136,8 +139,6 @@ class Courier(Runner):
             return parcels
 
     def _lease(self, channel: Channel, delivery_ids: Sequence[int]) -> list[Parcel]:
-        with self._engine.unit_of_work() as uow:  # It takes other locks than leasing, so it commits first.
-            close_outdated_requests(uow)
         with self._engine.unit_of_work() as uow:
             return lease_due_parcels(uow.session, channel, now=uow.now, only=delivery_ids)
 
