@@ -201,6 +201,24 @@ class LoadedProcess:
         token.set_state(READY)
         self._instance.work.append(token)
 
+    def add_item(self, variable: str, item: object, element_ids: Sequence[str]) -> None:
+        """Append an item to a process-level list, and start it in the activity that works through that list."""
+        items = self._instance.scope.get(variable)
+        if isinstance(items, list) and item not in items:
+            self.set_variables("", {variable: [*items, item]})
+            self.start_item(item, element_ids)
+
+    def start_item(self, item: object, element_ids: Sequence[str]) -> bool:
+        """Run an item in the multi-instance activity among these elements, and return whether that was possible."""
+        specs = map(self._instance.model.specs.get, element_ids)
+        return any(
+            spec.start_item(workflow, item)
+            for spec in specs
+            if isinstance(spec, MultiInstanceActivity)
+            for workflow in self._instance.workflows()
+            if workflow.spec is spec.scope_spec
+        )
+
     def repeat_body(self, part: str, element_ids: Sequence[str]) -> None:
         """Run the item of a finished body again. `part` is the state part that the body had.
 

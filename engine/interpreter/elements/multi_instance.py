@@ -12,7 +12,8 @@ from typing import Any, Final
 
 from typing_extensions import override
 
-from saanphaen.engine.bpmn.model import Element, Expression, MultiInstance
+from saanphaen.engine.bpmn.model import Element, ElementKind, Expression, MultiInstance, Process
+from saanphaen.engine.bpmn.walks import walk_from
 from saanphaen.engine.feel import compile_expression
 from saanphaen.engine.feel.checked.faults import faults_in
 from saanphaen.engine.interpreter.contract import ElementLeft, FailedValue, StepFailed
@@ -204,9 +205,7 @@ class MultiInstanceActivity(RepeatedActivity):
         """
         settings = self.settings
         progress = wrapper.many
-        assert progress is not None
-        is_used = settings.output_element or settings.completion_condition or settings.complex_events
-        if is_used or settings.none_event or settings.one_event or self.sequential or progress.spawned < progress.total:
+        if not self._takes_further_bodies or progress is None or progress.spawned < progress.total:
             return False
         items, total = self._evaluate_collection(wrapper)
         is_running = any(body.scope.values.get("loopCounter") == index + 1 for body in self.load_bodies(wrapper))
@@ -218,6 +217,47 @@ class MultiInstanceActivity(RepeatedActivity):
         progress.total += 1
         self.make_body(wrapper, values)
         return True
+
+    def start_item(self, workflow: Any, item: object) -> bool:
+        """Start a further body for an item of the collection as it is now, and return whether that was possible.
+
+        An activity that has finished runs again for this item alone, if that repeats nothing else in its scope.
+        """
+        instance: Instance = workflow.top_workflow
+        collection = self.settings.input_collection
+        if collection is None or not self._takes_further_bodies:
+            return False
+        items = evaluate(collection, workflow.scope, instance.context, self.element.id)
+        if not isinstance(items, list) or item not in items:
+            return False
+        wrapper = next((token for token in workflow.root_tokens() if token.task_spec is self), None)
+        if wrapper is None:
+            if self.settings.cardinality is not None or not self._is_branch_of_its_own(instance.model.process):
+                return False
+            wrapper = instance.new_token(self, workflow)
+            self.enter(wrapper)
+            wrapper.many = Many(0)
+            wrapper.set_state(STARTED)
+        return self.repeat_body(wrapper, items.index(item))
+
+    @property
+    def _takes_further_bodies(self) -> bool:
+        """Whether the bodies run in parallel, and the diagram does not use a finished one."""
+        settings = self.settings
+        is_used = settings.output_element or settings.completion_condition or settings.complex_events
+        return not (is_used or settings.none_event or settings.one_event or self.sequential)
+
+    def _is_branch_of_its_own(self, process: Process) -> bool:
+        """Return whether the activity always starts together with its scope, and only plain end events follow it."""
+
+        def sources(element_id: str) -> list[str]:
+            return [process.flows[flow].source for flow in process.elements[element_id].incoming]
+
+        kinds_before = {process.elements[earlier].kind for earlier in walk_from(sources(self.element.id), sources)}
+        following = (process.elements[process.flows[flow].target] for flow in self.element.outgoing)
+        return kinds_before <= {ElementKind.START_EVENT, ElementKind.PARALLEL_GATEWAY} and all(
+            element.kind is ElementKind.END_EVENT and not element.events for element in following
+        )
 
     # -- bodies and their parts ---------------------------------------------------------------------------------------
 

@@ -17,6 +17,14 @@ class MeetingClosed(DomainError):
     )
 
 
+class ConsultationPaused(DomainError):
+    """Expected a consultation that can give a new office its task, but it is paused or has ended."""
+
+    code = "invitation_consultation_paused"
+    status = HTTPStatus.CONFLICT
+    user_message = N_("This work has ended or is paused, so it cannot continue. Check the current status.")
+
+
 class InvalidEntry(DomainError):
     """A name is missing or too long, or a choice is unknown. The fact `field` names it."""
 

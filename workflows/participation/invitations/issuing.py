@@ -7,11 +7,11 @@ who came to the meeting without an invitation.
 from __future__ import annotations
 
 import datetime as dt
-from typing import TYPE_CHECKING
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from saanphaen.engine import InstanceNotActive, UnitOfWork
 from saanphaen.workflows.core.calendar import day_of, end_of
 from saanphaen.workflows.core.jobs import uncertain_attempts
 from saanphaen.workflows.core.typed_values.email_addresses import split_addresses
@@ -19,7 +19,7 @@ from saanphaen.workflows.core.typed_values.email_lists import read_typed_address
 from saanphaen.workflows.participation.invitations import links
 from saanphaen.workflows.participation.invitations.comments import address_answers
 from saanphaen.workflows.participation.invitations.contacts import email_key
-from saanphaen.workflows.participation.invitations.errors import InvalidEmail
+from saanphaen.workflows.participation.invitations.errors import ConsultationPaused, InvalidEmail
 from saanphaen.workflows.participation.invitations.models import InviteeContact, Participation
 from saanphaen.workflows.participation.invitations.queries import (
     CONSULTATION_LINK_PURPOSE,
@@ -39,12 +39,11 @@ from saanphaen.workflows.participation.invitations.rules import (
 from saanphaen.workflows.participation.opinions.rounds import Round
 from saanphaen.workflows.participation.stakeholders.permissions import access_of
 from saanphaen.workflows.participation.stakeholders.queries import invitation_addresses
+from saanphaen.workflows.plans.consultation.consultations import participant_row
 from saanphaen.workflows.plans.consultation.organization_parties import KnownParties
+from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP, PARTICIPANTS
 from saanphaen.workflows.plans.models import Invitation
 from saanphaen.workflows.plans.states import Presence, Sector
-
-if TYPE_CHECKING:
-    from saanphaen.engine import UnitOfWork
 
 
 def issue_links(session: Session, round_: Round, now: dt.datetime) -> None:
@@ -54,11 +53,8 @@ def issue_links(session: Session, round_: Round, now: dt.datetime) -> None:
     new_links = [links.new_link(CONSULTATION_LINK_PURPOSE, _expiry(round_, now)) for _ in invitations]
     session.add_all(new_links)
     session.flush()
-    day = round_.consultation.meeting_date
-    # A round with a `paper_id` was held outside the application and recorded afterwards.
-    is_ahead = day is not None and day >= day_of(now) and round_.consultation.paper_id is None
     emails: dict[str, str] = {}
-    if is_ahead:
+    if _is_meeting_ahead(round_, now):
         for name, addresses in invitation_addresses(session, round_.document.unit, now):
             key = name_key(name)
             emails[key] = "" if key in emails else addresses  # a namesake must not receive the link
@@ -73,9 +69,12 @@ def issue_links(session: Session, round_: Round, now: dt.datetime) -> None:
 def add_invitee(uow: UnitOfWork, round_: Round, name: str, sector: str) -> int:
     """Invite somebody after the letter was signed, and return the invitation's id. A walk-in keeps their arrival.
 
-    An office with an inbox may then read the plan and is notified of its answers, like those on the signed list. It
-    comments through its link, because the process asked the offices for their opinions when the letter was signed.
+    An office with an inbox may then read the plan and is notified of its answers, like those on the signed list. Until
+    the day of the meeting, it also gets the task to give its opinion.
     """
+    instance_id = round_.consultation.process_instance_id
+    if instance_id:  # The steps of the process also lock the instance before the round.
+        uow.instances.hold(str(instance_id))
     lock_meeting_for_staff(uow, round_)
     session = uow.session
     name = validate_uninvited_name(session, round_, name)
@@ -88,6 +87,8 @@ def add_invitee(uow: UnitOfWork, round_: Round, name: str, sector: str) -> int:
     session.add(invitation)
     session.flush()
     issue_links(session, round_, uow.now)
+    if instance_id and invitation.role and _is_meeting_ahead(round_, uow.now):
+        _ask_for_opinion(uow, str(instance_id), invitation)
     for walk_in in list_walk_ins(session, round_.id):
         if name_key(walk_in.name) == name_key(name):
             participation = session.get_one(Participation, invitation.id)
@@ -142,6 +143,20 @@ def reissue_link(uow: UnitOfWork, round_: Round, invitation_id: int) -> None:
     if invitee.contact:
         _cancel_email(uow.session, invitee.contact)
     address_answers(uow.session, invitee, uow.now)
+
+
+def _ask_for_opinion(uow: UnitOfWork, instance_id: str, invitation: Invitation) -> None:
+    try:
+        with uow.as_system():
+            uow.repetitions.add(instance_id, GIVE_OPINION_STEP[1], PARTICIPANTS, participant_row(invitation))
+    except InstanceNotActive as error:
+        raise ConsultationPaused from error
+
+
+def _is_meeting_ahead(round_: Round, now: dt.datetime) -> bool:
+    day = round_.consultation.meeting_date
+    # A round with a `paper_id` was held outside the application and recorded afterwards.
+    return day is not None and day >= day_of(now) and round_.consultation.paper_id is None
 
 
 def _cancel_email(session: Session, contact: InviteeContact) -> None:

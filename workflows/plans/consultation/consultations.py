@@ -125,6 +125,11 @@ def invite(
     return invitations_of(session, consultation)
 
 
+def participant_row(invitation: Invitation) -> dict[str, object]:
+    """Return an invited office as an item of the process variable `PARTICIPANTS`."""
+    return {"unit": invitation.unit, "role": invitation.role, "name": invitation.name, "sector": invitation.sector}
+
+
 def attendance_row(invitation: Invitation) -> dict[str, object]:
     """Return an invitation as a row of the form for the minutes."""
     sector = SECTOR_NAMES[Sector(invitation.sector)]

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Final
 
 from sqlalchemy import select, update
 
 from saanphaen.engine import Task, TaskFilter, TaskFollowed, TaskState, UnitOfWork
+from saanphaen.workflows.core.form_values import rows, text
+from saanphaen.workflows.organization.roles import group
 from saanphaen.workflows.plans.data_requests.agency_files import find_data_return
-from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
+from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP, PARTICIPANTS
 from saanphaen.workflows.plans.models import PlanStep
 from saanphaen.workflows.plans.states import StepState
 from saanphaen.workflows.processes.final_steps import FinalReason
@@ -47,7 +50,7 @@ def ask_again(uow: UnitOfWork, task: Task, reason: str) -> Task:
     first = find_first_reply(uow, task)
     if first is None:
         raise TaskFollowed(None, kind=str(FinalReason.RECORDED))
-    uow.repetitions.repeat(first.id, reason=reason)
+    uow.repetitions.repeat(first.id, reason=reason, item=_participant_of(uow, task))
     uow.session.execute(update(PlanStep).filter_by(task_id=task.id).values(state=StepState.CANCELLED))
     own_task = TaskFilter(
         instance_id=task.instance_id, element_id=task.element_id, candidate_groups=frozenset(task.candidate_groups)
@@ -59,3 +62,11 @@ def ask_again(uow: UnitOfWork, task: Task, reason: str) -> Task:
         with uow.as_system():
             uow.tasks.set_due(repeated.id, task.due_at, reason=reason)
     return repeated
+
+
+def _participant_of(read: UnitOfWork, task: Task) -> Mapping[str, object] | None:
+    """Return the office that a consultation asks in this task. It may have been invited after the others."""
+    if (task.process_id, task.element_id) != GIVE_OPINION_STEP:
+        return None
+    offices = rows(read.instances.get(task.instance_id).variables.get(PARTICIPANTS))
+    return next((row for row in offices if group(text(row, "role"), text(row, "unit")) in task.candidate_groups), None)

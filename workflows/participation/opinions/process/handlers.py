@@ -36,6 +36,7 @@ from saanphaen.workflows.plans.consultation.consultations import BEFORE, MEETING
 from saanphaen.workflows.plans.consultation.parties import Parties
 from saanphaen.workflows.plans.declarations import HandlerResult, only_reads
 from saanphaen.workflows.plans.editions import lifecycle
+from saanphaen.workflows.plans.editions.required_files import PARTICIPANTS
 from saanphaen.workflows.plans.handover.seal_on_send import has_newer_draft
 from saanphaen.workflows.plans.models import Opinion
 from saanphaen.workflows.plans.review.decision_sources import ensure_authorised_once, has_invited
@@ -105,11 +106,7 @@ class ConsultationHandlers:
             open_comment_period(context.session, round_, last_day, now=context.now)
         self._on_invited(context.session, round_, context.now)
         return {
-            "participants": [
-                {"unit": row.unit, "role": row.role, "name": row.name, "sector": row.sector}
-                for row in invited
-                if row.unit and row.role
-            ],
+            PARTICIPANTS: [consultations.participant_row(row) for row in invited if row.unit and row.role],
             "invited": [consultations.attendance_row(row) for row in invited],
         }
 
