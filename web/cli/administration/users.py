@@ -281,7 +281,8 @@ def reset_totp(login: str, reason: str) -> None:
     with open_installation() as engine, engine.unit_of_work() as uow:
         account = _require_account(uow.session, login)
         if not service.reset_second_factor(uow.session, account, now=uow.now):
-            raise click.ClickException(f"Expected an account with a second factor, but {login!r} has none.")
+            print_line(f"{login} has no second factor, so nothing has changed.")
+            return
         # `SECOND_STEP` is two-factor authentication.
         log_and_notify_owners(uow, [account.person_id], AccountChangeKind.SECOND_STEP, by=uow.actor.id, reason=reason)
     print_line(f"{login} has no second factor any more; open sessions have ended.")

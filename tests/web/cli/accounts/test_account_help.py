@@ -109,7 +109,7 @@ def test_a_lost_second_factor_is_reset_once(users: Users) -> None:
     again = users("reset-totp", "somchai")
 
     assert not users.is_open(token)
-    assert (again.exit_code, "'somchai' has none" in again.stderr) == (1, True)
+    assert (again.exit_code, again.stdout) == (0, "somchai has no second factor, so nothing has changed.\n")
 
 
 def test_who_must_wait_is_listed_and_let_try_again(users: Users) -> None:
