@@ -21,6 +21,7 @@ def submit_content(uow: UnitOfWork, plan_key: str, items: Iterable[Item[Body]]) 
     edition = last_edition(session, document) or add_edition(session, document, actor=SYSTEM, now=uow.now)
     file = file_of_items(load_plan_frame(session, document), items)
     update_draft_content_file(session, edition, file, actor=SYSTEM, now=uow.now)
-    index_once(session, store_sealed(session, file))
+    store_sealed(session, file)
+    index_once(session, file)
     edition.state = EditionState.SUBMITTED
     edition.sealed_at = document.submitted_at = uow.now

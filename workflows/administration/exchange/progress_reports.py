@@ -10,6 +10,7 @@ from collections.abc import Collection, Hashable, Sequence
 from dataclasses import asdict, dataclass, replace
 from typing import Final
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
@@ -19,7 +20,8 @@ from saanphaen.workflows.administration.exchange.submissions import InvalidSubmi
 from saanphaen.workflows.administration.service_accounts.authentication import Caller
 from saanphaen.workflows.budget.ledger.command_support import lock_year
 from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
-from saanphaen.workflows.budget.ledger.permissions import readable_project, readable_year
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.permissions import readable_year
 from saanphaen.workflows.budget.monitoring.reports.form_input import find_report_problems
 from saanphaen.workflows.budget.monitoring.reports.queries import all_progress
 from saanphaen.workflows.budget.monitoring.reports.recording import NewReport, record_reports
@@ -88,12 +90,11 @@ class SubmitProgress(Submission):
             for progress in all_progress(uow.session, year.id, self.as_of)
             if accepts_reports(progress.project, progress.money)
         }
+        readable_ids = set(uow.session.scalars(select(YearProject.id).where(access.projects(year))))
         for index, report in self._reports(skipped).items():
-            try:
-                readable_project(uow.session, year, report.project_id, access)
-            except BudgetNotFound as error:
+            if report.project_id not in readable_ids:
                 detail = f"This account can read no project with the id {report.project_id} in this year."
-                raise BudgetNotFound(f"entries.{index}.projectId: {detail}", **error.facts) from error
+                raise BudgetNotFound(f"entries.{index}.projectId: {detail}", project_id=report.project_id)
             if report.project_id not in unreported:
                 raise InvalidSubmission(f"entries.{index}: The project has no budget in force, or is listed twice.")
             if remedy := _remedy(report, unreported.pop(report.project_id)):

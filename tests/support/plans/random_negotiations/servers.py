@@ -184,8 +184,9 @@ class Server:
         with self.office.engine.unit_of_work() as uow:
             hashes = {}
             for unit, content in contents.items():
-                hashes[unit] = store_sealed(uow.session, file_of_items(content.frame, content.items.values()))
-                index_once(uow.session, hashes[unit])
+                file = file_of_items(content.frame, content.items.values())
+                hashes[unit] = store_sealed(uow.session, file)
+                index_once(uow.session, file)
             columns = SealedAmount.sha256, SealedAmount.uid, SealedAmount.year, SealedAmount.satang
             amounts = select(*columns).where(SealedAmount.sha256.in_(hashes.values()))
             counted = uow.session.execute(amounts.where(omission_of_amount([hashes[CLUSTER]]).is_(None))).all()

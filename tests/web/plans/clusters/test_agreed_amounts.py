@@ -72,8 +72,9 @@ def national_total(cluster, province):
     with cluster.product.engine.unit_of_work() as uow:
         hashes = []
         for content in (cluster.content(), province.content()):
-            hashes.append(store_sealed(uow.session, file_of_items(content.frame, content.items.values())))
-            index_once(uow.session, hashes[-1])
+            file = file_of_items(content.frame, content.items.values())
+            hashes.append(store_sealed(uow.session, file))
+            index_once(uow.session, file)
         rows = select(SealedAmount.satang, omission_of_amount(hashes[:1])).where(SealedAmount.sha256.in_(hashes))
         return sum(satang for satang, omission in uow.session.execute(rows) if not omission) // 100
 

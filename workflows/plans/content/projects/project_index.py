@@ -33,14 +33,14 @@ IndexRows = tuple[list[dict[str, object]], list[dict[str, object]]]
 
 def seal_and_index(session: Session, file: PlanFile) -> None:
     """Seal the content of a draft and index its projects in the same transaction."""
-    seal_content(session, file)
-    index_once(session, file.sha256)
+    index_once(session, seal_content(session, file))
 
 
-def index_once(session: Session, sha256: str) -> None:
+def index_once(session: Session, file: bytes) -> None:
     """Index the projects of a sealed file, unless the file is already indexed."""
+    sha256 = hashlib.sha256(file).hexdigest()
     if session.scalar(select(SealedProject.uid).filter_by(sha256=sha256).limit(1)) is None:
-        _insert(session, rows_to_index(sealed_bytes(session, sha256)))
+        _insert(session, rows_to_index(file))
 
 
 def store_and_index(session: Session, files: Sequence[bytes]) -> list[str]:

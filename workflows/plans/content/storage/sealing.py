@@ -115,13 +115,14 @@ def update_draft_content_file(
     update_draft_hash(session, draft, now=now)
 
 
-def seal_content(session: Session, file: PlanFile) -> None:
-    """Store the working copy as the content file of a draft that is being sealed."""
+def seal_content(session: Session, file: PlanFile) -> bytes:
+    """Store the working copy as the content file of a draft that is being sealed, and return its bytes."""
     content_bytes = _working_file(session, file)
     # The hash is calculated again because a name may have been erased since the last change.
     file.sha256 = store_sealed(session, content_bytes)
     file.size = len(content_bytes)
     session.flush()
+    return content_bytes
 
 
 def store_sealed(session: Session, content_bytes: bytes) -> str:
