@@ -6,6 +6,7 @@ A jump is a value that differs more than tenfold from a stored one, which sugges
 from __future__ import annotations
 
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -139,8 +140,9 @@ def _import_file(
                 with engine.reading() as read:
                     table = DataTable.load(parsed.content)
                     prepared = prepare_import(read.session, reader.catalogue, file.name, table, now=read.now)
+                encoded = replace(parsed, source=None).with_json()  # A command does not store the cells.
                 with progress(_("Saving …")) as report_progress, engine.unit_of_work() as uow:
-                    stored = begin_import(uow, ImportKind.DATA, reader.catalogue, file, parsed)
+                    stored = begin_import(uow, ImportKind.DATA, reader.catalogue, file, encoded)
                     applied = apply_import(uow, stored, prepared, confirmed=confirmed, progress=report_progress)
                     if applied.has_changes:
                         uow.session.add(stored)
