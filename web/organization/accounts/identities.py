@@ -13,7 +13,8 @@ from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
 from saanphaen.web.core.config.settings import Settings
-from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose
+from saanphaen.web.organization.accounts.credentials import two_factor
+from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose, end_links
 from saanphaen.web.organization.accounts.credentials.sessions import EndReason, end_all_sessions
 from saanphaen.web.organization.accounts.credentials.subject_hashes import stored_subject_forms
 from saanphaen.web.organization.accounts.models import Account, Identity
@@ -58,8 +59,7 @@ def link_account_by_email(
 ) -> Account | None:
     """Link a visitor to the only person in the register with their email address, creating an account if needed.
 
-    If the account already has another subject from the same provider, the visitor is treated as a different person,
-    because email addresses get reassigned.
+    An account that comes into use loses its invitations, because one administrator may have printed them alone.
     """
     with_email = select(Person.id).where(Person.email == visitor.email.lower(), has_not_left(now)).limit(2)
     persons = session.scalars(with_email).all() if visitor.email else []
@@ -69,12 +69,24 @@ def link_account_by_email(
     if account is None:
         (name,) = new_account_numbers(session, 1)
         account = create_account(session, person_id=persons[0], login=name, password_hash=None, now=now)
-    elif not account.is_open(now) or any(
-        identity.issuer == visitor.issuer for identity in linked_identities(session, account)
-    ):
+    elif not account.is_open(now) or not _is_address_enough(session, account, visitor, settings):
         return None
+    elif not account.has_begun:
+        end_links(session, [account.id], Purpose.INVITATION, now=now)
     link_identity(session, account, visitor, settings, now=now)
     return account
+
+
+def _is_address_enough(session: Session, account: Account, visitor: Visitor, settings: Settings) -> bool:
+    """Return whether a verified email address may link a visitor to an existing account.
+
+    Another subject from the same provider is a different person, because addresses get reassigned. A password link
+    unlinks that subject, so the address must not get anybody past the second factor of an account with a password.
+    """
+    if any(identity.issuer == visitor.issuer for identity in linked_identities(session, account)):
+        return False
+    skips_second_factor = visitor.has_second_factor and two_factor.find(session, account.id) is not None
+    return not (skips_second_factor and _has_usable_password(account, settings))
 
 
 def link_identity(
@@ -132,5 +144,8 @@ def may_use_password(login: str, settings: Settings) -> bool:
 
 def purpose_of_link(account: Account, settings: Settings) -> Purpose:
     """Return the purpose of a new link: a new password if the account has a usable one, or else an invitation."""
-    renews = account.password_hash is not None and may_use_password(account.login, settings)
-    return Purpose.NEW_PASSWORD if renews else Purpose.INVITATION
+    return Purpose.NEW_PASSWORD if _has_usable_password(account, settings) else Purpose.INVITATION
+
+
+def _has_usable_password(account: Account, settings: Settings) -> bool:
+    return account.password_hash is not None and may_use_password(account.login, settings)

@@ -380,7 +380,7 @@ def test_every_reset_unlinks_work_accounts_but_only_a_slip_removes_the_authentic
     with site.engine.unit_of_work(SYSTEM) as uow:
         two_factor.enable(uow.session, account, "sealed", step=0, now=uow.now)
     code, owner = link_for(site, account, Purpose.NEW_PASSWORD, is_slip=is_slip), site.visitor()
-    assert ("ระบบจะปิดการยืนยันขั้นที่สอง" in owner.post("/begin", {"code": code}).text) is is_slip
+    assert ("<li>การยืนยันขั้นที่สอง</li>" in owner.post("/begin", {"code": code}).text) is is_slip
 
     answer = owner.post("/begin", {"code": code, **NEW_PASSWORD})
 
@@ -420,3 +420,27 @@ def test_a_slip_that_is_accepted_with_a_work_account_ends_every_other_way_in(sit
     with site.engine.reading() as read:
         assert [identity.subject for identity in identities.linked_identities(read.session, account)] == ["the owner"]
         assert read.session.get_one(service.Account, account).password_hash is None
+
+
+def test_a_first_sign_in_by_address_ends_the_invitation(site: Site) -> None:
+    code = site.invitation(site.open_account(password=None))
+    site.configure({"match_email": True})
+
+    assert come(site.visitor()).status_code == 303
+
+    assert site.visitor().post("/begin", {"code": code, **NEW_PASSWORD}).status_code == 422
+
+
+@pytest.mark.parametrize(("second_factor", "status"), [("here", 303), ("provider", 403)])
+def test_an_address_gets_nobody_past_the_authenticator_after_a_reset(
+    site: Site, second_factor: str, status: int
+) -> None:
+    account, browser = site.open_account(), site.visitor()
+    site.tie(account)
+    with site.engine.unit_of_work(SYSTEM) as uow:
+        two_factor.enable(uow.session, account, "sealed", step=0, now=uow.now)
+    site.configure({"match_email": True, "second_factor": second_factor})
+    site.visitor().post("/begin", {"code": link_for(site, account, Purpose.NEW_PASSWORD), **NEW_PASSWORD})
+    site.provider.person["sub"] = "somebody else"
+
+    assert (come(browser).status_code, is_in(browser)) == (status, False)
