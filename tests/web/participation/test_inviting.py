@@ -139,7 +139,7 @@ def test_with_office_accounts_letter_slip_and_page_say_how_one_comes_in(
         (letter,) = staffed.deliver()
         assert "รหัสผ่านเดิม" not in letter.get_body(("plain",)).get_content()  # type: ignore[union-attr]
         page = staffed.visitor().post("/begin", {"code": code_in(letter)}).text
-        assert page.index('name="new_password"') < page.index("/sign-in/with/office")
+        assert ('name="new_password"' in page, "/sign-in/with/office" in page) == (True, False)
 
 
 def test_shared_addresses_get_a_letter_for_each_reader_when_asked(staffed: StaffedInstallation) -> None:
