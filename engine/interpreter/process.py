@@ -219,12 +219,14 @@ class LoadedProcess:
             if workflow.spec is spec.scope_spec
         )
 
-    def repeat_body(self, part: str, element_ids: Sequence[str]) -> None:
-        """Run the item of a finished body again. `part` is the state part that the body had.
+    def repeat_body(self, part: str, element_ids: Sequence[str], item: object = None) -> None:
+        """Run the item of a finished body again. Without the `item`, the body's state `part` identifies it.
 
         Raises:
             StateConflict: None of the elements is a running parallel multi-instance activity that can repeat the item.
         """
+        if item is not None and self.start_item(item, element_ids):
+            return
         wrapper_id, _dot, index = part.rpartition(".")
         wrapper = self._instance.find(wrapper_id)
         if not (

@@ -8,7 +8,6 @@ from saanphaen.engine.errors import InstanceNotFound, NotAuthorized
 from saanphaen.engine.execution import stepper
 from saanphaen.engine.execution.run_locks import lock_instance
 from saanphaen.engine.execution.transaction import LockedInstance, Transaction
-from saanphaen.engine.interpreter.process import LoadedProcess
 from saanphaen.engine.ports import SYSTEM
 from saanphaen.engine.services.authority import check_task
 from saanphaen.engine.services.ids import parse_id
@@ -51,12 +50,7 @@ class Repetitions:
         state_part = self._tx.connection.execute(select(TaskRow.part).where(TaskRow.id == int(task.id))).scalar_one()
         instance.record("task_repeated", task.element_id, {"task": task.id, "reason": reason}, by=self._tx.actor)
         activity_ids = _possible_activities(instance, task.element_id)
-
-        def run_again(process: LoadedProcess) -> None:
-            if item is None or not process.start_item(item, activity_ids):
-                process.repeat_body(state_part, activity_ids)
-
-        self._advance(instance, run_again)
+        self._advance(instance, lambda process: process.repeat_body(state_part, activity_ids, item))
 
     def add(self, instance_id: str, element_id: str, variable: str, item: object) -> None:
         """Append an item to the list in `variable`, and open the task `element_id` for it. Only `SYSTEM` may do so.
