@@ -7,6 +7,7 @@ from sqlalchemy import select
 
 from saanphaen.engine import Actor, RepairAct, RepairPlan, RepairStep, TimeChoice
 from saanphaen.workflows.plans.models import Opinion
+from tests.support.engine.soundness import check_invariants
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.invitations import MEETING, planner
 from tests.support.participation.opinion_pages import OpinionRegisterClient
@@ -52,8 +53,11 @@ def open_tasks(product):
 
 
 def reply(product, office, text):
+    """Complete an office's task as its page does, so that the completion can be undone."""
     task = open_tasks(product)[office]
-    product.engine.complete(task.id, {"opinions": [{"text": text}]}, product.holder(task.candidate_groups[0]).actor)
+    actor = product.holder(task.candidate_groups[0]).actor
+    with product.engine.unit_of_work(actor) as uow, uow.reopenings.keeping(task.id):
+        uow.tasks.complete(task.id, {"opinions": [{"text": text}]})
     return task
 
 
@@ -98,7 +102,9 @@ def test_a_late_office_gets_a_task_although_no_other_office_has_one(product, off
     assert (len(replies), open_tasks(product).keys()) == (office_count, {CHAMBER})
     for task in replies.values():
         withdraw(product, task)
-    assert open_tasks(product).keys() == {CHAMBER, *replies}
+    withdraw(product, reply(product, CHAMBER, "ขอตลาด"))
+    assert (open_tasks(product).keys(), speakers(product)) == ({CHAMBER, *replies}, {})
+    check_invariants(product.engine)
     product.clock.advance(days=11)
     product.act(LAMPANG, "hold_meeting", {"held_on": product.day(), "summary": "ไม่มีข้อแก้ไข"})
     assert (open_tasks(product), product.engine.incidents()) == ({}, [])

@@ -52,8 +52,9 @@ SIGN_INVITATION_STEP: Final = "sign_invitation"
 UNIT_DECISION_STEPS: Final = frozenset({SIGN_INVITATION_STEP, COMMITTEE_STEP, SIGN_SUBMISSION_STEP})
 """The steps in which the unit itself decides on an edition and can return it to the planners."""
 GIVE_OPINION_STEP: Final = ("consultation", "give_opinion")
-PARTICIPANTS: Final = "participants"  # the process variable with the offices that get that step
 """The step in which each invited office gives its opinion. Partners are not shown who has the other such tasks."""
+PARTICIPANTS: Final = "participants"
+"""The process variable with the offices that are asked for their opinions."""
 PLAN_MEETING_STEP: Final = SendingStep("consultation", "plan_meeting")
 """This step submits an edition only if it replaces the edition that was sent to the consultation."""
 AMEND_DRAFT_STEP: Final = SendingStep("consultation", "amend_draft")
