@@ -1,4 +1,4 @@
-"""Long lists of stakeholders and opinions take few statements, and a colleague's import in between is noticed."""
+"""Long lists of stakeholders, opinions and replies take few statements, and a colleague's import is noticed."""
 
 from contextlib import closing
 
@@ -13,6 +13,10 @@ from saanphaen.workflows.participation.opinions.intake.importing import OpinionI
 from saanphaen.workflows.participation.opinions.intake.manual_entry import EnteredOpinion
 from saanphaen.workflows.participation.stakeholders import imports
 from saanphaen.workflows.participation.stakeholders.import_review import StakeholderImportReview
+from saanphaen.workflows.participation.surveys import replies
+from saanphaen.workflows.participation.surveys.commands import create_survey
+from saanphaen.workflows.participation.surveys.models import SurveyReply, WrittenAnswer
+from saanphaen.workflows.participation.surveys.questions import Answer
 from saanphaen.workflows.plans.models import Opinion
 from tests.support.imports.list_files import workbook
 from tests.support.pages.crawl import sent_statements
@@ -70,3 +74,18 @@ def test_opinions_that_a_colleague_imported_after_the_check_are_not_added_again(
 
         assert [row.import_outcome for row in rows] == ["new", "known", "new"]
         assert uow.session.scalar(select(func.count()).where(Opinion.text.startswith("ขอฝาย "))) == 3
+
+
+@pytest.mark.both_databases
+def test_each_written_answer_of_a_long_list_belongs_to_its_own_reply(product, monkeypatch):
+    monkeypatch.setattr(replies, "_KEYS_PER_QUERY", 50)
+    texts = {f"key {n}": f"ขอฝาย\t{n}" for n in range(120)}
+    new_replies = [replies.NewReply(key, {1: Answer((), text)}) for key, text in texts.items()]
+    with round_transaction(product) as (uow, _round):
+        surveys = [create_survey(uow, "TH-52") for _ in range(2)]
+        for survey in surveys:
+            replies.store_replies(uow, survey, new_replies)
+
+        stored = select(SurveyReply.key, WrittenAnswer.text).join(WrittenAnswer)
+        for survey in surveys:
+            assert dict(uow.session.execute(stored.where(SurveyReply.survey_id == survey.id)).all()) == texts

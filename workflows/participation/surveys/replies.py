@@ -24,6 +24,7 @@ from saanphaen.workflows.participation.surveys.questions import Answer
 
 TEXT_RETENTION: Final = dt.timedelta(days=5 * 365)
 """Written answers are deleted after one plan period. The counts stay."""
+_KEYS_PER_QUERY: Final = 30_000  # An operating system's SQLite may accept only 32,766 values, and a file has more rows.
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,10 +64,13 @@ def store_replies(
     ]
     if not written:
         return
-    stored = select(SurveyReply.key, SurveyReply.id).where(
-        SurveyReply.survey_id == survey.id, SurveyReply.key.in_({key for key, _question, _text in written})
-    )
-    ids = {row.key: row.id for row in uow.session.execute(stored)}
+    keys = list({key for key, _question, _text in written})
+    stored = select(SurveyReply.key, SurveyReply.id).filter_by(survey_id=survey.id)
+    ids = {
+        row.key: row.id
+        for start in range(0, len(keys), _KEYS_PER_QUERY)
+        for row in uow.session.execute(stored.where(SurveyReply.key.in_(keys[start : start + _KEYS_PER_QUERY])))
+    }
     mask = cache(PUBLIC.mask)
     texts = [
         {"reply_id": ids[key], "question": question, "text": mask(text), "recorded_at": uow.now}
