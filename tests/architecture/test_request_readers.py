@@ -20,6 +20,7 @@ REASONS = {
     "web/core/forms/confirm_effects.py": "A confirmation page carries every entry of any form.",
     "web/core/forms/confirm_questions.py": "It asks the plausibility questions of any form.",
     "web/core/forms/repair_fields.py": "It is the editor of a process instance's variables.",
+    "web/core/http/csrf_tokens.py": "It reads the CSRF token of any form.",
     "web/core/http/post_redirect_get.py": "It keeps all arguments in the URL of a stored page.",
     "web/core/http/submitted_forms.py": "It keeps every entry of a refused form.",
     "web/core/http/uploads.py": "It receives uploaded files.",

@@ -16,6 +16,7 @@ from saanphaen.workflows.organization.delegation.absences import record_absence
 from saanphaen.workflows.organization.positions.appointments import appoint, record_departure
 from saanphaen.workflows.organization.requests import recording
 from saanphaen.workflows.organization.requests.models import RequestReader, RequestRow, RequestTask
+from saanphaen.workflows.organization.requests.readers import people_kept_from_each
 from saanphaen.workflows.organization.roles import CYCLE_MANAGER
 from tests.support.core.conversions import run_conversion
 from tests.support.engine.bpmn import process
@@ -132,6 +133,17 @@ def test_a_later_task_of_the_requesters_position_reaches_colleagues_only_as_an_a
     assert {person for person in people if reads(office, person, request.task)} == {PLANNER, *readers}
     assert {person for person in people if "kidney" in inbox(office, person)} == {PLANNER, *readers}
     assert ("kidney" in notified_facts(office, COLLEAGUE)) == (COLLEAGUE in readers)
+
+
+@pytest.mark.both_databases
+def test_the_candidates_of_many_tasks_are_judged_task_by_task(office):
+    own = PlannersRequest(office, "kidney").task.id
+    sent = PlannersRequest(office, "liver").send().task.id
+
+    with office.engine.unit_of_work() as uow:
+        kept_out = people_kept_from_each(uow.session, [own, sent, "0"], frozenset({PLANNER, COLLEAGUE, HEAD}), uow.now)
+
+    assert kept_out == {own: {COLLEAGUE, HEAD}, sent: {COLLEAGUE}, "0": set()}
 
 
 def test_a_substitute_reads_during_the_absence_only(office):

@@ -73,7 +73,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger(__name__)
 
-BATCH_SIZE: Final = 500
+BATCH_SIZE: Final = 250
 RETRY_DELAY: Final = dt.timedelta(minutes=10)
 """The delay before retrying a deadline whose recipients could not be found. Others are not held up."""
 

@@ -86,11 +86,24 @@ def excluded_candidates(positions: CachedPositions, ownership: Ownership) -> fro
     return positions.excluded_from(ownership.task_id) | _kept_out(positions, ownership)
 
 
+def prefetch_excluded_candidates(positions: CachedPositions, ownerships: Iterable[Ownership]) -> None:
+    """Spare `excluded_candidates` a query for each of many tasks."""
+    task_ids: dict[frozenset[str], list[str]] = {}
+    for ownership in ownerships:
+        if ownership.may_be_request:
+            task_ids.setdefault(_candidates(positions, ownership), []).append(str(ownership.task_id))
+    positions.prefetch_kept_from(task_ids)
+
+
 def _kept_out(positions: CachedPositions, ownership: Ownership) -> frozenset[str]:
     if not ownership.may_be_request:
         return frozenset()
+    return positions.kept_from(ownership.task_id, _candidates(positions, ownership))
+
+
+def _candidates(positions: CachedPositions, ownership: Ownership) -> frozenset[str]:
     holders = (holder.person for group in ownership.groups for holder in positions.holders_of(group))
-    return positions.kept_from(ownership.task_id, [*ownership.users, *holders])
+    return frozenset((*ownership.users, *holders))
 
 
 def record_escalations(session: Session, escalations: Iterable[tuple[Row[Any], EscalationRecipient]]) -> None:

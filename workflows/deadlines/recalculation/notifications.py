@@ -22,6 +22,7 @@ from saanphaen.workflows.deadlines.due_dates.escalation_recipients import (
     excluded_candidates,
     find_recipients,
     ownership_of,
+    prefetch_excluded_candidates,
 )
 from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
 from saanphaen.workflows.deadlines.recalculation.models import DeadlineRecalculation, RecalculatedDeadline
@@ -108,15 +109,16 @@ def _notices(
     counts: dict[str, int] = {}
     moved = list(moved)
     holders = CachedPositions(positions, session, now, all_candidate_groups(move[0] for move in moved))
-    for move in moved:
+    policies = read_escalation_policies(session)
+    ownerships = [ownership_of(deadline, stays_local=policies.stays_local(deadline)) for deadline, *_dates in moved]
+    prefetch_excluded_candidates(holders, ownerships)
+    for move, ownership in zip(moved, ownerships, strict=True):
         deadline = move[0]
-        stays_local = read_escalation_policies(session).stays_local(deadline)
-        ownership = ownership_of(deadline, stays_local=stays_local)
         ownership_key = (
             deadline.assignee,
             deadline.users,
             deadline.groups,
-            stays_local,
+            ownership.stays_local,
             excluded_candidates(holders, ownership),
         )
         if ownership_key not in owners:

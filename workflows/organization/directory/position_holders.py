@@ -14,7 +14,7 @@ from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.organization import roles
 from saanphaen.workflows.organization.delegation.absences import substitutes_of_absent
 from saanphaen.workflows.organization.positions import capacities
-from saanphaen.workflows.organization.requests.readers import people_kept_from
+from saanphaen.workflows.organization.requests.readers import people_kept_from, people_kept_from_each
 from saanphaen.workflows.organization.supervision import first_positions_of
 
 _excluded_users: Final = once_per_reading(engine.excluded_users)
@@ -118,6 +118,12 @@ class CachedPositions:
         if key not in self._kept_out:
             self._kept_out[key] = people_kept_from(self._session, *key, self._at)
         return self._kept_out[key]
+
+    def prefetch_kept_from(self, task_ids_by_candidates: Mapping[frozenset[str], Sequence[str]]) -> None:
+        """Load `kept_from` for many tasks at once."""
+        for candidates, task_ids in task_ids_by_candidates.items():
+            kept_out = people_kept_from_each(self._session, task_ids, candidates, self._at)
+            self._kept_out |= {(task_id, candidates): people for task_id, people in kept_out.items()}
 
     def holders_of(self, group: str) -> Sequence[Holder]:
         """Return who may act in the group."""

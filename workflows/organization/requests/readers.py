@@ -14,7 +14,7 @@ Each rule is written once, as an SQL condition. Lists add it to their queries, a
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Final, TypeAlias
 
@@ -55,6 +55,7 @@ _CANDIDATE: Final = Person.__table__.alias("candidate_person")
 _PERSON: Final = bindparam("person", type_=Text())
 _AT: Final = bindparam("at", type_=UtcDateTime())
 _KEY: Final = bindparam("key", type_=BIG)
+_TASKS_PER_QUERY: Final = 500
 _FOUND_REQUESTS: Final = "requests_by_instance"  # The key in `Session.info`, which lasts for one transaction.
 
 
@@ -155,6 +156,20 @@ def people_kept_from(session: Session, task_id: str, candidates: frozenset[str],
     session.flush()
     rows = _KEPT_FROM.rows(session.connection(), candidates, {"key": int(task_id), "at": at})
     return frozenset(row["id"] for row in rows)
+
+
+def people_kept_from_each(
+    session: Session, task_ids: Sequence[str], candidates: frozenset[str], at: dt.datetime
+) -> dict[str, frozenset[str]]:
+    """Return `people_kept_from` by task ID, for many tasks with the same candidates."""
+    kept_out: dict[str, set[str]] = {task_id: set() for task_id in task_ids}
+    query = _select_kept_out(sorted(candidates))
+    session.flush()
+    for start in range(0, len(task_ids), _TASKS_PER_QUERY):
+        some_ids = [*map(int, task_ids[start : start + _TASKS_PER_QUERY])]
+        for row in session.execute(query.where(_REQUEST_TASK.task_id.in_(some_ids)), {"at": at}):
+            kept_out[str(row.task_id)].add(row.id)
+    return {task_id: frozenset(people) for task_id, people in kept_out.items()}
 
 
 def is_kept_from(session: Session, task: Task, person: str, at: dt.datetime) -> bool:
@@ -260,6 +275,15 @@ def _is_kept_from(person: _PersonId, at: _Moment) -> ColumnElement[bool]:
     return and_(~_is_on_requesters_side(person, at), or_(is_reserved, ~_has_later_part(person, at)))
 
 
+def _select_kept_out(people: Sequence[str | BindParameter[str]]) -> Select[Any, Any]:
+    """Select each pair of a request's task and one of these people who may not work on it."""
+    return (
+        select(_REQUEST_TASK.task_id, _CANDIDATE.c.id)
+        .select_from(RequestTask.__table__.join(RequestRow.__table__).join(_CANDIDATE, _CANDIDATE.c.id.in_(people)))
+        .where(_is_kept_from(_CANDIDATE.c.id, _AT))
+    )
+
+
 def _select_tasks(condition: ColumnElement[bool]) -> Select[Any]:
     return select(_REQUEST_TASK.task_id).where(_REQUEST.id == _REQUEST_TASK.request_id, condition)
 
@@ -282,11 +306,5 @@ _REQUEST_OF_INSTANCE: Final = Prepared(_select_request_of(_KEY))
 _REQUEST_OF_TASK: Final = Prepared(_select_request_of(_TASK.instance_id).where(_TASK.id == _KEY))
 _TAKES_PART: Final = Prepared(select(_REQUEST.id).where(_REQUEST.id == _KEY, _takes_part(_PERSON, _AT)))
 _MAY_READ: Final = Prepared(select(_REQUEST.id).where(_REQUEST.id == _KEY, _may_read(_PERSON, _AT)))
-_KEPT_FROM: Final = PreparedOfSome(
-    lambda people: (
-        select(_CANDIDATE.c.id)
-        .select_from(RequestTask.__table__.join(RequestRow.__table__).join(_CANDIDATE, _CANDIDATE.c.id.in_(people)))
-        .where(_REQUEST_TASK.task_id == _KEY, _is_kept_from(_CANDIDATE.c.id, _AT))
-    )
-)
+_KEPT_FROM: Final = PreparedOfSome(lambda people: _select_kept_out(people).where(_REQUEST_TASK.task_id == _KEY))
 _IS_REQUESTERS: Final = Prepared(select(_REQUEST_TASK.is_requesters).where(_REQUEST_TASK.task_id == _KEY))
