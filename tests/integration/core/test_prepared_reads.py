@@ -55,7 +55,7 @@ def run(engine, query, *, prepare=True):
 
 def test_prepared_queries_return_what_the_driver_returns(engine):
     queries = [
-        *(select(literal(value)) for value in (AWKWARD_TEXT, "", -7, 2**40, MOMENT, MOMENT.date())),
+        *(select(literal(value)) for value in (AWKWARD_TEXT, "", -7, 2**40, True, MOMENT, MOMENT.date())),
         select(cast(literal("12.50"), Numeric), func.convert_to("ก", "UTF8"), func.nullif(1, 1), literal(1) == 1),
         select(func.sum(NUMBERS), func.array_agg(NUMBERS), func.json_agg(NUMBERS)),
         select(HALF, func.count()).group_by(HALF).order_by(HALF),
@@ -67,7 +67,7 @@ def test_prepared_queries_return_what_the_driver_returns(engine):
 
 def test_other_queries_are_left_to_the_driver(engine):
     cases = [
-        *((select(literal(value)), value) for value in (1.5, Decimal("0.1"), b"\0", True)),
+        *((select(literal(value)), value) for value in (1.5, Decimal("0.1"), b"\0")),
         *((select(literal(value, Integer)), value) for value in (None, True, HTTPStatus.OK)),
         (select(literal(MOMENT, Date)), dt.date(2027, 1, 3)),
         (select(func.concat(literal_column("'5%'"), "x")), "5%x"),
